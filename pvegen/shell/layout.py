@@ -16,14 +16,14 @@ LIBRARY_FOLDER = "shared"
 _UPDATE_FOLDER = "update"
 # The kinds that a file states in its name, as in NAME.step.sh.
 _NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
+_PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 _RELEASED_NAMES = "released-names.toml"
 
 
 @cache
 def find_snippets_folder() -> str:
     """Returns the folder of the built-in snippets: inside the installed package, or next to it in a checkout."""
-    package = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    for folder in (os.path.join(package, "snippets"), os.path.join(os.path.dirname(package), "snippets")):
+    for folder in (os.path.join(_PACKAGE, "snippets"), os.path.join(os.path.dirname(_PACKAGE), "snippets")):
         if os.path.exists(os.path.join(folder, "script.sh")):
             return folder
     raise FileNotFoundError("pvegen was installed without its snippets")
@@ -32,28 +32,30 @@ def find_snippets_folder() -> str:
 @cache
 def list_files(suffix: str = "") -> tuple[str, ...]:
     """Returns the sorted paths of the built-in files that end with `suffix`, relative to the snippets folder."""
-    return tuple(path for path in _scan_files() if path.endswith(suffix))
+    return tuple(path for path in _scan_files(find_snippets_folder()) if path.endswith(suffix))
 
 
 @cache
 def compute_fingerprint() -> bytes:
-    """Returns a cache key that changes when a built-in file is added, removed, edited or reinstalled.
+    """Returns a cache key that changes when any file of pvegen is added, removed, edited or reinstalled.
 
     Like git, it relies on the files' sizes and times, because reading them all would take a tenth of a small build.
     """
-    statuses = ((path, entry.stat()) for path, entry in _scan_files().items())
+    entries = [entry for folder in (find_snippets_folder(), _PACKAGE) for entry in _scan_files(folder).items()]
+    statuses = ((path, entry.stat()) for path, entry in entries)
     lines = [f"{path} {status.st_size} {status.st_mtime_ns} {status.st_ctime_ns}" for path, status in statuses]
     return hashlib.sha256("\n".join(lines).encode()).digest()
 
 
 @cache
-def _scan_files() -> dict[str, os.DirEntry[str]]:
-    return dict(sorted(_walk_folder(find_snippets_folder(), "")))
+def _scan_files(folder: str) -> dict[str, os.DirEntry[str]]:
+    return dict(sorted(_walk_folder(folder, "")))
 
 
 def _walk_folder(root: str, place: str) -> Iterator[tuple[str, os.DirEntry[str]]]:
     for entry in os.scandir(os.path.join(root, place)):
-        if entry.name.startswith("."):  # such as an editor's lock file
+        # An editor's lock file and bytecode are no sources. An installed package's snippets are scanned separately.
+        if entry.name.startswith(".") or entry.name in ("__pycache__", "snippets"):
             continue
         if entry.is_dir():
             yield from _walk_folder(root, f"{place}{entry.name}/")

@@ -5,7 +5,6 @@ The files are plain shell code, not templates, so that scripts which are not ren
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -13,13 +12,12 @@ from typing import NamedTuple
 
 from pvegen.shell import layout
 from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functions, split_functions
-from pvegen.shell.snippets import make_cache_key, read_builtin_file, read_normalized_bytes
+from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 
 # A search for a line break is several times faster than one for "^".
 _DEFINED_NAME = re.compile(r"\n(\w+(?= ?\(\))|awk_\w+(?=='$))", re.MULTILINE)
 _AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
-_PARSERS = ("library.py", "call_graph.py")
 # For each name, the fields of its Definition and the names that it uses.
 _Index = dict[str, tuple[tuple[str, int, str], frozenset[str]]]
 
@@ -46,11 +44,9 @@ def build_library_graph() -> dict[str, frozenset[str]]:
 
 @cache
 def _load_index() -> _Index:
-    """Returns the library's index, from the user's cache if neither the library nor its parser has changed."""
-    parsers = (read_normalized_bytes(os.path.join(os.path.dirname(__file__), name)) for name in _PARSERS)
-    inputs = b"\0".join([*parsers, layout.compute_fingerprint()])
+    """Returns the library's index, from the user's cache unless pvegen has changed."""
     key = make_cache_key(layout.find_snippets_folder(), layout.LIBRARY_FOLDER)
-    index: _Index = Cache().get_or_compute(key, inputs, _build_index)
+    index: _Index = Cache().get_or_compute(key, layout.compute_fingerprint(), _build_index)
     return index
 
 

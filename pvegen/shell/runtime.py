@@ -11,28 +11,17 @@ others is a chapter of its own.
 from __future__ import annotations
 
 import hashlib
-import os
 from collections.abc import Callable, Iterable, Iterator
-from functools import cached_property
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from pvegen import __version__
 from pvegen.script import NO_NETWORK
 from pvegen.shell import layout, library
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.call_graph import build_call_graph, find_possible_calls, find_reachable_functions, split_functions
-from pvegen.shell.snippets import Messages, make_cache_key, read_normalized_bytes
+from pvegen.shell.snippets import Messages, make_cache_key
 from pvegen.support.cache import Cache
-from pvegen.tables import list_undo_steps
 
-# The Python files that affect the rendered text. They are part of the cache key.
-_MAKERS = (
-    "quote.py", "call_graph.py", "render.py", "runtime.py", "snippets.py", "steps.py",
-    "awk.py", "layout.py", "call_comments.py", "library.py",
-    "../describe/model/description.py", "../pve/harmless.py", "../pve/harmless.toml", "../pve/units.py",
-    "../pve/defaults.py", "../pve/defaults.toml",
-)  # fmt: skip
 # The order of the runtime's files matters only for these: its first file, and the first one of each section.
 _HEADER = "engine/header.runtime.sh"
 _SECTION_HEADINGS = ("engine/section.runtime.change.sh", "engine/section.runtime.sh")
@@ -127,7 +116,8 @@ class RuntimeBuilder:
         """Returns a variant of the shared shell library (runtime), from the cache if possible."""
         if variant not in self._made:
             key = make_cache_key(*self._folders, *map(str, variant))
-            cached = Cache().get_or_compute(key, self._source, lambda: self._build_shell_library(variant))
+            source = layout.compute_fingerprint() + self._messages.source
+            cached = Cache().get_or_compute(key, source, lambda: self._build_shell_library(variant))
             pieces = [Piece(*one) for one in cached["pieces"]]
             chapters = [Chapter(name, text, [Piece(*one) for one in made]) for name, text, made in cached["chapters"]]
             text, inside, calls = "".join(piece.text for piece in pieces), cached["inside"], cached["calls"]
@@ -136,17 +126,6 @@ class RuntimeBuilder:
                 text, cached["digest"], pieces, chapters, inside, calls, between, cached["uses"], cached["host"]
             )
         return self._made[variant]
-
-    @cached_property
-    def _source(self) -> bytes:
-        """Everything that the rendered code depends on."""
-        return b"\0".join([__version__.encode(), self._messages.source, *self._read_cache_inputs()])
-
-    def _read_cache_inputs(self) -> Iterator[bytes]:
-        package = os.path.dirname(os.path.abspath(__file__))
-        yield from (read_normalized_bytes(os.path.join(package, name)) for name in _MAKERS)
-        yield " ".join(list_undo_steps()).encode()
-        yield layout.compute_fingerprint()
 
     def _build_shell_library(self, variant: Variant) -> dict[str, Any]:
         """Renders the shared shell library and its optional modules, and indexes their functions.

@@ -16,6 +16,7 @@ from helpers import workstation
 
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
+from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.support.cache import Cache
 
@@ -134,6 +135,23 @@ def test_an_edit_of_an_installed_snippet_is_not_hidden_by_the_cache(tmp_path: Pa
         os.utime(snippet, ns=(status.st_atime_ns, status.st_mtime_ns))
         subprocess.run([sys.executable, "-m", "pvegen", "build", "--no-lint"], cwd=tmp_path, check=True)
         assert f"\nedited={word}\n" in next(tmp_path.glob("dist/*/pve1.sh")).read_text()
+
+
+def test_an_edit_of_any_file_in_the_package_changes_the_cache_key(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(layout, "_PACKAGE", str(tmp_path))
+    monkeypatch.setattr(layout, "find_snippets_folder", lambda: str(workstation.ROOT / "snippets"))
+    monkeypatch.setattr(layout, "_scan_files", layout._scan_files.__wrapped__)
+
+    def write_file(name: str, text: str) -> bytes:
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text)
+        return layout.compute_fingerprint.__wrapped__()
+
+    keys = [write_file(name, text) for name in ("pve/options.toml", "new/module.py") for text in ("", "edited")]
+    assert len(set(keys)) == 4
+    assert write_file("__pycache__/main.pyc", "") == keys[-1]
 
 
 def _missing(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
