@@ -11,7 +11,7 @@ from pvegen.comparison.trace import format_key_path
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
-from pvegen.tables.access.model import Acl, Token
+from pvegen.tables.access.model import Acl
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.model import FirewallRule
 
@@ -124,15 +124,10 @@ def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeate
         yield name if seen[name] == 1 else f"{name} ({seen[name]})"
 
 
-def get_table_identifier(item: Any, number: int) -> str:
+def get_table_identifier(item: Table, number: int) -> str:
     """Returns the name or ID that identifies a table in its array, or else its position from 1."""
-    if isinstance(item, Token):
-        return f"{item.user}!{item.name}"
-    if key := getattr(item, "ID_KEY", ""):
-        return str(getattr(item, key))
-    for key in ("name", "id"):
-        if isinstance(name := getattr(item, key, None), str):
-            return name
+    if identity := item.identify():
+        return identity
     for keys in (("parent", "id"), ("network",), ("to",), ("domain",)):
         if all(hasattr(item, key) for key in keys):
             return ".".join(str(getattr(item, key)) for key in keys)

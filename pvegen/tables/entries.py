@@ -16,7 +16,7 @@ def list_node_entries(deletion: Deletion, description: Description, node: Node) 
     """Returns the identity of each entry of the deletion's key, and its name in reports."""
     value = _look_up(description, deletion.key)
     if isinstance(value, tuple) and value and isinstance(value[0], Table):
-        identifier = getattr(value[0], "ID_KEY", "name")
+        identifier = value[0].ID_KEY
         items = [str(getattr(entry, identifier)) for entry in select_node_entries(value, node.name, identifier)]
     else:
         items = list_node_items(deletion.key, description, node)

@@ -6,6 +6,7 @@ from collections.abc import Collection
 
 from pvegen.describe.checks import (
     addresses,
+    entries,
     existing_network,
     gateways,
     interfaces,
@@ -38,6 +39,7 @@ _CHECKS = (
     links.check_corosync_links,
     trust.check_ssh_trust_settings,
     target_support.check_os_supports_settings,
+    entries.check_entries,
 )
 
 

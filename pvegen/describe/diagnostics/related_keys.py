@@ -54,7 +54,7 @@ def list_synonyms(kind: type[Table], table: str, name: str, *, is_table: bool) -
         return _BASIC_SYNONYMS.get(folded, "").split()
     keys = (_OBJECT_SYNONYMS | _SYNONYMS_BY_TABLE.get(table, {})).get(folded, "").split()
     if folded in ("name", "id"):
-        keys = [getattr(kind, "ID_KEY", ""), "name", "id"]
+        keys = list(dict.fromkeys((kind.ID_KEY, "name", "id")))
     return [key for key in keys if key in kind.KEYS]
 
 

@@ -49,6 +49,10 @@ class Table:
     """
 
     KEYS: ClassVar[dict[str, Key]] = {}
+    ID_KEY: ClassVar[str] = "name"
+    """In an array of tables, the key that identifies an entry."""
+    DUPLICATE_ERROR: ClassVar[str | None] = "duplicate_object_name"
+    """The error for two entries with one identity, or None if the table's own checks have a wider rule."""
     FILE: ClassVar[str] = ""
     """The file that stores the table's values. A key's `lands` then gives only the option name, if it differs."""
     ALONE: ClassVar[dict[str, Any]] = {}
@@ -81,6 +85,11 @@ class Table:
         if name in cls.KEYS:
             return name
         return next((known for known in cls.KEYS if spell_key(known) == spell_key(name)), None)
+
+    def identify(self) -> str:
+        """Return the identity of an entry in its array, or "" if it has none."""
+        value = getattr(self, self.ID_KEY, None)
+        return "" if value is None else str(value)
 
     def list_explicit_keys(self) -> list[str]:
         """Return the keys whose values differ from their defaults."""

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, Protocol, TypeVar
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model.declarations import declare_toml_key
+from pvegen.describe.model.declarations import Table, declare_toml_key
 
 
 class ScopedEntry(Protocol):
@@ -16,18 +16,24 @@ class ScopedEntry(Protocol):
 
 
 _Entry = TypeVar("_Entry", bound=ScopedEntry)
+_SCOPE = kinds.ListOf(kinds.NODE_NAME, at_least=1)
 
 
 def declare_nodes_key() -> Any:
     """Declare the `nodes` key of an entry."""
     return declare_toml_key(
-        kinds.ListOf(kinds.NODE_NAME, at_least=1),
+        _SCOPE,
         "The nodes that get this entry. On them, it replaces an entry of the same name or path that has no `nodes`.",
         "the scripts of these nodes",
         '["pve1"]',
         default=(),
         derived="all nodes",
     )
+
+
+def is_scoped(entry: Table) -> bool:
+    """Return whether an entry has this `nodes` key. A storage, for example, has an option of the same name instead."""
+    return "nodes" in entry.KEYS and entry.KEYS["nodes"].kind is _SCOPE
 
 
 def select_node_entries(entries: Sequence[_Entry], node: str, key: str) -> list[_Entry]:

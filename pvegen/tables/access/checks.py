@@ -13,17 +13,9 @@ from pvegen.pve.versions import get_version_range, parse_version
 from pvegen.tables.access.model import Acl, Pool, Realm, User
 from pvegen.tables.disks.derivation import find_pool_storages
 
-_TABLES = ("realm", "role", "group", "user", "pool")
-
 
 def check_access_control(context: CheckContext) -> None:
     """Check each access control table and its references to other tables."""
-    for table in _TABLES:
-        check_unique_names(
-            context, table, (((table, i), one.name) for i, one in enumerate(getattr(context.description, table)))
-        )
-    tokens = [(("token", i, "name"), f"{t.user}!{t.name}") for i, t in enumerate(context.description.token)]
-    check_unique_names(context, "token", ((path[:-1], name) for path, name in tokens))
     for number, realm in enumerate(context.description.realm):
         _check_realm(context, ("realm", number), realm)
     _check_single_default_realm(context)
@@ -49,15 +41,6 @@ def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -
         context.report("target_lacks_option", path, key=pool.name, since=known.NESTED_SINCE)
     elif outer not in {one.name for one in context.description.pool}:
         context.report_undescribed_object(path, "pool", outer)
-
-
-def check_unique_names(context: CheckContext, table: str, named: Iterable[tuple[Path, str]], key: str = "name") -> None:
-    """Report tables of one kind that have the same name."""
-    first: dict[str, Path] = {}
-    for here, name in named:
-        path = (*here, key)
-        if context.is_valid(path):
-            context.check_unique(first, name, path, "duplicate_object_name", table=f"[[{table}]]")
 
 
 def warn_about_undescribed_names(

@@ -250,6 +250,10 @@ class Token(Table):
         own.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
     )
 
+    def identify(self) -> str:
+        """Return the token's full ID."""
+        return f"{self.user}!{self.name}"
+
 
 class Acl(Table):
     """Permissions that grant roles on a path to groups, users or tokens."""

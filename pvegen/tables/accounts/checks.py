@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pvegen.describe.checks.context import CheckContext, truncate_names
-from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path
@@ -17,7 +16,6 @@ from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS, split_key_options
 def check_accounts(context: CheckContext) -> None:
     """Check the accounts and keys with which administrators log in."""
     _check_keys(context, ("ssh", "root_keys"), context.description.ssh.root_keys)
-    check_node_scope(context, "account", "name")
     for number, account in enumerate(context.description.account):
         if context.is_valid(("account", number, "name")) and account.name in SYSTEM_ACCOUNTS:
             context.report("account_is_system_account", ("account", number, "name"), value=account.name)
@@ -52,7 +50,6 @@ def _check_uids(context: CheckContext) -> None:
 
 def _check_groups(context: CheckContext) -> None:
     """Check that the groups of each node have their own GIDs, and do not take an account's name."""
-    check_node_scope(context, "linux_group", "name")
     groups = context.description.linux_group
     for node in context.view.nodes if groups else ():
         accounts = {account.name for account in list_node_accounts(context.description, node.name)}

@@ -7,7 +7,6 @@ from pvegen.describe.derivation.views import NodeView
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import acme
-from pvegen.tables.access.checks import check_unique_names
 from pvegen.tables.acme.derivation import list_acme_domains
 
 
@@ -36,7 +35,6 @@ def _check_dns_api(context: CheckContext, path: Path, name: str) -> None:
 
 def _check_accounts(context: CheckContext) -> None:
     accounts = [(("acme", "account", number), one) for number, one in enumerate(context.description.acme.account)]
-    check_unique_names(context, "acme.account", ((path, account.name) for path, account in accounts), "name")
     for path, account in accounts:
         missing = [key for key in ("directory", "contact") if not getattr(account, key)]
         if context.target_lacks_feature(acme.SINCE):

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.entries import check_node_is_described
 from pvegen.document.source import Path
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
 from pvegen.tables.ceph.model import Ceph, CephPool
-from pvegen.tables.storage.checks import check_node_is_described
 
 # From this version on, Proxmox VE has only Ceph 17 and later.
 _MANAGER_POOL_SINCE = "8.0"
@@ -47,12 +47,8 @@ def check_ceph(context: CheckContext) -> None:
 
 
 def _check_pool_names(context: CheckContext) -> None:
-    """Report a pool or a file system that is described twice."""
+    """Report a pool that is described twice, or that belongs to a file system."""
     ceph = context.description.ceph
-    names: dict[str, Path] = {}
-    for number, fs in enumerate(ceph.fs):
-        if context.is_valid(path := ("ceph", "fs", number, "name")):
-            context.check_unique(names, fs.name, path, "duplicate_ceph_pool_or_cephfs")
     listed: dict[str, Path] = {name: ("ceph", "pools", number) for number, name in enumerate(ceph.pools)}
     for fs in ceph.fs:
         for name in listed.keys() & set(fs.list_pool_names()):

@@ -47,6 +47,8 @@ def _declare_setting(kind: kinds.Kind, doc: str, lands: str, example: str, initi
 class CephPool(Table):
     """A replicated pool. Its keys, except for `device_class`, are the parameters of `pveceph pool create`."""
 
+    DUPLICATE_ERROR = None  # `pools` has further names
+
     name: str = declare_toml_key(
         POOL_NAME,
         "Name of the pool. `NAME_data` and `NAME_metadata` are the pools of the file system `NAME`, and `.mgr` is the "
@@ -120,6 +122,7 @@ class CephPool(Table):
 class Osd(Table):
     """An OSD with settings. Its keys are the parameters of `pveceph osd create`."""
 
+    DUPLICATE_ERROR = None  # other tables use disks too
     ID_KEY = "dev"
 
     dev: str = declare_toml_key(
@@ -146,6 +149,8 @@ class Osd(Table):
 
 class CephFs(Table):
     """A CephFS file system."""
+
+    DUPLICATE_ERROR = "duplicate_ceph_pool_or_cephfs"
 
     name: str = declare_toml_key(
         FS_NAME,

@@ -15,7 +15,6 @@ from pvegen.pve.collections import (
     list_object_kinds_with_prefix,
     load_cluster_object_kinds,
 )
-from pvegen.tables.access.checks import check_unique_names
 from pvegen.tables.collections.checks_ha_groups import advise_on_group_key, advise_on_ha_group
 
 
@@ -24,12 +23,6 @@ def check_cluster_objects(context: CheckContext) -> None:
     for collection in load_cluster_object_kinds().values():
         head: Path = tuple(collection.name.split("."))
         tables = list_described_objects(context.description, collection.name)
-        check_unique_names(
-            context,
-            collection.name,
-            (((*head, i), str(getattr(table, collection.id))) for i, table in enumerate(tables)),
-            collection.id,
-        )
         for number, table in enumerate(tables):
             if _check_version_supports_object(context, collection, (*head, number), table):
                 _check_object_keys(context, collection, (*head, number), table)

@@ -44,17 +44,14 @@ def check_local_disks(context: CheckContext) -> None:
 
 
 def _check_name(context: CheckContext, pool: LocalPool, names: dict[str, Path]) -> bool:
-    """Reports a reserved name, or one that another pool of the node has. Returns whether the name is usable."""
+    """Reports a reserved name. Returns whether the name is neither reserved nor a duplicate."""
     path = (*pool.path, "name")
     if (reserved := disks.RESERVED_NAMES.get(pool.kind)) and reserved.fullmatch(pool.name):
         context.report(
             "reserved_local_pool_name", path, value=pool.name, program="ZFS" if pool.kind == "zfs" else "LVM"
         )
         return False
-    first = names.setdefault(f"{pool.kind} {pool.name}", path)
-    if first != path:
-        context.report("duplicate_local_pool", path, value=pool.name, first=LineReference(first))
-    return first == path
+    return names.setdefault(f"{pool.kind} {pool.name}", path) == path
 
 
 def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str, LocalPool]) -> None:

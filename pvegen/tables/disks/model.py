@@ -70,6 +70,8 @@ def _declare_add_storage() -> Any:
 class Zfs(Table):
     """A ZFS pool on whole disks of one node."""
 
+    DUPLICATE_ERROR = "duplicate_local_pool"
+
     name: str = _declare_name("Name of the pool and of its storage. The pool is mounted on `/<name>`.", "zfs", '"tank"')
     raidlevel: str = declare_toml_key(
         kinds.make_enum_value_type(*disks.MINIMUM_DISKS),
@@ -109,6 +111,8 @@ class Zfs(Table):
 class LvmThin(Table):
     """An LVM thin pool that fills one disk of a node."""
 
+    DUPLICATE_ERROR = "duplicate_local_pool"
+
     name: str = _declare_name("Name of the volume group, of its thin pool and of the storage.", "lvmthin", '"fast"')
     device: str = _declare_device('"/dev/disk/by-id/nvme-Samsung_SSD_980_S64DNL0T"')
     add_storage: bool = _declare_add_storage()
@@ -116,6 +120,8 @@ class LvmThin(Table):
 
 class Directory(Table):
     """A file system that fills one disk of a node."""
+
+    DUPLICATE_ERROR = "duplicate_local_pool"
 
     name: str = _declare_name(
         "Name of the storage. The disk is mounted on `/mnt/pve/<name>`.", "directory", '"archive"'

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
@@ -35,7 +34,6 @@ _RELOADABLE = (
 def check_files(context: CheckContext) -> None:
     """Check each entry, and the entries of each node against each other."""
     files = context.description.file
-    check_node_scope(context, "file", "path")
     for number, file in enumerate(files):
         here: Path = ("file", number)
         _check_kind(context, here, file)

@@ -73,6 +73,8 @@ class FirewallRule(Table):
 class FirewallAlias(Table):
     """A name for a network or an address. The alias `local_network` always has management access."""
 
+    DUPLICATE_ERROR = None  # names ignore case
+
     name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[ALIASES]`", '"office"')
     cidr: Any = declare_toml_key(own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"')
     comment: str | None = _declare_comment()
@@ -80,6 +82,8 @@ class FirewallAlias(Table):
 
 class FirewallIpset(Table):
     """A set of networks and addresses. Rules refer to it as `+NAME`."""
+
+    DUPLICATE_ERROR = None  # names ignore case
 
     name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[IPSET NAME]`", '"monitors"')
     cidr: tuple[str, ...] | None = declare_optional_key(
@@ -93,6 +97,8 @@ class FirewallIpset(Table):
 
 class FirewallGroup(Table):
     """A security group: rules that the cluster, nodes and guests can use together."""
+
+    DUPLICATE_ERROR = None  # names ignore case
 
     name: str = declare_toml_key(kinds_firewall.GROUP_NAME, "The name.", _FILE + "`[group NAME]`", '"web"')
     comment: str | None = _declare_comment()

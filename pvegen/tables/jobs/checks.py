@@ -5,15 +5,15 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.checks.entries import check_node_is_described
 from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import datacenter as known
 from pvegen.pve import storage as storages
-from pvegen.tables.access.checks import check_unique_names
 from pvegen.tables.disks.derivation import LocalPool, find_pool_storages
 from pvegen.tables.jobs.model import Backup
-from pvegen.tables.storage.checks import check_node_is_described, check_retention_support
+from pvegen.tables.storage.checks import check_retention_support
 
 # vzdump.cron supports prune-backups since this version. Version 6.3 corrupts it (command_line).
 _CRON_RETENTION_SINCE = "6.4"
@@ -26,7 +26,6 @@ def check_options_and_backup_jobs(context: CheckContext) -> None:
     _check_datacenter_options(context)
     _check_rebalancing_options(context)
     jobs = context.description.backup
-    check_unique_names(context, "backup", ((("backup", number), job.id) for number, job in enumerate(jobs)), "id")
     for number, job in enumerate(jobs):
         here: Path = ("backup", number)
         _check_backup_schedule(context, here, job)

@@ -128,6 +128,7 @@ class Datacenter(Table):
 class Backup(Table):
     """A scheduled backup job for all guests or for a selection of them."""
 
+    ID_KEY = "id"
     FILE = "`/etc/pve/jobs.cfg`, before PVE 7.1 `vzdump.cron`: "
     OPTIONS = declare_options("backup")
     notification_mode: str | None  # one of OPTIONS

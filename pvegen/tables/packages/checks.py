@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
 from pvegen.openpgp import armor_public_keys
@@ -39,7 +38,6 @@ def check_packages(context: CheckContext) -> None:
     _check_package_lists(context, ("packages",), context.description.packages)
     for number, node in enumerate(context.description.node):
         _check_package_lists(context, ("node", number, "packages"), node.packages)
-    check_node_scope(context, "packages.repository", "name")
     for number, repository in enumerate(context.description.packages.repository):
         _check_repository(context, ("packages", "repository", number), repository)
 

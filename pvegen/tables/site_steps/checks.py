@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.describe.shell_outline import Command, Outline, Unbalanced, outline_script
 from pvegen.document.source import Path
 from pvegen.script.site_steps import list_documented_functions
@@ -24,7 +23,6 @@ _PLAN_PREFIXES = frozenset({"irreversible", "conditionally"})
 
 def check_site_steps(context: CheckContext) -> None:
     """Report the faults in the position and the script of each [[step]]."""
-    check_node_scope(context, "step", "name")
     for number, step in enumerate(context.description.step):
         if step.before and step.after:
             context.report("site_step_before_and_after", ("step", number, "after"), "key")

@@ -17,15 +17,10 @@ _COMMON = {"id", "type", "content", "nodes", "disable", *known.KEEP}
 
 
 def check_storages(context: CheckContext) -> None:
-    """Check each storage, and check for duplicate IDs and locations."""
-    ids: dict[str, Path] = {}
+    """Check each storage, and check for duplicate locations."""
     places: dict[tuple[object, ...], Path] = {}
     for number, storage in enumerate(context.description.storage):
         here: Path = ("storage", number)
-        for place, name in enumerate(storage.nodes or ()):
-            check_node_is_described(context, (*here, "nodes", place), name)
-        if context.is_valid((*here, "id")):
-            context.check_unique(ids, storage.id, (*here, "id"), "duplicate_storage")
         if not context.is_valid((*here, "type")):
             continue
         _check_storage_keys(context, here, storage)
@@ -34,13 +29,6 @@ def check_storages(context: CheckContext) -> None:
         _check_mount_point(context, here, storage)
         if context.is_valid(here, *((*here, name) for name in known.PLACE)):
             _check_storage_location_unique(context, here, storage, places)
-
-
-def check_node_is_described(context: CheckContext, path: Path, name: str) -> None:
-    """Report a reference to a node that is not described."""
-    names = [node.name for node in context.view.nodes]
-    if names and context.is_valid(path) and context.view.node(name) is None:
-        context.report("unknown_node", path, value=name, known=names[:20])
 
 
 def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:

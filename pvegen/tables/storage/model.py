@@ -13,6 +13,8 @@ from pvegen.pve import storage as known
 class Storage(Table):
     """A storage, which is defined once for the cluster and used by all nodes or by the listed ones."""
 
+    ID_KEY = "id"
+    DUPLICATE_ERROR = "duplicate_storage"
     FILE = "`/etc/pve/storage.cfg`: "
     OPTIONS = declare_options("storage")
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.checks.node_scope import check_node_scope
 from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.units.model import Service
 
 
 def check_services(context: CheckContext) -> None:
     """Report the entries that would break a node, or contradict another step of its script."""
-    check_node_scope(context, "service", "name")
     for number, service in enumerate(context.description.service):
         path = ("service", number, "name")
         if context.is_valid(path, ("service", number, "state")) and (error_name := _find_error(context, service)):
