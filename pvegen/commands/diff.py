@@ -25,6 +25,7 @@ from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.comparison.defaults import drop_legacy_defaults
 from pvegen.comparison.leftovers import list_dropped_entries
 from pvegen.comparison.reverts import find_reverted_scripts
+from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.describe.load import DEFAULT, load_description
@@ -37,7 +38,6 @@ from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT
 from pvegen.shell.render import Renderer, read_script_digest
 from pvegen.support.wrapping import wrap_for_terminal
-from pvegen.tables.ceph.risks import DATA_RISKS
 from pvegen.targets import Targets
 
 
@@ -152,7 +152,7 @@ def _write_runbook(
     pool_risks = [
         (spell_last_key(change.key), catalogue.format_message("review", f"risk_{change.risk}"))
         for change in report.compared.changes
-        if change.risk in DATA_RISKS
+        if any(change.risk in rules.data_risks for rules in list_diff_rules())
     ]
     files = render_change_runbook(old, now, target, report.compared.run, replaced, digests, pool_risks)
     for name, text in files.items():

@@ -37,7 +37,7 @@ from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue
 from pvegen.messages.markdown import escape_markdown, escape_outside_code, format_code_block
 from pvegen.shell.steps import get_step_metadata
-from pvegen.tables.access.permissions import PermissionChange
+from pvegen.tables.diff_rules import PermissionChange
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets.facts import format_os_property_value
 

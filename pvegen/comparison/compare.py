@@ -19,6 +19,7 @@ from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import find_renamed_nodes
 from pvegen.comparison.risks import get_rank
 from pvegen.comparison.rules import assess_edit
+from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
 from pvegen.compose import Script, Step, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
@@ -26,7 +27,7 @@ from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
-from pvegen.tables.access.permissions import PermissionChange, find_permission_changes
+from pvegen.tables.diff_rules import PermissionChange
 from pvegen.tables.edit import ChangedStep, Edit, Side
 from pvegen.targets import Target
 
@@ -126,7 +127,7 @@ def compare_clusters(
     dropped = list_dropped_objects(old, new)
     sides = Side(origin, old_target, before), Side(new.description, new_target, after)
     for change in find_description_changes(origin, new.description):
-        kind, key, path, was, now, made, unmade, _ = change
+        kind, key, path, was, now, made, unmade, *_ = change
         if kind == "changed" and path == ("cluster", "target"):
             steps = list(all_steps)
         else:
@@ -138,7 +139,7 @@ def compare_clusters(
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same]
         was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
-        name = name_path(path, made if kind == "added" else origin)
+        name = name_path(change.shown.path, change.shown.description)
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name, lines))
     if left := [step for step in all_steps if (step.node, step.step) not in explained]:
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
@@ -148,12 +149,14 @@ def compare_clusters(
     left_alone = {(node, effect.step) for node, effect in effects} - acting
     changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
+    fates: dict[str, str] = {one.name: one.fate for one in dropped}
+    finders = [rules.find_permission_changes for rules in list_diff_rules() if rules.find_permission_changes]
     return Comparison(
         changes,
         run,
         [node for node in after if node not in before],
         [node for node in before if node not in after],
-        find_permission_changes(old.description, new.description, {one.name: one.fate for one in dropped}),
+        [change for find in finders for change in find(old.description, new.description, fates)],
     )
 
 

@@ -34,4 +34,5 @@ def drop_legacy_defaults(old: View, new: View) -> View:
         *_, table, key = ["", *(part for part in change.path if isinstance(part, str))]
         if change.now is None and change.was is not None and _TABLES.get(table, {}).get(key) == change.was:
             description = copy_with_value(description, change.path, None)
-    return derive_cluster_settings(description)
+    # One change may stand for several entries, such as the [[acl]] tables of one holder.
+    return old if description is old.description else drop_legacy_defaults(derive_cluster_settings(description), new)

@@ -7,13 +7,12 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
+from pvegen.comparison.table_rules import find_diff_rules
 from pvegen.comparison.trace import format_key_path
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
-from pvegen.tables.access.model import Acl
-from pvegen.tables.firewall.lines import format_rule
-from pvegen.tables.firewall.model import FirewallRule
+from pvegen.tables.diff_rules import Parts
 
 
 class KeyChange(NamedTuple):
@@ -22,6 +21,7 @@ class KeyChange(NamedTuple):
     - `path`: its location in the old description.
     - `made`: a copy of the old description with only this change applied.
     - `unmade`: a copy of the new description with only this change reverted.
+    - `shown`: the location after which the change is named. If entries were split, it is that of the part.
     - `table`: the added table, if this change adds one to an array.
     """
 
@@ -32,6 +32,7 @@ class KeyChange(NamedTuple):
     now: Any
     made: Description
     unmade: Description
+    shown: _Place
     table: Table | None = None
 
 
@@ -67,17 +68,62 @@ def _compare_tables(old: Table, new: Table, in_old: _Place, in_new: _Place) -> I
             yield from _compare_tables(was or key.kind(), now or key.kind(), here, there)
         elif was != now:
             shown = format_key_path(here.path, here.description)
-            yield KeyChange("changed", shown, here.path, was, now, here.copy_with(now), there.copy_with(was))
+            yield KeyChange("changed", shown, here.path, was, now, here.copy_with(now), there.copy_with(was), here)
 
 
 def _compare_table_arrays(
     old: tuple[Any, ...], new: tuple[Any, ...], in_old: _Place, in_new: _Place
 ) -> Iterator[KeyChange]:
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
-    repeated = _find_repeated_identifiers(old) | _find_repeated_identifiers(new)
-    by_place = len(old) == len(new) or _are_firewall_rules_reordered(old, new)
-    before = {name: i for i, name in enumerate(_list_toml_table_identifiers(old, by_place, repeated))}
-    after = {name: i for i, name in enumerate(_list_toml_table_identifiers(new, by_place, repeated))}
+    if not old and not new:
+        return
+    rules, kind = find_diff_rules(in_old.path), type((old or new)[0])
+    if split_entries := rules.split_entries.get(kind):
+        yield from _compare_parts(*split_entries(old, new), in_old, in_new)
+        return
+    was, now = ([get_table_identifier(item, i) for i, item in enumerate(items)] for items in (old, new))
+    # Matching by content keeps later entries stable when one is added or removed, but would hide a new order.
+    if (name_entry := rules.name_entry.get(kind)) and len(old) != len(new):
+        old_names, new_names = list(map(name_entry, old)), list(map(name_entry, new))
+        if [name for name in old_names if name in new_names] == [name for name in new_names if name in old_names]:
+            was, now = old_names, new_names
+    repeated = {name for names in (was, now) for name, count in Counter(names).items() if count > 1}
+    yield from _compare_entries(_index_entries(was, old, repeated), _index_entries(now, new, repeated), in_old, in_new)
+
+
+def _index_entries(names: list[str], entries: tuple[Any, ...], repeated: set[str]) -> dict[str, Table]:
+    """Returns the entries by unique names. Those whose name is `repeated` are distinguished by their nodes."""
+    found = {}
+    seen: Counter[str] = Counter()
+    for name, entry in zip(names, entries, strict=True):
+        if name in repeated and getattr(entry, "nodes", None):
+            name = f"{name} on {', '.join(sorted(entry.nodes))}"
+        seen[name] += 1
+        found[name if seen[name] == 1 else f"{name} ({seen[name]})"] = entry
+    return found
+
+
+def _compare_parts(old: Parts, new: Parts, in_old: _Place, in_new: _Place) -> Iterator[KeyChange]:
+    """Yields the changes of entries that were split. Their paths lead to the entries as they are written."""
+    before, after = ({name: part.entry for name, part in parts.items()} for parts in (old, new))
+    here = _Place(in_old.copy_with(tuple(before.values())), in_old.path)
+    there = _Place(in_new.copy_with(tuple(after.values())), in_new.path)
+    positions, depth = [part.position for part in old.values()], len(here.path)
+    for change in _compare_entries(before, after, here, there):
+        if change.kind == "added":
+            yield change
+            continue
+        path = (*here.path, positions[int(change.path[depth])], *change.path[depth + 1 :])
+        key = format_key_path(path, in_old.description) if change.kind == "changed" else change.key
+        yield change._replace(path=path, key=key)
+
+
+def _compare_entries(
+    was: dict[str, Table], now: dict[str, Table], in_old: _Place, in_new: _Place
+) -> Iterator[KeyChange]:
+    """Yields the changes between the entries of an array, which are matched by their names."""
+    old, new = tuple(was.values()), tuple(now.values())
+    before, after = ({name: i for i, name in enumerate(names)} for names in (was, now))
     for name, i in before.items():
         here = in_old.enter(i)
         if name in after:
@@ -85,43 +131,13 @@ def _compare_table_arrays(
         else:
             made, unmade = in_old.copy_with(old[:i] + old[i + 1 :]), in_new.copy_with((*new, old[i]))
             shown = _format_table_name(here.path, name, here.description)
-            yield KeyChange("removed", shown, here.path, name, None, made, unmade)
+            yield KeyChange("removed", shown, here.path, name, None, made, unmade, here)
     for name, i in after.items():
         if name not in before:
             path = (*in_old.path, len(old))
             made, unmade = in_old.copy_with((*old, new[i])), in_new.copy_with(new[:i] + new[i + 1 :])
-            yield KeyChange("added", _format_table_name(path, name, made), path, None, name, made, unmade, new[i])
-
-
-def _are_firewall_rules_reordered(old: tuple[Any, ...], new: tuple[Any, ...]) -> bool:
-    """Returns whether the rules that both arrays have are in another order. Matching by content would hide that."""
-    was, now = ([format_rule(one) for one in items if isinstance(one, FirewallRule)] for items in (old, new))
-    return [line for line in was if line in now] != [line for line in now if line in was]
-
-
-def _find_repeated_identifiers(items: tuple[Any, ...]) -> set[str]:
-    counts = Counter(get_table_identifier(item, number) for number, item in enumerate(items))
-    return {name for name, count in counts.items() if count > 1}
-
-
-def _list_toml_table_identifiers(items: tuple[Any, ...], by_place: bool, repeated: set[str]) -> Iterator[str]:
-    """Yields a unique identifier for each table in a TOML array, with which old and new tables are matched.
-
-    With `by_place`, tables without a name are matched by position. Entries of a host table whose name is
-    `repeated` are distinguished by their nodes.
-    """
-    seen: Counter[str] = Counter()
-    for number, item in enumerate(items):
-        name = get_table_identifier(item, number)
-        # ACL entries have no name. Matching them by content keeps later entries stable when one is added or removed.
-        if isinstance(item, Acl) and not by_place:
-            name = " ".join([item.path, *item.groups, *item.users, *item.tokens])
-        elif isinstance(item, FirewallRule) and not by_place:
-            name = format_rule(item)
-        if name in repeated and getattr(item, "nodes", None):
-            name = f"{name} on {', '.join(sorted(item.nodes))}"
-        seen[name] += 1
-        yield name if seen[name] == 1 else f"{name} ({seen[name]})"
+            shown = _format_table_name(path, name, made)
+            yield KeyChange("added", shown, path, None, name, made, unmade, _Place(made, path), new[i])
 
 
 def get_table_identifier(item: Table, number: int) -> str:

@@ -39,8 +39,8 @@ def list_dropped_entries(old: View, new: View, targets: Targets) -> list[Dropped
 def list_dropped_options(old: View, new: View) -> Iterator[DroppedObject]:
     """Yield the keys that only the old description sets, and that keep their values on the nodes."""
     for change in find_description_changes(old.description, new.description):
-        if change.kind == "changed" and _keeps_value(change.path, change.now, change.made, new.description):
-            name = name_path(change.path, old.description)
+        if change.kind == "changed" and _keeps_value(change.shown.path, change.now, change.made, new.description):
+            name = name_path(change.shown.path, change.shown.description)
             yield DroppedObject("option", name, name, "keeps-value", ())
 
 

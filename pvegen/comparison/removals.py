@@ -9,13 +9,13 @@ from collections.abc import Sequence
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.dropped import list_dropped_objects
+from pvegen.comparison.table_rules import find_diff_rules
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.model.description import Description
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit
-from pvegen.tables.firewall.plan import list_management_networks
 
 _STEP = "exclusive"
 
@@ -61,13 +61,10 @@ def _list_objects_dropped_by(
 
 
 def _only_drops(edit: Edit) -> bool:
-    """Returns whether an edit that drops objects adds and changes nothing. Dropping an [[acl]] may revoke roles."""
-    if edit.path == ("firewall", "management"):
-        old, new = (
-            list_management_networks(derive_cluster_settings(side.description)) for side in (edit.old, edit.new)
-        )
-        return set(new) <= set(old)
-    return edit.kind == "removed" and edit.path[0] != "acl"
+    """Returns whether an edit that drops objects adds and changes nothing."""
+    rule = find_diff_rules(edit.path).only_drops
+    answer = rule(edit) if rule else None
+    return edit.kind == "removed" if answer is None else answer
 
 
 def _makes_changes(step: ChangedStep, edit: Edit) -> bool:

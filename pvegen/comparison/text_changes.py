@@ -3,42 +3,28 @@
 from __future__ import annotations
 
 import difflib
-import json
-from collections.abc import Mapping
 from typing import Any
 
 from pvegen.comparison.key_changes import KeyChange
+from pvegen.comparison.table_rules import find_diff_rules
 from pvegen.comparison.variants import list_leaf_keys
 from pvegen.describe.model.source_file import SourceFile
-from pvegen.tables.files.model import File
 
 
 def list_changed_lines(change: KeyChange) -> list[str]:
     """Returns the hunks of a unified diff of the key's text, or of the texts in an added table."""
     if change.table is not None:
         values = [("", leaf.value) for leaf in list_leaf_keys(change.table) if _is_text(leaf.value, leaf.path[-1])]
-    elif change.path[::2] == ("file", "lines"):
-        return _diff_lines(_format_file_lines(change.was), _format_file_lines(change.now))
     elif is_summarized(change.was) or is_summarized(change.now):
         values = [(change.was, change.now)]
     else:
         values = []
     lines = [line for was, now in values for line in _diff_lines(_split_lines(was), _split_lines(now))]
-    return lines + (_diff_lines([], _list_file_actions(change.table)) if isinstance(change.table, File) else [])
-
-
-def _list_file_actions(file: File) -> list[str]:
-    """Returns the keys of a [[file]] that a reviewer must see although they are no content, in TOML."""
-    names = [name for name in ("link", "absent", "validate", "run") if getattr(file, name)]
-    return _format_file_lines(file.lines) + [f"{name} = {_format_value(getattr(file, name))}" for name in names]
-
-
-def _format_file_lines(lines: Mapping[str, str] | None) -> list[str]:
-    return [f"lines.{_format_value(start)} = {_format_value(line)}" for start, line in (lines or {}).items()]
-
-
-def _format_value(value: Any) -> str:
-    return json.dumps(value, ensure_ascii=False)
+    if format_lines := find_diff_rules(change.path).format_lines:
+        lines += _diff_lines(
+            format_lines(change.path, change.was), format_lines(change.path, change.table or change.now)
+        )
+    return lines
 
 
 def is_summarized(value: Any) -> bool:

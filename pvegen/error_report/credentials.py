@@ -7,12 +7,11 @@ from dataclasses import replace
 from functools import cache, lru_cache
 
 from pvegen.describe.diagnostics.unknown_keys import SECRET_KEYS
+from pvegen.describe.model.lookup import list_tables
 from pvegen.describe.model.spelling import spell_key
 from pvegen.document.source import Place
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
-from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.harmless import load_declaration
-from pvegen.tables.acme.model import AcmeAccount
 
 # The user and password in a URL, which may contain "/"; the query of a URL; a password among mount options.
 _INSIDE_VALUE = (r"://([^\s\"]{1,1000})@", r"://[^\s\"'?]{0,1000}\?([^\s\"']+)", r"\bpass(?:word)?2?=([^\"']+)")
@@ -27,8 +26,8 @@ def _list_webhook_keys() -> list[str]:
 @cache
 def _build_secret_key_pattern() -> str:
     """Return the regular expression for a key whose whole value may be a credential, with that value."""
-    keys = {*SECRET_KEYS, *AcmeAccount.SECRETS, *_list_webhook_keys()}
-    keys.update(key for kind in load_cluster_object_kinds().values() for key in kind.secret)
+    keys = {*SECRET_KEYS, *_list_webhook_keys()}
+    keys.update(key for _, kind, _ in list_tables() for key in getattr(kind, "SECRETS", ()))
     names = "|".join(spell_key(key).replace("_", "[-_]") for key in sorted(keys))
     return rf"(?i)(?:^|[\s{{,.])[\"']?(?:{names})[\"']?\s*[=:]{_REST}"
 

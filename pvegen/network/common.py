@@ -19,21 +19,6 @@ def format_resolv_conf(view: View) -> list[str]:
     return ["search " + " ".join(search)] + [f"nameserver {server}" for server in network.nameservers]
 
 
-def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
-    """Return the paths below /proc/sys that must be 1 so that the node routes for the guests on this bridge.
-
-    Guests with addresses in the node's own subnet also need proxy ARP (Proxmox VE manual, "Routed Configuration").
-    """
-    if not (interface.masquerade or interface.routed):
-        return []
-    found = ["net/ipv4/ip_forward"] if interface.address else []
-    if interface.routed and interface.address:
-        found.append(f"net/ipv4/conf/{node.main.name}/proxy_arp")
-    if interface.address6:
-        found.append("net/ipv6/conf/all/forwarding")
-    return found
-
-
 def list_masquerade_rules(node: NodeView, interface: Interface) -> list[tuple[str, str, str]]:
     """Return the iptables rules that masquerade the guests on this bridge, as (table, -A or -I, rule).
 

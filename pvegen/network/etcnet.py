@@ -6,8 +6,8 @@ import re
 from typing import Any
 
 from pvegen.describe.derivation.interface_view import Interface
-from pvegen.describe.derivation.views import NodeView
-from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
+from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
+from pvegen.network.common import list_masquerade_rules
 
 # The kernel's numbers for the bonding modes (Documentation/networking/bonding).
 BOND_MODES = {

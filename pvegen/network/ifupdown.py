@@ -8,8 +8,8 @@ from __future__ import annotations
 from ipaddress import ip_interface
 
 from pvegen.describe.derivation.interface_view import Interface
-from pvegen.describe.derivation.views import NodeView, View
-from pvegen.network.common import format_resolv_conf, list_forwarding_sysctls, list_masquerade_rules
+from pvegen.describe.derivation.views import NodeView, View, list_forwarding_sysctls
+from pvegen.network.common import format_resolv_conf, list_masquerade_rules
 
 
 def render_interfaces_file(view: View, node: NodeView, *, whole: bool = True) -> list[str]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.interface_view import Interface, InterfaceRoute
-from pvegen.describe.derivation.views import NodeView
-from pvegen.network.common import list_forwarding_sysctls, list_masquerade_rules
+from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
+from pvegen.network.common import list_masquerade_rules
 
 
 def list_expected_ip_commands(node: NodeView) -> list[str]:

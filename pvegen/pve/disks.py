@@ -30,6 +30,8 @@ _WORLDWIDE_NAME = re.compile(r"(?:wwn-(?:0x|eui\.)|nvme-eui\.|(?:scsi|dm-uuid-mp
 _SERIAL_NAME = re.compile(r"wwn-.+|nvme-uuid\..+|scsi-8.+|(?:ata-|nvme-|scsi-[1S]).+_.+")
 # Hypervisors number the disks of each VM in the same way.
 _VIRTUAL_MODEL = re.compile(r"QEMU|VMware|Virtual", re.IGNORECASE)
+POOL_KINDS = ("zfs", "lvmthin", "directory")
+"""The keys of a node that hold pools. The API's paths have the same names."""
 
 
 class DiskIdentity(NamedTuple):

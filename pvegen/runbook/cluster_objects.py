@@ -146,10 +146,3 @@ def _is_in_network(server: str, network: Any) -> bool:
         return ip_address(server) in network
     except ValueError:
         return False
-
-
-def list_storage_servers(view: View) -> Iterator[tuple[str, str]]:
-    """Yield the port and the address of each storage server."""
-    for storage in view.description.storage:
-        if found := get_storage_server(storage):
-            yield f"tcp {found[1]}", found[0]

@@ -17,10 +17,8 @@ from pvegen.runbook.ports import list_required_ports
 from pvegen.runbook.task import Task
 from pvegen.runbook.tree import build_interface_tree, format_interface_tree, list_node_networks, load_diagram_labels
 from pvegen.shell.render import RenderedScript, Renderer
-from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.tables.certificate import plan as certificate
-from pvegen.tables.disks.derivation import list_local_pools
-from pvegen.tables.qdevice import plan as qdevice
+from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 
 # The runtime's default for --confirm-within.
@@ -71,16 +69,20 @@ def build_runbook_values(
         "checksums": [(name, _split_checksum_into_groups(digest)) for name, digest in digests.items()],
         "ports": list_required_ports(view, target, renderer),
         "cluster_objects": cluster_objects.list_cluster_objects(view),
-        "certificate_nodes": [node.name for node in order if node.node.custom_certificate],
-        "acme_domains": {node.name: domains for node in order if (domains := list_acme_domains(node.node))},
         "storages": bool(view.description.storage),
-        "local_pools": {node.name: pools for node in order if (pools := list_local_pools(view, node))},
-        "ceph": {script.node: step.values for script in scripts for step in script.steps if step.name == "ceph"},
-        "device": qdevice.plan_qdevice_step(view),
+        "tables": _collect_table_values(view, scripts),
         "sample_tasks": _pick_one_task_per_kind([task for node in nodes for task in node["tasks"]]),
         "message": ScriptMessages(renderer, placeholders),
         "first": first_script,
     }
+
+
+def _collect_table_values(view: View, scripts: list[Script]) -> dict[str, Any]:
+    values: dict[str, Any] = {}
+    for table in view.tables:
+        if build_values := load_declaration(table).runbook.build_values:
+            values |= build_values(view, scripts)
+    return values
 
 
 def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> dict[str, str]:

@@ -9,8 +9,10 @@ from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
+from pvegen.tables.diff_rules import DiffRules
 from pvegen.tables.keys import Stage, TableKeys
 from pvegen.tables.pull_rules import PullRules
+from pvegen.tables.runbook_parts import RunbookParts
 from pvegen.targets import Target
 
 if TYPE_CHECKING:  # a build without tables does not load these
@@ -79,6 +81,8 @@ class Declaration(NamedTuple):
     planners: tuple[Planner, ...] = ()
     secrets: Secrets | None = None
     assess_risk: Callable[[Edit], list[ChangedStep] | None] | None = None
+    diff: DiffRules = DiffRules()
+    runbook: RunbookParts = RunbookParts()
     list_dropped: Callable[[View, View], Iterable[DroppedObject]] | None = None
     list_objects: Callable[[View], Iterable[str]] | None = None
     probes: tuple[Probe, ...] = ()

@@ -28,6 +28,7 @@ from pvegen.describe.model.description import Description
 from pvegen.messages import catalogue
 from pvegen.shell.steps import load_step_metadata
 from pvegen.tables.access.model import Realm
+from pvegen.tables.access.permissions import list_holders
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.tables.storage.model import Storage
 
@@ -153,7 +154,7 @@ def check_changed_keys_are_reported(
             report = format_comparison(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
             identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group", "dev")
-            identifiers += ("path",) * (table == "File")
+            identifiers += ("path",) * (table in ("File", "Acl"))
             is_sdn_id = leaf.path[0] == "sdn" and leaf.path[-1] == leaf.path[1]
             if (leaf.path[-1] in identifiers or is_sdn_id) and table not in ("Cluster",):
                 # Changing the key that identifies a table makes it a different table.
@@ -161,8 +162,15 @@ def check_changed_keys_are_reported(
                 # A renamed node keeps its address, so it is still the same node.
                 wanted = {"renamed"} if (table, leaf.path[-1]) == ("Node", "name") else {"added", "removed"}
                 assert wanted <= kinds or key, (leaf.path, report)
+            elif table == "Acl" and leaf.path[-1] in ("groups", "users", "tokens"):
+                # Each holder has a permission of its own.
+                was, now = (set(list_holders(one.description.acl[int(leaf.path[1])])) for one in (rich, view))
+                assert {(one.kind, one.name.rpartition(":")[2]) for one in comparison.changes} == {
+                    ("added" if holder in now else "removed", holder) for holder in was ^ now
+                }
             else:
-                assert len(key) == 1 and key[0].kind == "changed", (leaf.path, report)
+                count = len(list_holders(rich.description.acl[int(leaf.path[1])])) if table == "Acl" else 1
+                assert [one.kind for one in key] == ["changed"] * count, (leaf.path, report)
                 assert f"{key[0].name}: " in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}

@@ -10,6 +10,8 @@ from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
 from scripts.support import PLAIN, load_view
 
+from pvegen.comparison.defaults import drop_legacy_defaults
+
 ADMINS = '[[group]]\nname = "admins"\n[[acl]]\npath = "/"\ngroups = ["admins"]\nroles = ["Administrator"]\n'
 ANNA = '[[user]]\nname = "anna@pam"\n'
 MEMBER = ANNA + 'groups = ["admins"]\n'
@@ -32,6 +34,40 @@ EXCLUSIVE = '[exclusive]\ntables = ["user", "acl"]\n'
 def test_diff_says_who_gets_and_loses_a_role(old: str, new: str, expected: list[str]) -> None:
     changes = compare_views(load_view(PLAIN + old), load_view(PLAIN + new)).permissions
     assert [f"{fate} {grant.holder} {grant.role}" for fate, grant in changes] == expected
+
+
+def describe_permissions(entries: str) -> str:
+    """Converts "GROUPS:ROLES ..." to [[acl]] tables. A final "!" turns propagation off."""
+    text = PLAIN + '[[group]]\nname = "a"\n[[group]]\nname = "b"\n[[group]]\nname = "c"\n'
+    for entry in entries.split():
+        groups, roles = (part.split(",") for part in entry.removesuffix("!").split(":"))
+        text += f'[[acl]]\npath = "/"\ngroups = {groups}\nroles = {roles}\n' + "propagate = false\n" * entry.endswith(
+            "!"
+        )
+    return text
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("a:PVEAuditor b:PVEAdmin", "b:PVEAdmin a:PVEAuditor", []),
+        ("a:PVEAuditor a,b:PVEAdmin", "a:PVEAdmin,PVEAuditor b:PVEAdmin", []),
+        ("a:PVEAuditor b:PVEAdmin", "b:PVEAdmin c:PVEAuditor", ["removed acl[/ a] @a", "added acl[/ c] @c"]),
+        ("a:PVEAuditor", "a,b:PVEAuditor", ["added acl[/ b] @b"]),
+        ("a,b:PVEAuditor", "b:PVEAdmin a:PVEAuditor", ["changed acl[1].roles @b, roles"]),
+        ("a:PVEAuditor a:PVEAdmin!", "a:PVEAdmin!", ["removed acl[/ a PVEAuditor] @a"]),
+        ("a:PVEAuditor a:PVEAdmin!", "a:PVEAuditor,PVEAdmin", ["changed acl[2].propagate @a, propagate"]),
+    ],
+)
+def test_permissions_are_matched_by_path_holder_and_role(old: str, new: str, expected: list[str]) -> None:
+    changes = compare_views(load_view(describe_permissions(old)), load_view(describe_permissions(new))).changes
+    assert [f"{one.kind} {one.key} {one.name.removeprefix('acl//:')}" for one in changes if one.key] == expected
+
+
+def test_the_recorded_default_of_0_2_0_is_dropped_from_all_permissions_of_a_holder() -> None:
+    text = describe_permissions("a:PVEAuditor a:PVEAdmin")
+    recorded = load_view(text.replace("[[acl]]\n", "[[acl]]\npropagate = true\n"))
+    assert [acl.propagate for acl in drop_legacy_defaults(recorded, load_view(text)).description.acl] == [None, None]
 
 
 def test_objects_have_the_names_of_plans_and_json_keeps_its_keys() -> None:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.ceph import risks as ceph
-from pvegen.tables.disks import risks as disks
+from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.tables.edit import ChangedStep, Edit
 
 _MEMBERSHIP_STEPS = ("create", "join")
@@ -12,9 +11,8 @@ _MEMBERSHIP_STEPS = ("create", "join")
 def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for an edit of [[node]]."""
     if edit.kind == "added" and len(edit.path) == 2:
-        steps = _assess_new_members(edit) + ceph.list_ceph_steps(edit, ("ceph_disks",), "", [edit.now])
-        formats = disks.has_local_pools(edit.new.scripts[edit.now])
-        return [*steps, ChangedStep(edit.now, disks.STEP, "formats")] if formats else steps
+        rules = [one.assess_new_node for one in list_diff_rules() if one.assess_new_node]
+        return _assess_new_members(edit) + [step for rule in rules for step in rule(edit)]
     if edit.path[2:] in (("address",), ("hosts_address",)):
         # The node's address is part of the corosync configuration.
         node = edit.old.description.node[int(edit.path[1])].name

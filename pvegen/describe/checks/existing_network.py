@@ -9,7 +9,6 @@ from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.describe.derivation.views import NodeView
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.tables.install.derivation import has_install_settings
 
 
 def check_nodes_without_nic(context: CheckContext) -> None:
@@ -43,9 +42,9 @@ def _iter_main_bridge_settings(context: CheckContext, node: NodeView) -> Iterato
                 yield key, path
     if node.node.address == "keep":
         yield 'address = "keep"', (*node.path, "address")
-    if has_install_settings(description.install):
+    if description.install and description.install.list_explicit_keys():
         yield "[install]", ("install",)
-    if has_install_settings(node.node.install):
+    if node.node.install and node.node.install.list_explicit_keys():
         yield "[node.install]", (*node.path, "install")
     for route in node.main.ways:
         yield f"The route to {route.to}", (*route.path, "via")

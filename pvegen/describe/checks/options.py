@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.cluster_objects import list_object_ids
 from pvegen.document.source import Path
 from pvegen.pve.options import Option, load_options
 from pvegen.pve.storage import OWN
-from pvegen.tables.disks.derivation import find_pool_storages
 
 
 def check_declared_options(context: CheckContext) -> None:
@@ -31,6 +31,6 @@ def _check_option(context: CheckContext, here: Path, table: Any, key: str, optio
     if value in option.only and table.type in option.types and table.type not in option.only[value]:
         context.report("value_of_other_storage_type", path, value=value, type=table.type, types=option.only[value])
     if option.kind == "storage" and context.is_valid(("storage",)):
-        described = {*OWN, *(storage.id for storage in context.description.storage), *find_pool_storages(context.view)}
+        described = {*OWN, *list_object_ids(context.view, "storage")}
         if value not in described:
             context.report_undescribed_object(path, "storage", value)

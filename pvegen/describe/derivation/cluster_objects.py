@@ -29,7 +29,7 @@ def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
         yield from (ClusterObject(kind, f"sync-{name.replace('.', '-')}", {"realm": name}) for name in realms)
         return
     if collection is None:
-        yield from (ClusterObject(kind, name) for name in _list_ids(view, kind.name))
+        yield from (ClusterObject(kind, name) for name in list_object_ids(view, kind.name))
         return
     for table in list_described_objects(view.description, kind.name):
         name = get_object_name(collection, table, view.description)
@@ -40,7 +40,8 @@ def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
             yield ClusterObject(kind, name, {"vnet": table.vnet} if collection.type == "subnet" else {})
 
 
-def _list_ids(view: View, kind: str) -> list[str]:
+def list_object_ids(view: View, kind: str) -> list[str]:
+    """Return the IDs of the described storages, backup jobs, or access objects of one kind."""
     description = view.description
     if kind == "acl":
         return [

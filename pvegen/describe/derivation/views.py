@@ -197,3 +197,18 @@ def _derive_node_corosync_links(description: Description, numbers: list[int], vi
         for address in find_addresses_in_network(view, link.network)[:1]:
             links.append(Link(number, address, link.priority))
     return sorted(links, key=lambda link: link.number)
+
+
+def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
+    """Return the paths below /proc/sys that must be 1 so that the node routes for the guests on this bridge.
+
+    Guests with addresses in the node's own subnet also need proxy ARP (Proxmox VE manual, "Routed Configuration").
+    """
+    if not (interface.masquerade or interface.routed):
+        return []
+    found = ["net/ipv4/ip_forward"] if interface.address else []
+    if interface.routed and interface.address:
+        found.append(f"net/ipv4/conf/{node.main.name}/proxy_arp")
+    if interface.address6:
+        found.append("net/ipv6/conf/all/forwarding")
+    return found

@@ -15,8 +15,8 @@ from pvegen.describe.model.declarations import Table
 from pvegen.document.source import Path
 from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue
+from pvegen.pve.disks import POOL_KINDS
 from pvegen.tables.acme.derivation import list_acme_domains
-from pvegen.tables.disks.derivation import POOL_KINDS
 from pvegen.targets import Targets, get_builtin_targets
 
 

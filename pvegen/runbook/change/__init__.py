@@ -13,11 +13,11 @@ from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.runbook.change.acme import list_acme_commands
-from pvegen.runbook.change.certificates import list_new_certificates
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.renderer import PageRenderer
+from pvegen.tables import TABLES
+from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "CHANGE.md", "change.html"
@@ -67,11 +67,13 @@ def render_change_runbook(
             for one in dropped
             if one.fate == "stays" and one.command and not has_removal_step(one)
         ],
-        "acme_commands": list(list_acme_commands(old, new)),
-        "new_certificates": list_new_certificates(old, new, [p.facts["node"] for p in found if p.kind == "comes"]),
         "first": new.nodes[0].name,
         "network_steps": network_steps,
     }
+    joining = [part.facts["node"] for part in found if part.kind == "comes"]
+    for table in TABLES:
+        if build_values := load_declaration(table).runbook.build_change_values:
+            values |= build_values(old, new, joining)
     page_renderer = PageRenderer(_TEMPLATE)
     files = {MARKDOWN: page_renderer.render_markdown(values), HTML: page_renderer.render_html(values)}
     if all_steps := [step for one in steps_by_part.values() for step in one]:

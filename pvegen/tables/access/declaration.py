@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.access import checks, plan, probe, pull
+from pvegen.tables.access import checks, diff, plan, probe, pull
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -11,4 +11,5 @@ DECLARATION = Declaration(
     secrets=Secrets("objects", plan.list_access_secrets),
     probes=(Probe("access", probe.import_table, shell_file=None, stage="objects"),),
     pull_rules=pull.AccessRules(),
+    diff=diff.RULES,
 )

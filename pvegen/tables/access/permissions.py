@@ -2,30 +2,10 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
 from pvegen.describe.model.description import Description
 from pvegen.pve.text import escape_non_ascii
 from pvegen.tables.access.model import Acl
-
-
-class Grant(NamedTuple):
-    """A role on a path. `holder` is a user, a token or "@GROUP". A user may have it through `group`."""
-
-    holder: str
-    role: str
-    path: str
-    group: str = ""
-
-
-class PermissionChange(NamedTuple):
-    """A grant that only one of two descriptions has.
-
-    `fate` is "gets", "loses", or "keeps" if it is no longer described but no script takes it away.
-    """
-
-    fate: str
-    grant: Grant
+from pvegen.tables.diff_rules import Grant, PermissionChange
 
 
 def list_holders(acl: Acl) -> list[str]:

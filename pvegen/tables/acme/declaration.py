@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.acme import checks, plan, probe, pull, risks
+from pvegen.tables.acme import checks, plan, probe, pull, risks, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -12,4 +12,5 @@ DECLARATION = Declaration(
     assess_risk=risks.assess,
     probes=(Probe("acme", probe.import_table, shell_file=None, stage="nodes"),),
     pull_rules=pull.AcmeRules(),
+    runbook=runbook.PARTS,
 )

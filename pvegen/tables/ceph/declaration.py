@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from pvegen.tables.ceph import checks, plan, probe, risks
+from pvegen.tables.ceph import checks, plan, probe, risks, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe
+from pvegen.tables.diff_rules import DiffRules
 
 DECLARATION = Declaration(
     checks=(checks.check_ceph,),
     planners=(Planner("cluster", plan.plan_ceph_steps),),
     assess_risk=risks.assess,
     probes=(Probe("ceph", probe.import_table),),
+    diff=DiffRules(assess_new_node=risks.assess_new_node, data_risks=risks.DATA_RISKS),
+    runbook=runbook.PARTS,
 )

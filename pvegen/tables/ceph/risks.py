@@ -23,10 +23,15 @@ def assess(edit: Edit) -> list[ChangedStep]:
     else:
         nodes = [edit.old.description.node[int(edit.path[1])].name]
     name = _find_table_name(edit.path, edit.now, edit.old.description.ceph)
-    return [step for step in edit.steps if step.step != STEP] + list_ceph_steps(edit, edit.path, name, nodes)
+    return [step for step in edit.steps if step.step != STEP] + _list_ceph_steps(edit, edit.path, name, nodes)
 
 
-def list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> list[ChangedStep]:
+def assess_new_node(edit: Edit) -> list[ChangedStep]:
+    """Returns the steps for the Ceph disks of an added node."""
+    return _list_ceph_steps(edit, ("ceph_disks",), "", [edit.now])
+
+
+def _list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> list[ChangedStep]:
     """Returns the script steps that the Ceph setting at `path` affects on these nodes.
 
     It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.tables.certificate import checks, plan, probe
+from pvegen.tables.certificate import checks, plan, probe, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
 
 DECLARATION = Declaration(
@@ -10,4 +10,5 @@ DECLARATION = Declaration(
     planners=(Planner("joined", plan.plan_certificate_step),),
     secrets=Secrets("certificate", plan.list_certificate_secrets),
     probes=(Probe("certificate", probe.import_table),),
+    runbook=runbook.PARTS,
 )

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.disks import checks, plan, probe, risks
+from pvegen.tables.diff_rules import DiffRules
+from pvegen.tables.disks import checks, plan, probe, risks, runbook
 
 DECLARATION = Declaration(
     checks=(checks.check_local_disks,),
     planners=(Planner("host", plan.plan_disks_step),),
     assess_risk=risks.assess,
     probes=(Probe("disks", probe.import_table),),
+    diff=DiffRules(assess_new_node=risks.assess_new_node),
+    runbook=runbook.PARTS,
 )

@@ -6,11 +6,8 @@ from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.document.source import Path
-from pvegen.pve.disks import PoolStorage, describe_pool_storage, is_storage_on_pool
+from pvegen.pve.disks import POOL_KINDS, PoolStorage, describe_pool_storage, is_storage_on_pool
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
-
-POOL_KINDS = ("zfs", "lvmthin", "directory")
-"""The keys of a node that hold pools. The API's paths have the same names."""
 
 
 class LocalPool(NamedTuple):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pvegen.script import Script
 from pvegen.tables.edit import ChangedStep, Edit
 
 STEP = "disks"
@@ -19,6 +18,7 @@ def assess(edit: Edit) -> list[ChangedStep]:
     return edit.set_risk(risk, lambda step: step.step == STEP)
 
 
-def has_local_pools(script: Script) -> bool:
-    """Returns whether a node's script creates pools on the node's own disks."""
-    return any(step.name == STEP and step.values["pools"] for step in script.steps)
+def assess_new_node(edit: Edit) -> list[ChangedStep]:
+    """Returns the step of an added node, if it creates pools on the node's own disks."""
+    has_pools = any(step.name == STEP and step.values["pools"] for step in edit.new.scripts[edit.now].steps)
+    return [ChangedStep(edit.now, STEP, "formats")] if has_pools else []

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Secrets
-from pvegen.tables.files import checks, content_checks, content_warnings, plan, risks, user_directories
+from pvegen.tables.diff_rules import DiffRules
+from pvegen.tables.files import checks, content_checks, content_warnings, diff, plan, risks, user_directories
 
 DECLARATION = Declaration(
     checks=(
@@ -18,4 +19,5 @@ DECLARATION = Declaration(
     ),
     secrets=Secrets("files", plan.list_file_secrets),
     assess_risk=risks.assess,
+    diff=DiffRules(format_lines=diff.format_lines),
 )

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.firewall import checks, dropped, objects, plan, probe, pull, risks
+from pvegen.tables.diff_rules import DiffRules
+from pvegen.tables.firewall import checks, dropped, lines, model, objects, plan, probe, pull, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_firewall,),
@@ -14,4 +15,5 @@ DECLARATION = Declaration(
     # The rules for the cluster's own traffic depend on most other tables.
     probes=(Probe("firewall", probe.import_table, shell_file=None, stage="validated"),),
     pull_rules=pull.FirewallRules(),
+    diff=DiffRules(name_entry={model.FirewallRule: lines.format_rule}, only_drops=risks.only_drops),
 )

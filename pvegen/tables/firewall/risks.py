@@ -1,8 +1,10 @@
-"""The risk of changing `enable` in [firewall]."""
+"""The risks of changing `enable` and `management` in [firewall]."""
 
 from __future__ import annotations
 
+from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.tables.edit import ChangedStep, Edit
+from pvegen.tables.firewall.plan import list_management_networks
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
@@ -11,3 +13,11 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     if is_enable and edit.was is False and edit.now is None and edit.new.description.firewall.management:
         return edit.steps
     return None
+
+
+def only_drops(edit: Edit) -> bool | None:
+    """Returns whether an edit of `management` adds no network."""
+    if edit.path != ("firewall", "management"):
+        return None
+    old, new = (list_management_networks(derive_cluster_settings(side.description)) for side in (edit.old, edit.new))
+    return set(new) <= set(old)

@@ -6,10 +6,9 @@ import re
 from itertools import combinations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.describe.derivation.views import NodeView
+from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.network.common import list_forwarding_sysctls
 from pvegen.tables.kernel.derivation import (
     KernelSettings,
     are_parameters_contradictory,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
-from pvegen.tables.storage import checks, plan, probe, pull, risks
+from pvegen.tables.storage import checks, plan, probe, pull, risks, runbook
 
 DECLARATION = Declaration(
     checks=(checks.check_storages,),
@@ -12,4 +12,5 @@ DECLARATION = Declaration(
     assess_risk=risks.assess,
     probes=(Probe("storage", probe.import_table, shell_file=None, stage="objects"),),
     pull_rules=pull.StorageRules(),
+    runbook=runbook.PARTS,
 )

@@ -1,0 +1,49 @@
+"""The runbooks' data for [acme]."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import Any
+from urllib.parse import urlsplit
+
+from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
+from pvegen.pve.acme import HTTP_PORT
+from pvegen.script import Script
+from pvegen.tables.acme.derivation import format_credentials_command, list_acme_domains, uses_http_challenge
+from pvegen.tables.runbook_parts import Port, RunbookParts
+
+
+def _list_ports(view: View) -> list[Port]:
+    """Return the ports of the ACME servers, and the port on which they validate the http-01 challenge."""
+    servers = [urlsplit(one.directory) for one in view.description.acme.account if one.directory]
+    found = list(dict.fromkeys(Port("out", "acme", f"tcp {url.port or 443}", url.hostname or "") for url in servers))
+    if uses_http_challenge(view.description):
+        found.append(Port("acme", "acme_challenge", f"tcp {HTTP_PORT}"))
+    return found
+
+
+def _list_change_commands(old: View, new: View) -> Iterator[tuple[str, str, str]]:
+    """Yields (kind, node, command) for the time after the scripts. The kind selects a text in the template."""
+    first = new.nodes[0].name
+    known = {(plugin.id, plugin.api) for plugin in old.description.acme.plugin}
+    plugins = [plugin.id for plugin in new.description.acme.plugin if (plugin.id, plugin.api) not in known]
+    yield from (("credentials", first, format_credentials_command(first, plugin)) for plugin in plugins)
+    had_custom = {node.name for node in old.description.node if node.custom_certificate}
+    for node in new.description.node:
+        replaces_custom = node.name in had_custom and list_acme_domains(node)
+        if replaces_custom:
+            yield "delete", node.name, "pvenode cert delete 1"
+        if replaces_custom or any(entry.plugin in plugins for entry in node.acmedomain):
+            yield "order", node.name, f"sh {node.name}.sh apply --only acme-certificate"
+
+
+def _build_values(view: View, scripts: Sequence[Script]) -> dict[str, Any]:
+    order = sort_nodes_in_run_order(view.nodes)
+    return {"acme_domains": {node.name: domains for node in order if (domains := list_acme_domains(node.node))}}
+
+
+def _build_change_values(old: View, new: View, joining: Collection[str]) -> dict[str, Any]:
+    return {"acme_commands": list(_list_change_commands(old, new))}
+
+
+PARTS = RunbookParts(list_ports=_list_ports, build_values=_build_values, build_change_values=_build_change_values)

@@ -1,0 +1,15 @@
+"""The runbooks' data for [[storage]]."""
+
+from __future__ import annotations
+
+from pvegen.describe.derivation.views import View
+from pvegen.tables.runbook_parts import Port, RunbookParts
+from pvegen.tables.storage.derivation import get_storage_server
+
+
+def _list_ports(view: View) -> list[Port]:
+    servers = dict.fromkeys(filter(None, map(get_storage_server, view.description.storage)))
+    return [Port("out", "storage", f"tcp {port}", host) for host, port in servers]
+
+
+PARTS = RunbookParts(list_ports=_list_ports)
