@@ -16,8 +16,14 @@ from pvegen.describe.writing.starter import ANSWERS, InitAnswers, format_file_ar
 from pvegen.messages import catalogue, errors
 
 _SCHEMA = "description.schema.json"
-# The line that each of git's files needs, by the key of its messages.
-_GIT_LINES = {"attributes": "dist/** text eol=lf", "ignore": "receipts/"}
+# The lines that each of git's files needs, by the keys of their messages.
+_GIT_LINES = {
+    "attributes": {
+        "add_attributes": "dist/** text eol=lf",
+        "add_generated": f"{_SCHEMA} linguist-generated gitlab-generated",
+    },
+    "ignore": {"add_ignore": "receipts/"},
+}
 
 _format = partial(catalogue.format_message, "init")
 
@@ -129,11 +135,13 @@ def _create_schema(path: Path) -> None:
 
 
 def _create_git_files(folder: Path) -> None:
-    """Creates .gitattributes and .gitignore. For an existing one, it only prints the line that is missing."""
-    for key, line in _GIT_LINES.items():
+    """Creates .gitattributes and .gitignore. For an existing one, it only prints the lines that are missing."""
+    for key, lines in _GIT_LINES.items():
         path = folder / f".git{key}"
         if not os.path.lexists(path):
-            _create_new_file(path, f"{line}\n")
+            _create_new_file(path, "".join(f"{line}\n" for line in lines.values()))
             print(_format(key, path=path))
-        elif line.rstrip("/") not in path.read_text("utf-8", errors="replace"):
-            print(_format(f"add_{key}", path=path, line=line))
+            continue
+        for message, line in lines.items():
+            if line.rstrip("/") not in path.read_text("utf-8", errors="replace"):
+                print(_format(message, path=path, line=line))

@@ -105,7 +105,7 @@ def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) 
     assert run_init() == 1
     assert "was not changed" in capsys.readouterr().err
     assert run_init("other.toml") == 0
-    assert capsys.readouterr().out.count("Add this line") == 2
+    assert capsys.readouterr().out.count("Add this line") == 3
     assert Path("cluster.toml").read_text() == "mine" and {name: Path(name).read_text() for name in kept} == kept
     os.symlink("nowhere", "link.toml")
     assert run_init("link.toml") == 1
@@ -145,6 +145,17 @@ def test_gitattributes_keeps_unix_line_endings_in_built_files() -> None:
     Path("dist/a.sh").unlink()
     subprocess.run([*git, "checkout", "-q", "."], check=True)
     assert Path("dist/a.sh").read_bytes() == b"a\n"
+
+
+@pytest.mark.parametrize("folder", [".", "site"])
+def test_only_the_schema_is_marked_as_generated(folder: str) -> None:
+    assert run_init(f"{folder}/cluster.toml") == 0
+    subprocess.run(["git", "init", "-q"], check=True)
+    command = ["git", "-C", folder, "check-attr", "--all", "cluster.toml", "description.schema.json"]
+    assert sorted(subprocess.check_output(command, text=True).splitlines()) == [
+        "description.schema.json: gitlab-generated: set",
+        "description.schema.json: linguist-generated: set",
+    ]
 
 
 def test_the_time_zone_of_the_workstation_is_not_written(
