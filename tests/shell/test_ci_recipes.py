@@ -8,11 +8,11 @@ import os
 import subprocess
 import sys
 from pathlib import Path
-from typing import Any
 
 import pytest
 import yaml
 from helpers import workstation
+from helpers.ci_recipes import read_yaml_blocks
 from pydantic import ValidationError
 from pydantic_sarif.model import StaticAnalysisResultsFormatSarifVersion210JsonSchema as Sarif
 
@@ -20,12 +20,6 @@ pytestmark = pytest.mark.not_quick
 
 HOOKS = workstation.ROOT / ".pre-commit-hooks.yaml"
 EXAMPLE = (workstation.ROOT / "examples" / "mypve.toml").read_text("utf-8")
-
-
-def read_yaml_blocks() -> list[dict[str, Any]]:
-    """Returns the YAML blocks of docs/workflow.md in their order: pre-commit, GitHub, GitLab."""
-    parts = (workstation.ROOT / "docs" / "workflow.md").read_text("utf-8").split("```yaml\n")[1:]
-    return [yaml.safe_load(part.split("```")[0]) for part in parts]
 
 
 class Repository:
@@ -75,9 +69,9 @@ def repository(tmp_path: Path) -> Repository:
 
 
 def list_recipe_commands(recipe: str) -> list[str]:
-    """Returns the commands of a recipe."""
+    """Returns the commands of a recipe that always run."""
     _, github, gitlab = read_yaml_blocks()
-    steps = github["jobs"]["review"]["steps"]
+    steps = [step for step in github["jobs"]["review"]["steps"] if "if" not in step]
     return [step["run"] for step in steps if "run" in step] if recipe == "github" else gitlab["cluster"]["script"]
 
 
@@ -86,10 +80,15 @@ def list_recipe_commands(recipe: str) -> list[str]:
 def test_a_ci_recipe_reports_the_changes_and_a_stale_dist(repository: Repository, recipe: str) -> None:
     repository.change("10.0.0.252/24", "10.0.0.62/24")
     *before, last = list_recipe_commands(recipe)
-    for line in before:
-        repository.run(line)
+    # A colleague's later change on the target branch is no part of this request.
+    repository.run(
+        "sed -i s/10.0.0.251/10.0.0.63/ cluster.toml && git commit -qam later", repository.place.with_name("origin")
+    )
+    repository.run("git fetch -q")
+    repository.run("\n".join(before))
     output = (repository.summary if recipe == "github" else repository.place / "review.md").read_text("utf-8")
     assert 'node\\[pve2\\].address: "10.0.0.252/24" → "10.0.0.62/24"' in output
+    assert "10.0.0.63" not in output
     assert last == "pvegen build --check cluster.toml"
     assert "dist/mypve/pve2.sh: differs from what would be built now" in repository.run(last, status=4)
     repository.run("pvegen build --no-lint")
