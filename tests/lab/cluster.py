@@ -18,6 +18,7 @@ from scripts import support
 from scripts.nodes import PASSWORD, Nodes, get_root_key, is_quorate, read_members
 
 from . import addressing, container, real, rootfs, system
+from .installer import build_installer_files
 from .node import Node
 
 # As the Proxmox VE installer writes it. pmxcfs does not start unless the host name resolves to an address of the node.
@@ -165,6 +166,8 @@ class Lab(Nodes):
                 servers = self._view.description.network.nameservers or [gateway or view.base.gateway6 or "127.0.0.1"]
                 files |= _render_name_files(view, servers)
                 files |= allow_root_password(base) if self._password_login else {}
+            if root := real.find_root():
+                files |= build_installer_files(root, view.fqdn, nics)
             system.write_files(own, files)
         self.node[name] = node
         self._stack.callback(node.discard)

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import TracebackType
 
-from sandbox import failure_summary, keys, network
+from sandbox import failure_summary, iso, keys, network
 
 from .base import get_base_root
 from .boot_layouts import BOOT_FILES, BOOT_SOURCES
@@ -43,7 +43,8 @@ class Sandbox(Machine):
 
     system: a folder in systems/ ("alt-p8", "pve-9"), or one of its variants ("alt-p11:9.1", "pve-9:iso-lvm").
     nics: {name: addresses with prefix length}. The first NIC's addresses are written to the system's own network
-    configuration, which brings them up at boot. An empty list is an unconfigured NIC.
+    configuration, which brings them up at boot. An empty list is an unconfigured NIC. The default is eth0, or nic0 and
+    nic1 on the ISO variants of pve-9.
     switch: the switch for the NICs. By default the node gets its own, which answers on GATEWAY.
     gateway: the configured default route, or None for no route.
     root_password: root's password. None locks the account.
@@ -82,7 +83,8 @@ class Sandbox(Machine):
     ) -> None:
         self.system = load_system(system)
         self.hostname = hostname
-        self.nics = {name: list(addresses) for name, addresses in (nics or {"eth0": ["10.0.0.251/24"]}).items()}
+        nics = nics or self.system.build_default_nics("10.0.0.251/24")
+        self.nics = {name: list(addresses) for name, addresses in nics.items()}
         self.gateway = gateway
         self._own_switch = switch is None
         self.switch = switch or Switch(*([f"{gateway}/24"] if gateway else []))
@@ -335,6 +337,9 @@ class Sandbox(Machine):
         if self.system.hosts:
             extra["/etc/hosts"] = (self._format_hosts().encode(), 0o644)
         extra |= {path: (text.encode(), 0o644) for path, text in network.build_files(self).items()}
+        if self.system.nics == iso.PINNED_NICS:
+            links = iso.build_link_files(self.hostname, self.nics)
+            extra |= {path: (text.encode(), 0o644) for path, text in links.items()}
         extra |= {f"{self.system.settings['ssh-dir']}/{name}": file for name, file in self._key.files.items()}
         for path, content in self._files.items():
             plain = content.encode() if isinstance(content, str) else content

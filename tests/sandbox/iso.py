@@ -6,7 +6,7 @@ extract_data in pve-installer's Proxmox/Install.pm. Repositories have example ad
 
 import re
 import sqlite3
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import closing
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from .base import get_base_root
 from .boot_layouts import build_layout_files
 from .machine import Machine
+from .switch import derive_mac
 
 if TYPE_CHECKING:
     from .systems import System
@@ -21,9 +22,12 @@ if TYPE_CHECKING:
 VARIANTS = {"iso-lvm": "grub", "iso-zfs-uefi": "systemd-boot", "iso-zfs-bios": "grub-on-esps"}
 """{variant: its layout in `boot_layouts`}"""
 SUITES = {"pve-8": "bookworm", "pve-9": "trixie"}
+PINNED_NICS = ("nic0", "nic1")
+"""The NIC names that the interactive installers assign from 9.1 on."""
 SUDO_FILES = ("/usr/bin/sudo", "/usr/sbin/visudo", "/etc/sudoers", "/etc/sudoers.d/README")
 
-# Proxmox/Install/StorageConfig.pm: get_lvm_thin_config and get_zfs_config
+# Proxmox/Install/StorageConfig.pm: get_local_config, get_lvm_thin_config and get_zfs_config
+LOCAL_ONLY = "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup,rootdir,images,import\n"
 _LOCAL = "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup,import\n\n"
 _LOCAL_LVM = "lvmthin: local-lvm\n\tthinpool data\n\tvgname pve\n\tcontent rootdir,images\n"
 _LOCAL_ZFS = "zfspool: local-zfs\n\tpool rpool/data\n\tsparse\n\tcontent images,rootdir\n"
@@ -56,19 +60,22 @@ def add_iso_layout(system: "System", variant: str) -> "System":
     sshd_config = system.own_files["/etc/ssh/sshd_config"].read_text()
     texts = {
         **_FILES,
-        **_build_apt_sources(target),
+        **build_apt_sources(target),
         "/etc/ssh/sshd_config": re.sub(r"(?m)^#?PermitRootLogin.*", "PermitRootLogin yes", sshd_config),
     }
+    if target == "pve-9":
+        texts |= _adapt_ifupdown2()
     files = {path: (text.encode(), 0o644) for path, text in texts.items()}
     files |= build_layout_files(VARIANTS[variant], [system.settings["kernel"]])
     any_keyring = (get_base_root() / "usr/share/keyrings/debian-archive-keyring.gpg").read_bytes()
     files["/usr/share/keyrings/proxmox-archive-keyring.gpg"] = (any_keyring, 0o644)
-    files["/var/lib/pve-cluster/config.db"] = (_build_database(_build_cluster_files(variant)), 0o600)
+    files |= build_cluster_database(_LOCAL + (_LOCAL_ZFS if "zfs" in variant else _LOCAL_LVM))
     return replace(
         system,
         name=f"{target}:{variant}",
         mocks=(*system.mocks, "iso"),
         generated=files,
+        nics=PINNED_NICS if target == "pve-9" else system.nics,
         absent=(
             *system.absent,
             "/usr/bin/sudo",
@@ -83,6 +90,24 @@ def add_iso_layout(system: "System", variant: str) -> "System":
     )
 
 
+def _adapt_ifupdown2() -> dict[str, str]:
+    """Returns {path: text} of the module that makes Debian's ifupdown2 check bridge-fd as 3.3.0 does."""
+    path = "usr/share/ifupdown2/addons/bridge.py"
+    module = (get_base_root() / path).read_text()
+    return {f"/{path}": re.sub(r'("bridge-fd": \{[^}]*"validrange": \[)"0"', r'\1"2"', module)}
+
+
+def build_link_files(node: str, nics: Iterable[str]) -> dict[str, str]:
+    """Returns {path: text} for those NICs of a node that have a pinned name (get_pin_link_file_content)."""
+    return {
+        f"/usr/local/lib/systemd/network/50-pmx-{nic}.link": (
+            f"[Match]\nMACAddress={derive_mac(node, nic)}\nType=ether\n\n[Link]\nName={nic}\n"
+        )
+        for nic in nics
+        if re.fullmatch(r"nic\d+", nic)
+    }
+
+
 def install_sudo(node: Machine) -> None:
     """Installs sudo, which the ISO does not."""
     for path in SUDO_FILES:
@@ -91,7 +116,7 @@ def install_sudo(node: Machine) -> None:
     node.run("echo 'sudo 1.9.13p3-1' >>/var/lib/standin/packages").check()
 
 
-def _build_apt_sources(target: str) -> dict[str, str]:
+def build_apt_sources(target: str) -> dict[str, str]:
     """Returns {path: text} of the repositories of Debian, and the enterprise repositories of Proxmox VE and Ceph."""
     suite, folder = SUITES[target], "/etc/apt/sources.list.d"
     debian, enterprise = "http://mirror.example.org/debian", "https://enterprise.example.org/debian"
@@ -121,13 +146,14 @@ def _format_stanza(address: str, suites: str, components: str, vendor: str) -> s
     return f"Types: deb\nURIs: {address}\nSuites: {suites}\nComponents: {components}\nSigned-By: {keyring}\n"
 
 
-def _build_cluster_files(variant: str) -> dict[str, str]:
-    """Returns {name: text} of the initial files in /etc/pve."""
-    return {
+def build_cluster_database(storages: str) -> dict[str, tuple[bytes, int]]:
+    """Returns {path: (content, mode)} of the database with the initial files of /etc/pve, given its storage.cfg."""
+    files = {
         "datacenter.cfg": "keyboard: en-us\n",
         "user.cfg": "user:root@pam:1:0:::root@example.org::\n",
-        "storage.cfg": _LOCAL + (_LOCAL_ZFS if "zfs" in variant else _LOCAL_LVM),
+        "storage.cfg": storages,
     }
+    return {"/var/lib/pve-cluster/config.db": (_build_database(files), 0o600)}
 
 
 def _build_database(files: Mapping[str, str]) -> bytes:
@@ -138,6 +164,8 @@ def _build_database(files: Mapping[str, str]) -> bytes:
         database.execute(
             "CREATE TABLE tree (inode INTEGER PRIMARY KEY, parent, version, writer, mtime, type, name, data)"
         )
-        database.executemany(f"INSERT INTO tree VALUES (?, 0, 1, 0, unixepoch(), {regular_file}, ?, ?)", rows)
+        # pmxcfs derives the inode of a new file from the version, so that must not be below any inode.
+        values = f"?, 0, {len(files)}, 0, unixepoch(), {regular_file}, ?, ?"
+        database.executemany(f"INSERT INTO tree VALUES ({values})", rows)
         database.commit()
         return database.serialize()

@@ -39,6 +39,12 @@ LOOP = 300_000
 """A packet count that no test reaches, but a bridge loop reaches within a second. A loop slows down all other tests."""
 
 
+def derive_mac(node: str, nic: str) -> str:
+    """Returns the MAC address of a node's NIC."""
+    digits = hashlib.sha256(f"{node} {nic}".encode()).hexdigest()
+    return ":".join(["02", *(digits[i : i + 2] for i in range(0, 10, 2))])
+
+
 class Switch:
     """An Ethernet switch that sandboxes plug into; GATEWAYS are addresses that the switch itself answers on."""
 
@@ -116,8 +122,7 @@ class Switch:
         commands = []
         for nic in nics:
             port = self._ports.setdefault((node, nic), f"port{len(self._ports)}")
-            digits = hashlib.sha256(f"{node} {nic}".encode()).hexdigest()
-            address = ":".join(["02", *(digits[i : i + 2] for i in range(0, 10, 2))])
+            address = derive_mac(node, nic)
             commands.append(f"link add {port} type veth peer name {nic} address {address} netns {pid}")
             commands.append(f"link set {port} master sw0 {'down' if (node, nic) in self._cut else 'up'}")
         if commands:

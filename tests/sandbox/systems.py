@@ -50,6 +50,7 @@ class System:
     borrowed: {path: file of an unpacked Debian package}, for programs that conflict with installed ones.
     moved: {directory: the one that Debian has instead}, for packages that the system installs elsewhere.
     generated: {path: (content, mode)} of the files that have no source file.
+    nics: the names of a node's NICs, unless a test names its own.
     """
 
     name: str
@@ -70,6 +71,11 @@ class System:
     packages: str
     owned: Mapping[str, str]
     generated: Mapping[str, tuple[bytes, int]] = field(default_factory=dict)
+    nics: tuple[str, ...] = ("eth0",)
+
+    def build_default_nics(self, address: str) -> dict[str, list[str]]:
+        """Returns {name: addresses} of the NICs of a node that was installed on the first one."""
+        return {name: [] for name in self.nics} | {self.nics[0]: [address]}
 
     @functools.cached_property
     def files(self) -> dict[str, tuple[bytes, int]]:

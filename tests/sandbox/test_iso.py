@@ -26,6 +26,9 @@ def test_node_starts_as_the_installer_leaves_it(make_sandbox: MakeSandbox, syste
     assert "No space left" in node.run("fallocate -l 150M /run/initramfs").stderr
     assert ("root=ZFS=rpool/" in node.read("/proc/cmdline")) == ("zfs" in system)
     assert "/pve-enterprise/binary-" in node.run("apt-get --print-uris update").check().stdout
+    for nic in ("nic0", "nic1") if system.startswith("pve-9") else ():
+        mac = node.run(f"cat /sys/class/net/{nic}/address").check().stdout
+        assert f"MACAddress={mac}" in node.read(f"/usr/local/lib/systemd/network/50-pmx-{nic}.link")
     assert node.run("command -v sudo visudo").stdout == ""
     iso.install_sudo(node)
     assert node.run("visudo -cq && sudo -u daemon id -un").check().stdout == "daemon\n"

@@ -92,7 +92,8 @@ class Nodes:
     names: the nodes to create, all by default.
     key: whether root has a key pair before the script generates one.
     saved: the result of an earlier `save`, from which the nodes resume.
-    more_nics: {name: addresses} of the NICs other than eth0.
+    more_nics: {name: addresses} of the NICs other than eth0. If neither these nor the description name a NIC, the
+    nodes have the default NICs of their system.
     switch: the switch that they are plugged into, a plain one by default.
     options: passed to every Sandbox.
     """
@@ -136,7 +137,7 @@ class Nodes:
         """Adds a node to the switch."""
         number = int(name.removeprefix("pve"))
         saved = self._saved.pop(name, None)
-        nics = {"eth0": [f"{get_node_address(number)}/24"], **self._more_nics}
+        nics = self._build_nics(f"{get_node_address(number)}/24")
         absent = [
             place
             for other, place in support.get_other_nodes(self.text, name).items()
@@ -153,6 +154,11 @@ class Nodes:
             box.put("/root/.ssh/id_rsa", private, 0o600)
             box.put("/root/.ssh/id_rsa.pub", public)
         return box
+
+    def _build_nics(self, address: str) -> Mapping[str, Sequence[str]]:
+        if self._more_nics or '"eth0"' in self.text:
+            return {"eth0": [address], **self._more_nics}
+        return load_system(self._options.get("system", self.system)).build_default_nics(address)
 
     @property
     def ssh_dir(self) -> str:

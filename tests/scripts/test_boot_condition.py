@@ -96,7 +96,7 @@ for path in /root /etc /etc/pve /dev/shm /var/lib/standin /mnt "/srv/my disk" /b
 done
 attempt remounted 'mount -o remount,bind,rw /'
 attempt opened-device ': >/dev/full'
-attempt has-nic 'ip link show eth0'
+attempt has-nic 'ip link show nic0'
 attempt sees-services 'test -e /run/standin'
 attempt failure-lost 'grub-probe --fail'
 GRUB_FONT=/boot/grub/large.pf2

@@ -90,6 +90,6 @@ def test_the_own_part_of_the_office_names_all_that_is_planned(make: Make, node: 
 
 @pytest.mark.weekly
 def test_the_own_part_names_all_that_is_planned_for_further_tables(make: Make) -> None:
-    text = support.ONE.format(target="pve-9") + OBJECTS + HOST_TABLES
+    text = support.ONE.format(target="pve-9").replace("eth0", "nic0") + OBJECTS + HOST_TABLES
     required, unnamed = find_unnamed(text, "pve1", make_plan(make(text, system="pve-9:iso-lvm")))
     assert ("/etc/systemd/system/pvegen-watch.timer" in required, unnamed) == (True, set())

@@ -11,7 +11,7 @@ from . import support
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
-TEXT = support.ONE.format(target="pve-9") + '[packages]\nproxmox = "file:///media/pve"\n'
+TEXT = support.PLAIN + '[packages]\nproxmox = "file:///media/pve"\n'
 PVEGEN_SOURCES = "/etc/apt/sources.list.d/pvegen-proxmox.sources"
 ENTERPRISE = "/etc/apt/sources.list.d/pve-enterprise.sources"
 STANZA = """\
