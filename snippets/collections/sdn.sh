@@ -10,6 +10,7 @@ want_sdn_running() {
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0
     if [ -z "$makes" ] && [ "$call" != verify ] && is_sdn_missing_after_join; then
+        can_reload_networks || return 0
         reload_own_network || return 0
         within "$limit_network" is_sdn_active || :
     fi
@@ -21,12 +22,7 @@ want_sdn_running() {
             ;;
     esac
     if is_sdn_pending && is_made_here; then
-        sdn_unfit=''
-        if [ "$call" = apply ]; then sdn_unfit=$(list_nodes_unfit_for_reload); fi
-        if [ -n "$sdn_unfit" ]; then
-            failed {{ fault("sdn.inactive") }} found {{ m("sdn.unfit", nodes=v("$sdn_unfit")) }} help {{ m("sdn.unfit_do") }}
-            return 0
-        fi
+        can_reload_networks || return 0
         change_thing pvesh set /cluster/sdn || return 0
         within "$limit_network" is_sdn_active || :
     elif is_sdn_pending; then
@@ -41,11 +37,10 @@ want_sdn_running() {
     fi
 }
 
-# is_sdn_missing_after_join: returns whether the cluster's SDN is active, and this node has never loaded it but can. A
+# is_sdn_missing_after_join: returns whether the cluster's SDN is active, and this node has never loaded it. A
 # join does not create the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
 is_sdn_missing_after_join() {
-    [ -e /etc/pve/sdn/.running-config ] && [ ! -s /etc/network/interfaces.d/sdn ] && ! is_sdn_pending &&
-        ! is_sdn_active && { [ "$call" != apply ] || [ -z "$(list_nodes_unfit_for_reload)" ]; }
+    [ -e /etc/pve/sdn/.running-config ] && [ ! -s /etc/network/interfaces.d/sdn ] && ! is_sdn_pending && ! is_sdn_active
 }
 
 # reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
@@ -57,9 +52,36 @@ reload_own_network() {
     return "$1"
 }
 
-# list_nodes_unfit_for_reload: prints the nodes on which a reload would fail, activate another change or omit the SDN.
+# can_reload_networks: returns whether apply may reload the network of the nodes. If not, it reports why.
+can_reload_networks() {
+    if [ "$call" != apply ]; then return 0; fi
+    sdn_unfit=$(list_nodes_unfit_for_reload)
+    if [ -n "$sdn_unfit" ]; then
+        failed {{ fault("sdn.inactive") }} found {{ m("sdn.unfit", nodes=v("$sdn_unfit")) }} help {{ m("sdn.unfit_do") }}
+        return 1
+    fi
+    sdn_errors=$(list_reload_errors)
+    if [ -z "$sdn_errors" ]; then return 0; fi
+    failed {{ fault("sdn.inactive") }} found "$sdn_errors" help {{ m("sdn.invalid_do") }}
+    return 1
+}
+
+# list_reload_errors: prints "NODE: ERROR" for each error in the network files of the nodes that this run reloads.
+list_reload_errors() {
+    syntax_output=$(ifreload -a -s 2>&1)
+    list_interfaces_errors "$?" "$syntax_output" | sed "s/^/$node: /"
+    if [ -z "$makes" ]; then return 0; fi
+    look_member
+    for other in $other_nodes; do
+        if ! is_word "${other%%=*}" "$member_nodes"; then continue; fi
+        syntax_output=$(ssh_to "$other" 'ifreload -a -s 2>&1' 2>/dev/null)
+        list_interfaces_errors "$?" "$syntax_output" | sed "s/^/${other%%=*}: /"
+    done
+}
+
+# list_nodes_unfit_for_reload: prints the nodes on which a reload would activate another change or omit the SDN.
 list_nodes_unfit_for_reload() {
-    list_failing_nodes '[ ! -e /etc/network/interfaces.new ] && ifreload -a -s &&
+    list_failing_nodes '[ ! -e /etc/network/interfaces.new ] &&
         grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces'
 }
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .nodes import Nodes, description
+from .nodes import Nodes, description, plain_description
 from .plan_support import make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
@@ -18,6 +18,8 @@ dhcp = "dnsmasq"
 vnet = "web"
 zone = "simple"
 """
+EXTRA_FILE = "/etc/network/interfaces.d/extra"
+INVALID_BRIDGE = "auto vmbr1\niface vmbr1\n\tbridge-ports none\n\tbridge-stp maybe\n"
 # What bin/pve-sdn-commit of pve-manager does: commit_config of PVE::Network::SDN, then a reload of this node.
 COMMIT_AT_BOOT = (
     "version=$(tr -c -d 0-9 </etc/pve/sdn/.running-config) &&"
@@ -25,9 +27,22 @@ COMMIT_AT_BOOT = (
 )
 
 
+def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid_one() -> None:
+    text = plain_description("pve-9", 1, tables=PLAN.replace('dhcp = "dnsmasq"', ""))
+    with Nodes(text, system="pve-9:iso-lvm") as nodes:
+        box = nodes["pve1"]
+        box.put(EXTRA_FILE, INVALID_BRIDGE)
+        refused = nodes.apply("pve1", "--from", "sdn").expect(1).stdout
+        assert "pve1: warning: vmbr1: bridge-stp: invalid value" in refused and "bridge-fd" not in refused
+        assert not box.exists("/etc/pve/sdn/.running-config")
+        box.remove(EXTRA_FILE)
+        nodes.apply("pve1", "--only", "sdn-running").expect(0)
+        assert box.exists("/etc/pve/sdn/.running-config")
+
+
 @pytest.mark.weekly
 def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending() -> None:
-    with Nodes(description("pve-9", 2)) as nodes:
+    with Nodes(description("pve-9", 2), system="pve-9:iso-lvm") as nodes:
         nodes.form()
         nodes.rebuild(description("pve-9", 2, tables=PLAN))
         box, other = nodes["pve1"], nodes["pve2"]
@@ -46,6 +61,9 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
         other.run("sed -i 's/^source /source-directory /' /etc/network/interfaces").check()
         assert "not ready to reload their network: pve2" in nodes.apply("pve1", "--only", "sdn-running").stdout
         other.run("sed -i 's/^source-directory /source /' /etc/network/interfaces").check()
+        other.put(EXTRA_FILE, INVALID_BRIDGE)
+        assert "pve2: warning: vmbr1: bridge-stp" in nodes.apply("pve1", "--only", "sdn-running").expect(1).stdout
+        other.remove(EXTRA_FILE)
         other.fail("network-reload")
         failed = nodes.apply("pve1", "--only", "sdn-running")
         assert failed.status == 1 and "the SDN configuration is not active on: pve2" in failed.stdout, failed

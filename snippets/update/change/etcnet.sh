@@ -13,9 +13,8 @@ leave_etcnet() {
 require_interfaces_syntax() {
     # ifupdown2 needs this directory for its lock.
     mkdir -p /run/network
-    errors=$(ifreload --all --syntax-check </dev/null 2>&1) && return 0
-    # It also fails for the MTU of a bridge, which it does apply (_check_mtu_config in addons/address.py).
-    if say "$errors" | grep -v 'bridge inherits mtu from its ports' >&2; then
+    errors=$(ifreload --all --syntax-check </dev/null 2>&1)
+    if list_interfaces_errors "$?" "$errors" | grep . >&2; then
         refuse "ifreload rejects $interfaces. Fix the errors above."
     fi
 }
