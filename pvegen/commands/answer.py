@@ -20,7 +20,13 @@ from pvegen.messages import catalogue
 from pvegen.support import textfile
 from pvegen.tables.install.answers import RootLogin, render_answer_file
 from pvegen.tables.install.crypt import hash_password, is_password_hash
-from pvegen.tables.install.derivation import derive_installation, is_installation_described
+from pvegen.tables.install.derivation import (
+    derive_installation,
+    is_installation_described,
+    is_positional_name,
+    list_named_nics,
+    list_pinned_names,
+)
 from pvegen.targets import Target, Targets
 
 _MIN_PASSWORD_LENGTH = 8
@@ -73,6 +79,7 @@ def write_answer_files(
         raise _make_error("no_installer", target=target.name)
     if not is_installation_described(view):
         raise _make_error("not_described", file=file)
+    _check_positional_names(view, target)
     login = RootLogin("", [_read_public_key(path) for path in keys or [_find_default_public_key()]])
     login = login._replace(
         password=_read_password_hash(password_hash) if password_hash else hash_password(_prompt_root_password(file))
@@ -84,6 +91,25 @@ def write_answer_files(
         files.write_atomically(output / ".gitignore", b"*\n")
     _print_answer_summary(view, target, output, login)
     return 0
+
+
+def _check_positional_names(view: View, target: Target) -> None:
+    """Refuses NIC names such as nic0 unless the installer will pin them, and otherwise warns that they can collide.
+
+    This is no check of the description, which is valid for nodes that were installed interactively.
+    """
+    may_collide = []
+    for node in view.nodes:
+        pinned = list_pinned_names(node, derive_installation(view, node))
+        name = next(filter(is_positional_name, list_named_nics(node)), None)
+        if name and not target.release["pins_nics_from"]:
+            raise _make_error("no_pinning", node=node.name, nic=name, target=target.name)
+        if name and not pinned:
+            raise _make_error("not_pinned", node=node.name, nic=name)
+        if any(is_positional_name(one.name) for one in pinned):
+            may_collide.append(node.name)
+    if may_collide:
+        print(_format("name_collision", nodes=", ".join(may_collide)), file=sys.stderr)
 
 
 def _find_default_public_key() -> Path:
@@ -132,7 +158,7 @@ def _prompt_root_password(file: str) -> str:
 def _print_answer_summary(view: View, target: Target, output: Path, login: RootLogin) -> None:
     """Prints the written files, the disks that each will erase, and the next steps."""
     settings = {node.name: derive_installation(view, node) for node in view.nodes}
-    pins_nic_names = any(one.nic_names for one in settings.values())
+    pins_nic_names = any(list_pinned_names(node, settings[node.name]) for node in view.nodes)
     version = target.release["pins_nics_from" if pins_nic_names else "answers_from"]
     print(_format("made", path=output, version=version))
     width = max(map(len, settings)) + len(".toml")

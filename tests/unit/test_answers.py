@@ -248,3 +248,43 @@ def test_nothing_is_written_without_install_table_or_installer_support(
     (workstation / "cluster.toml").write_text("\n\n".join(kept), "utf-8")
     assert run_answer("--password-hash", "hash") == 1
     assert message in capsys.readouterr().err and not (workstation / "answers").exists()
+
+
+MAC = "52:54:00:00:01:01"
+WITH_NIC0 = DESCRIPTION.replace("eno1", "nic0").partition("[node.install]")[0]
+SECOND_NIC = '[[node.interface]]\nname = "{}"\naddress = "10.0.1.11/24"\n'
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [f'mac = "{MAC}"', f'install.nic_names = ["nic0={MAC}"]', f'mac = "{MAC}"\n' + SECOND_NIC.format("nic1")],
+    ids=["mac", "nic_names", "second-nic"],
+)
+def test_nic0_is_found_by_its_mac_and_pinned(lines: str, workstation: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (workstation / "cluster.toml").write_text(WITH_NIC0 + lines, "utf-8")
+    assert run_answer("--password-hash", "hash") == 0
+    network = tomllib.loads((workstation / "answers/pve1.toml").read_text("utf-8"))["network"]
+    assert network["filter"] == {"ID_NET_NAME_MAC": "*525400000101"}
+    assert network["interface-name-pinning"] == {"enabled": True, "mapping": {MAC: "nic0"}}
+    printed = capsys.readouterr()
+    assert "9.1 or later" in printed.out and "warning: pve1: the installer names unmapped NICs" in printed.err
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        (WITH_NIC0, "The key mac"),
+        (f'{WITH_NIC0}mac = "{MAC}"\n' + SECOND_NIC.format("eno2"), 'nic_names = ["nic0='),
+        (f'{WITH_NIC0}mac = "{MAC}"\nnic = "eno1"\n' + SECOND_NIC.format("nic1"), 'nic_names = ["nic1='),
+        (f'{WITH_NIC0}mac = "{MAC}"\nnic = "bond0"\nbond = [{{name = "bond0", nics = ["nic0", "nic1"]}}]', "nic_names"),
+        (f'{WITH_NIC0}mac = "{MAC}"'.replace("pve-9", "pve-8"), "cannot name a NIC nic0"),
+    ],
+    ids=["no-mac", "other-nic-renamed", "second-nic", "bond", "pve-8"],
+)
+def test_a_name_that_cannot_be_pinned_is_refused_only_by_answer(
+    text: str, message: str, workstation: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert load_description_text("cluster.toml", text).view is not None
+    (workstation / "cluster.toml").write_text(text, "utf-8")
+    assert run_answer("--password-hash", "hash") == 1
+    assert message in capsys.readouterr().err and not (workstation / "answers").exists()

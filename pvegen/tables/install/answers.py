@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from pvegen.describe.checks.names import is_installer_timezone
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.tables.install.derivation import LVM, Installation, derive_installation
+from pvegen.tables.install.derivation import LVM, Installation, derive_installation, list_pinned_names
 from pvegen.targets import Target
 
 
@@ -79,8 +79,8 @@ def _build_network_section(view: View, node: NodeView, settings: Installation) -
         "gateway": str(node.main.gateway),
         "filter": by_mac if ":" in settings.nic else {"INTERFACE": settings.nic},
     }
-    if settings.nic_names:
-        mapping = {one.mac: one.name for one in settings.nic_names}
+    if pinned := list_pinned_names(node, settings):
+        mapping = {one.mac: one.name for one in pinned}
         section["interface-name-pinning"] = {"enabled": True, "mapping": mapping}
     return section
 

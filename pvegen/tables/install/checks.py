@@ -18,6 +18,7 @@ from pvegen.tables.install.derivation import (
     has_install_settings,
     is_installation_described,
     list_lower_interfaces,
+    list_named_nics,
     locate_install_key,
 )
 from pvegen.tables.install.kinds import NicName
@@ -158,6 +159,5 @@ def _check_nic_names(context: CheckContext, node: NodeView, found: Installation,
             if value in known:
                 context.report("duplicate_nic_name_or_mac", here, value=value, first=LineReference(known[value]))
             known.setdefault(value, here)
-    used = [one.name for one in node.interfaces if one.kind == "nic" and ":" not in one.name]
-    if without := [name for name in used if name not in names]:
+    if without := [name for name in list_named_nics(node) if name not in names]:
         context.report("nic_missing_from_nic_names", path, node=node.name, names=without)

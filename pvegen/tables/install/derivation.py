@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.document.source import Path
+from pvegen.tables.install.kinds import NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")
@@ -91,6 +93,33 @@ def list_lower_interfaces(node: NodeView) -> list[Interface]:
         lower = interface.bond_primary or next(iter(interface.lowers), "")
         interface = node.interface(lower)
     return found
+
+
+def list_named_nics(node: NodeView) -> list[str]:
+    """Return the NICs that the description refers to by name, not by MAC address."""
+    return [one.name for one in node.interfaces if one.kind == "nic" and ":" not in one.name]
+
+
+def is_positional_name(name: str) -> bool:
+    """Return whether this is a name such as nic0, which exists only after pinning.
+
+    The installer then gives one to each unmapped NIC, by its position (NetworkOptions::defaults_from).
+    """
+    return re.fullmatch(r"nic[0-9]+", name) is not None
+
+
+def list_pinned_names(node: NodeView, settings: Installation) -> tuple[NicName, ...]:
+    """Return the NIC names that the answer file assigns: `nic_names`, or else a positional name for the NIC with `mac`.
+
+    `mac` is not enough for a bond, where it can be that of any member, or if pinning would rename a described NIC.
+    """
+    if settings.nic_names or not node.node.mac:
+        return settings.nic_names
+    stack = list_lower_interfaces(node)
+    name = stack[-1].name
+    if any(one.kind == "bond" for one in stack) or not all(map(is_positional_name, [name, *list_named_nics(node)])):
+        return ()
+    return (NicName(name, node.node.mac),)
 
 
 def _select_installer_nic(node: NodeView, names: tuple[Any, ...]) -> str:

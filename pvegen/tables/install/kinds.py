@@ -36,8 +36,8 @@ _DISK = (
     rf"|(?:{'|'.join(DISK_PROPERTIES)})=[A-Za-z0-9_.:+@/#-]+"
 )
 
-# NetworkInterfacePinningOptions::verify in proxmox-installer-common. Unnamed NICs become nic0, nic1 and so on.
-_NIC_NAME = f"((?!nic[0-9])[A-Za-z][A-Za-z0-9_]{{1,14}})=({MAC.schema['pattern'].strip('^$')})"
+# NetworkInterfacePinningOptions::verify in proxmox-installer-common.
+_NIC_NAME = f"([A-Za-z][A-Za-z0-9_]{{1,14}})=({MAC.schema['pattern'].strip('^$')})"
 
 
 @dataclass(frozen=True)
