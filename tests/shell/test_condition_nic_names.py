@@ -59,3 +59,15 @@ def test_a_nic_whose_mac_address_was_changed_is_matched_by_its_permanent_one(
     files = {"10.link": f"[Match]\n{key}=02:00:00:00:00:01\n", "eth0/addr_assign_type": f"{assign_type}\n"}
     verdict = judge_nic(tmp_path, trace, files)
     assert verdict.startswith("broken|") and ("PermanentMACAddress=" in verdict) == is_advised
+
+
+def test_nics_are_judged_again_after_a_network_change() -> None:
+    """A new bond changes udev's answer, but none of its files. The next host step must not be blamed for that."""
+    mocks = "".join(mock_output(name, "") for name in ("find_disproved_causes", "print_inputs_checksum", "expect"))
+    commands = """
+        condition_names=nic_names call=apply network_lacks='ip link set nic1 master bond0' answer=works
+        judge_nic_names() { echo "$answer|nic1|"; }
+        differs() { answer=unsure; }
+        judge_conditions; want_switched_network; judge_conditions; echo "$verdicts"
+    """
+    assert run_runtime(mocks + commands, "ifupdown2") == "nic_names|unsure|nic1|\n"
