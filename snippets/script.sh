@@ -14,6 +14,8 @@ digest={{ digest | string }}
     why most comments in this part are template comments, which the script does not contain. "help" prints the
     comments above. The code below checks the line endings and descriptors, and restarts in a clean /bin/sh. #!}
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
+{!# Commands inherit the descriptor of the lock on purpose, which LVM reports as a leak; see lvm(8). #!}
+export LVM_SUPPRESS_FD_WARNINGS=1
 damaged={{ m("head.damaged") }}
 damaged_do={{ m("head.damaged_do") }}
 {!# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line. #!}

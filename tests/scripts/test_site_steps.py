@@ -69,6 +69,14 @@ def test_a_command_that_does_not_satisfy_its_test_stops_apply(box: Sandbox, tmp_
     support.apply(box, *ONLY).expect(1)
 
 
+@pytest.mark.weekly
+def test_commands_get_the_setting_that_keeps_lvm_quiet_about_the_lock(box: Sandbox, tmp_path: Path) -> None:
+    script = "site_is_saved() { [ -e /root/env ]; }\nwant_state saved site_is_saved sh -c 'env >/root/env'"
+    install_script(box, tmp_path, script)
+    support.apply(box, *ONLY).expect(0)
+    assert "LVM_SUPPRESS_FD_WARNINGS=1\n" in box.read("/root/env")
+
+
 INSTALLER = """site_is_installed() { [ -e /etc/systemd/system/fan.service ]; }
 want_state 'the fan service' site_is_installed sh -c 'cp /root/fan.service /etc/systemd/system && systemctl daemon-reload'
 """
