@@ -15,6 +15,7 @@
 # Exit status: 0 done, 2 updates are pending, 1 failed, 78 refused.
 set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
+export LVM_SUPPRESS_FD_WARNINGS=1 # package scripts inherit the descriptor of a lock
 umask 022
 
 cluster='office'

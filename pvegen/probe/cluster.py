@@ -37,14 +37,20 @@ def import_cluster(
     """Build a description from the data collected on a running cluster. Return its TOML data and its comments.
 
     `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. A node gets no `nic`
-    setting if `with_network` is false, or if its main interface cannot be described. `with_all_users` also describes
-    the users of unsynced LDAP and Active Directory realms that nothing refers to.
+    setting if `with_network` is false, if its main interface cannot be described, or if the cluster uses an address on
+    its loopback interface. `with_all_users` also describes the users of unsynced LDAP and Active Directory realms that
+    nothing refers to.
     """
     describe = partial(_import_cluster, all_facts, targets, with_all_users=with_all_users)
     if not with_network:
         return describe({facts.node for facts in all_facts}, is_fallback=False)
     data, notes = describe((), is_fallback=False)
     without_nic = {table["name"] for table in data["node"] if "nic" not in table | data.get("network", {})}
+    on_loopback = {facts.node: set(facts.list_loopback_addresses()) for facts in all_facts}
+    if any(on_loopback.values()):
+        # Without `nic`, `addresses` has exactly those that the cluster uses. With it, they would move to the bridge.
+        tables = describe(on_loopback.keys(), is_fallback=False)[0]["node"]
+        without_nic |= {table["name"] for table in tables if on_loopback[table["name"]] & {*table.get("addresses", ())}}
     return describe(without_nic, is_fallback=True) if without_nic else (data, notes)
 
 

@@ -21,7 +21,10 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
         node.add_note((), "no_address", address=address or "-")
         return node
     node.table["address"] = str(found.value)
-    if is_fallback:
+    on_loopback = facts.list_loopback_addresses()
+    if is_fallback and on_loopback:
+        node.add_note((), "kept", link="lo", address=on_loopback[0])
+    elif is_fallback:
         is_open_vswitch = "ovs_type" in facts.configured.get(found.link, {}).get("further", "").split()
         node.add_note((), "open_vswitch" if is_open_vswitch else "kept", link=found.link, address=address)
     if found.dynamic:

@@ -97,6 +97,11 @@ class Facts:
     hosts: dict[str, list[str]] = field(default_factory=dict)
     lines: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
 
+    def list_loopback_addresses(self) -> list[str]:
+        """Return the addresses that only the loopback interface has, with their prefix lengths."""
+        elsewhere = {address.value.ip for address in self.addresses if address.link != "lo"}
+        return [str(address.value) for address in self.addresses if address.value.ip not in elsewhere]
+
     def list_addresses(self, link: str, version: int) -> list[Address]:
         """Return the IPv4 or IPv6 addresses of an interface."""
         return [address for address in self.addresses if address.link == link and address.value.version == version]

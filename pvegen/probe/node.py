@@ -40,6 +40,8 @@ def import_node(facts: Facts, address: str) -> ImportedNode:
     for name, configured in facts.configured.items():
         if further := dict.fromkeys(configured.get("further", "").split()):
             made.add_note((), "further", link=name, options=", ".join(further))
+    if on_loopback := facts.list_loopback_addresses():
+        made.add_note((), "loopback", addresses=", ".join(on_loopback))
     _add_nic_comments(facts, made)
     return made
 

@@ -105,7 +105,10 @@ print_running_network() {
     ip -o addr show | awk '
         ($3 == "inet" || $3 == "inet6") && $2 != "lo" && $4 !~ /^fe80:/ {
             print "address", $2, $4, (/ dynamic/ ? "dynamic" : "static")
-        }'
+        }
+        # A routed mesh has its addresses on lo. They come last, because another interface may have one with its subnet.
+        $2 == "lo" && / scope global / { on_loopback = on_loopback "address lo " $4 " static\n" }
+        END { printf "%s", on_loopback }'
     for family in 4 6; do
         ip "-$family" route show 2>/dev/null | awk '
             # Skip the routes of routing daemons and router advertisements. Of DHCP and the kernel, keep the default route.

@@ -196,3 +196,15 @@ def test_import_falls_back_for_a_network_that_it_cannot_describe(facts: str) -> 
     text = import_as_toml(facts)
     assert tomllib.loads(text)["node"] == [{"name": "pve1", "address": "10.0.0.11/24"}]
     assert "# 10.0.0.11 is on " in text and load_description_text("cluster.toml", text).view is not None
+
+
+def test_import_keeps_a_migration_network_on_the_loopback_interface() -> None:
+    text = import_as_toml(extend_facts("address lo 10.9.0.1/32 static\noption migration: secure,network=10.9.0.0/24"))
+    data = tomllib.loads(text)
+    assert data["datacenter"]["migration_network"] == "10.9.0.0/24" and "# 10.9.0.1/32 is on lo" in text
+    assert data["node"] == [{"name": "pve1", "address": "10.0.0.11/24", "addresses": ["10.9.0.1/32"]}]
+
+
+def test_import_only_mentions_a_loopback_address_that_the_cluster_does_not_use() -> None:
+    text = import_as_toml(extend_facts("address lo 10.9.0.1/32 static"))
+    assert tomllib.loads(text) == tomllib.loads(import_as_toml(FACTS)) and "10.9.0.1/32" in text

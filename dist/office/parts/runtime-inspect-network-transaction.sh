@@ -31,6 +31,9 @@ want_switched_network() {
         if [ "$call" != apply ]; then network_files; fi
         if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
+        # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
+        # shellcheck disable=SC2034 # only the code for host tables reads it
+        judged_inputs=''
     else
         network_files
         # Only the running guests prevent a reload.

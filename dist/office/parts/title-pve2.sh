@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a0cdf08eb47b9a440300c169c935f14d3b27289426959d0b17f69afddadb7c81'
+digest='70921f4770bfe749a60970c7758a00f758d13c9dc9f827baf9cb0b7e8175a887'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

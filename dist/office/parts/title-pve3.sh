@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8e25da6bbf4bd071bfe8f09cc5c7f756aaa0d946dee89e2e5465a4ccbf39e7a6'
+digest='913851fe28615cd0a402d6ef958eacdbd90cdfd50afc4dce37a5f580bd3a5b20'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -31,7 +31,7 @@ print_used_devices() {
         lsblk -n -r -p -o KNAME,TYPE,FSTYPE,PARTTYPE "$disk" 2>/dev/null | awk -F '[ ]' '
             ($2 == "disk" || $2 == "part") && $3 != "" { print $1, $3, $4 }' | while read -r device type partition_type; do
             # This is the type of an EFI system partition.
-            if [ "$partition_type" = c12a7328-f81f-11d2-ba4b-00a0c93ec93b ] ||
+            if [ "$partition_type" = c12a7328-f81f-11d2-ba4b-00a0c93ec93b ] || is_root_member "$device" "$type" ||
                 lsblk -n -r -o MOUNTPOINT "$device" 2>/dev/null | grep -q -x -F -e / -e /boot -e '[SWAP]'; then
                 type=system
             fi
@@ -41,10 +41,25 @@ print_used_devices() {
     done
 }
 
+# is_root_member DEVICE TYPE: returns whether the device belongs to a root file system that can span several. lsblk
+# shows no mount point for the members of a ZFS pool, whose label is the pool's name, and for only one member of Btrfs.
+is_root_member() {
+    case $2 in
+        zfs_member) is_root_pool "$(lsblk -n -d -r -o LABEL "$1")" ;;
+        btrfs) [ "$(lsblk -n -d -r -o UUID "$1")" = "$(findmnt -n -o UUID /)" ] ;;
+        *) return 1 ;;
+    esac
+}
+
+# is_root_pool NAME: returns whether the node runs or has booted from this ZFS pool.
+is_root_pool() {
+    [ -n "$1" ] && grep -q -E -e "^$1(/[^ ]*)? / zfs " -e "(^| )root=ZFS=$1/" /proc/self/mounts /proc/cmdline
+}
+
 # print_zfs_pools: prints each imported pool that does not hold the root file system, and its data devices.
 print_zfs_pools() {
     zpool list -H -o name 2>/dev/null | while read -r zfs_pool; do
-        if grep -q -E -e "^$zfs_pool(/[^ ]*)? / zfs " /proc/self/mounts; then continue; fi
+        if is_root_pool "$zfs_pool"; then continue; fi
         vdevs=$(zpool status -P "$zfs_pool" | awk "$awk_zfs_vdevs")
         ashift=$(zdb -l "${vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')
         fact disk zfs "$zfs_pool" "$(zfs get -H -o value compression "$zfs_pool")" "${ashift:--}"
