@@ -52,7 +52,7 @@ def write_history(folder: Path, state: dict[str, Any], tasks: list[Task]) -> Non
     write_files(folder, {"jobs/vzdump-night.json": json.dumps(state), **logs, **indexes})
 
 
-def stopped(task: Task) -> dict[str, Any]:
+def make_stopped_state(task: Task) -> dict[str, Any]:
     return {"state": "stopped", "msg": task.status, "upid": task.upid}
 
 
@@ -61,12 +61,16 @@ STARTED = {"state": "started", "upid": RUNNING.upid}
 HISTORIES = {
     "never run": ({"state": "created", "time": 1}, [FAILED], False),
     "no guests here": ({"state": "stopped", "msg": "OK", "time": 200}, [FAILED], False),
-    "warnings": (stopped(Task(100, "WARNINGS: 2")), [], False),
-    "failed": (stopped(FAILED), [Task(50, "OK"), FAILED], True),
+    "warnings": (make_stopped_state(Task(100, "WARNINGS: 2")), [], False),
+    "failed": (make_stopped_state(FAILED), [Task(50, "OK"), FAILED], True),
     "could not start": ({"state": "stopped", "msg": "job errors\n", "time": 100}, [Task(50, "OK")], True),
-    "manual backup": (stopped(FAILED), [FAILED, Task(150, "OK", "100 --storage local")], False),
-    "job for the same storage": (stopped(FAILED), [FAILED, Task(150, "OK", "100 --quiet 1 --storage pbs")], False),
-    "job for another storage": (stopped(FAILED), [FAILED, Task(150, "OK", OTHER)], True),
+    "manual backup": (make_stopped_state(FAILED), [FAILED, Task(150, "OK", "100 --storage local")], False),
+    "job for the same storage": (
+        make_stopped_state(FAILED),
+        [FAILED, Task(150, "OK", "100 --quiet 1 --storage pbs")],
+        False,
+    ),
+    "job for another storage": (make_stopped_state(FAILED), [FAILED, Task(150, "OK", OTHER)], True),
     "state is late": ({"state": "started", "upid": FAILED.upid}, [FAILED], True),
     "running after a failure": (STARTED, [FAILED, RUNNING], True),
     "running after a success": (STARTED, [FAILED, Task(150, "OK"), Task(160, "job errors", OTHER), RUNNING], False),
@@ -86,19 +90,19 @@ def test_start_times_that_look_like_decimal_numbers_keep_their_order(awk: str, t
     chance = random.Random(1)
     for _ in range(10):
         failure, success = (int("6" + "".join(chance.choices("0129E", k=7)), 16) for _ in range(2))
-        write_history(tmp_path, stopped(Task(failure, "job errors")), [Task(success, "OK")])
+        write_history(tmp_path, make_stopped_state(Task(failure, "job errors")), [Task(success, "OK")])
         assert bool(judge(tmp_path, BACKUP, ["storage pbs"], awk)) == (success <= failure)
 
 
 @pytest.mark.parametrize("option", ["enabled 0", "node pve2"])
 def test_a_job_that_no_longer_runs_here_is_not_judged(option: str, tmp_path: Path) -> None:
-    write_history(tmp_path, stopped(FAILED), [FAILED])
+    write_history(tmp_path, make_stopped_state(FAILED), [FAILED])
     assert judge(tmp_path, BACKUP, ["vmid 101", option]) == []
 
 
 @pytest.mark.parametrize("run", ["call=check", "call=apply", "job_warnings=yes"])
 def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
-    write_history(tmp_path, stopped(FAILED), [FAILED])
+    write_history(tmp_path, make_stopped_state(FAILED), [FAILED])
     assert [line.split()[0] for line in judge(tmp_path, f"{run}; {BACKUP}", ["all 1"])] == ["warning"]
 
 

@@ -36,7 +36,7 @@ CLUSTER, LOCAL = "removed from /etc/pve/priv/authorized_keys", "removed from /ro
 )
 def test_each_node_revokes_its_own_copy_of_a_root_key(run: str, record: str, expected: list[str]) -> None:
     output = run_runtime(f"{SETUP}{run}\nundo_root_key K {record} && echo forgotten")
-    assert [line for line in output.splitlines() if "ok 1 - " not in line] == expected
+    assert [line for line in output.splitlines() if "ok 1 - " not in line and "# revocation" not in line] == expected
 
 
 def test_a_node_that_joins_reports_an_undescribed_key_of_the_cluster() -> None:

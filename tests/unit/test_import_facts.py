@@ -488,3 +488,10 @@ def test_further_hosts_and_disabled_time_servers_are_imported() -> None:
     imported = tomllib.loads(import_as_toml(facts))
     assert imported["network"]["extra_hosts"] == ["10.0.0.9 nas"]
     assert imported["time"] == {"servers": ["10.0.0.5"], "disable_other_servers": True}
+
+
+@pytest.mark.parametrize(("in_effect", "imported"), [("b.org a.org", ["a.org", "b.org"]), ("a.org", None), ("", None)])
+def test_search_domains_are_imported_only_if_they_are_in_effect(in_effect: str, imported: list[str] | None) -> None:
+    configured = ("configured vmbr0 dns-nameservers 10.0.0.1", "configured vmbr0 dns-search a.org b.org")
+    network = import_as_dict(extend_facts(*configured, f"search-domains {in_effect}"))["network"]
+    assert (network["nameservers"], network.get("search")) == (["10.0.0.1"], imported)
