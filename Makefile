@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-ci check-all bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-ci check-all snapshot bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
@@ -20,6 +20,12 @@ check-ci: quick
 # Every tier. Run it before a release.
 check-all: quick
 	$(RUN_TIERS) --tier core --tier ci --tier weekly
+
+# Another target in a temporary clone of a commit, so that you can go on editing: make snapshot COMMIT=main TARGET=check-ci.
+COMMIT = HEAD
+TARGET = check-all
+snapshot:
+	.ci/snapshot "$(COMMIT)" $(TARGET)
 
 # Benchmarks, as ratios within one run; the property tests with ten times as many examples.
 bench:
