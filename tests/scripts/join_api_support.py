@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from sandbox import Sandbox
+from sandbox import Sandbox, Saved, make_once
 
+from .join_support import wait
 from .nodes import PASSWORD, Nodes, get_bail_reason, plain_description
 from .support import Run
 
@@ -34,13 +35,20 @@ def list_join_calls(box: Sandbox) -> list[list[str]]:
 
 
 @contextmanager
-def start_pair(**options: object) -> Iterator[Nodes]:
-    """Yields pve1 with its cluster, and pve2 with all steps before the join applied."""
-    with Nodes(plain_description("alt-p11", 2, cluster=BY_API), **options) as nodes:  # type: ignore[arg-type]
+def start_pair() -> Iterator[Nodes]:
+    """Yields pve1 with its cluster, and pve2 with all steps before the join applied. They resume from saved disks."""
+    text = plain_description("alt-p11", 2, cluster=BY_API)
+    with Nodes(text, saved=make_once("ready to join through the API", lambda: _save_pair(text))) as nodes:
+        wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
+        yield nodes
+
+
+def _save_pair(text: str) -> dict[str, Saved]:
+    with Nodes(text) as nodes:
         nodes.apply("pve1").expect(0)
         stopped = join(nodes, "pve2", password="wrong")
         assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
-        yield nodes
+        return nodes.save()
 
 
 TRUST = """

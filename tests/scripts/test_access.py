@@ -8,6 +8,7 @@ import pytest
 from sandbox import Sandbox
 
 from . import support
+from .applied_nodes import make_applied_node
 from .conftest import Make
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
@@ -172,8 +173,7 @@ roles = ["PVEAuditor"]
 
 def test_settings_that_are_not_described_are_left_unchanged(make: Make) -> None:
     """The objects were created manually beforehand, with values that differ from the defaults."""
-    box = make(support.ONE.format(target="pve-9"))
-    support.apply(box).expect(0)
+    box = make_applied_node(make, support.ONE.format(target="pve-9"))
     box.run(
         "pveum groupadd staff; pveum useradd monitor@pve --groups staff --comment Mon --enable 0;"
         "export LC_ALL=C.UTF-8; pveum useradd anna@pve --groups staff; pveum useradd jörg@pve; pveum passwd jörg@pve <<END\nsecret123\nsecret123\nEND\n"

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from . import support
+from .applied_nodes import restore_first_member
 from .join_support import list_join_calls, wait
 from .nodes import ANSWERS, Nodes, get_pve_ssh_options, plain_description, read_members
 
@@ -186,8 +187,7 @@ def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_clust
 @pytest.mark.core
 def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
     """For the first node, the other nodes are in no cluster until their own scripts have run."""
-    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
-        nodes.apply("pve1").expect(0)
+    with restore_first_member(plain_description("alt-p11", 2)) as nodes:
         assert "log in to pve2" not in nodes.verify("pve1").expect(0).stdout
 
 

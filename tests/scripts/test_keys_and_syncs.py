@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from . import support
+from .applied_nodes import make_applied_node
 from .conftest import Make
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
@@ -76,9 +77,8 @@ def test_the_old_version_of_a_changed_backup_job_is_reported(make: Make) -> None
 
 
 def test_the_local_ceph_admin_key_is_not_given_to_an_external_storage(make: Make) -> None:
-    box = make(support.ONE.format(target="pve-9"))
+    box = make_applied_node(make, support.ONE.format(target="pve-9"))
     box.put("/usr/sbin/rbd", "#!/bin/sh\n", 0o755)
-    support.apply(box).expect(0)
     box.run("echo key >/etc/pve/priv/ceph.client.admin.keyring").check()
     box.put("/root/pve1.sh", support.build(ONE[: ONE.index('[[storage]]\nid = "files"')])["pve1"], 0o755)
     refused = support.apply(box).expect(78)

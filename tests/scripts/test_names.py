@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from scripts.applied_nodes import restore_first_member
 from scripts.keep_address_support import ZONE, format_mock_getent
 
 from .nodes import Nodes, description, get_node_address
@@ -19,8 +20,7 @@ INSTALLER_HOSTS = f"127.0.0.1 localhost\n{get_node_address(1)} pve1.example.org 
 @pytest.fixture
 def member() -> Iterator[Nodes]:
     """Yields the nodes after pve1 has created the cluster. It has the installer's /etc/hosts and no DNS."""
-    with Nodes(description("pve-9", 2), ["pve1"]) as nodes:
-        nodes.apply("pve1").expect(0)
+    with restore_first_member(description("pve-9", 2)) as nodes:
         nodes["pve1"].put("/etc/hosts", INSTALLER_HOSTS)
         nodes["pve1"].put("/etc/resolv.conf", "")
         yield nodes

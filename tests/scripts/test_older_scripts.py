@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from . import support
+from .applied_nodes import make_applied_node
 from .conftest import Make
 from .plan_support import make_plan
 
@@ -34,11 +35,10 @@ OLD, NEW = "/root/old.sh", "/root/new.sh"
 
 
 def test_an_older_script_does_not_recreate_a_removed_user(make: Make) -> None:
-    box = make(ONE + PETR)
+    box = make_applied_node(make, ONE + PETR)
     box.put(OLD, box.read(support.PLACE))
     newer = support.replace_each(ONE, ('"first"', '"second"'), ("keep_last = 3", "keep_last = 5"))
     box.put(NEW, support.build(newer)["pve1"])
-    support.apply(box, path=OLD).expect(0)
     box.run("pveum userdel petr@pve").check()
     # A build that the node has not seen yet is applied normally.
     support.apply(box, path=NEW).expect(0)
@@ -64,11 +64,10 @@ def test_an_older_script_does_not_recreate_a_removed_user(make: Make) -> None:
 
 
 def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -> None:
-    box = make(ONE)
+    box = make_applied_node(make, ONE)
     box.put(OLD, box.read(support.PLACE))
     box.put(NEW, support.build(support.replace_each(ONE, ("Europe/Moscow", "Asia/Omsk")))["pve1"])
-    for path in (OLD, NEW):
-        support.apply(box, path=path).expect(0)
+    support.apply(box, path=NEW).expect(0)
     assert "/etc/localtime" in support.apply(box, path=OLD).expect(78).failures[0]
     # After "git revert" a new build is identical to the old script.
     refusal = support.apply(box, "--only", "time", path=OLD).expect(78).stdout
@@ -82,9 +81,8 @@ def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -
 
 
 def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> None:
-    box = make(ONE + PETR)
+    box = make_applied_node(make, ONE + PETR)
     box.put(OLD, support.build(ONE)["pve1"])
-    support.apply(box).expect(0)
     [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("warning undescribed: ")]
     assert "user/petr@pve" in note
     support.apply(box, "--take-back", path=OLD).expect(0)
@@ -92,8 +90,7 @@ def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> N
 
 
 def test_a_script_that_is_read_from_a_pipe_is_recorded_as_newer(make: Make) -> None:
-    box = make(ONE)
-    support.apply(box).expect(0)
+    box = make_applied_node(make, ONE)
     box.put(NEW, support.build(support.replace_each(ONE, ('"Anna"', '"Anna K."')))["pve1"])
     box.run(f"cat {NEW} | sh -s apply").check()
     assert "user/anna@pve" in support.apply(box).expect(78).failures[0]

@@ -11,6 +11,7 @@ from pvegen.probe.facts import parse_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.targets import get_builtin_targets
 from scripts import support
+from scripts.applied_nodes import make_applied_node
 from scripts.conftest import Make
 
 pytestmark = pytest.mark.sandbox
@@ -22,13 +23,6 @@ def import_description(box: Sandbox) -> str:
     return commented_toml.dump_commented_toml(
         *import_cluster([parse_facts("pve1", done.stdout.encode())], get_builtin_targets())
     )
-
-
-def make_applied_node(make: Make, target: str) -> Sandbox:
-    """Returns a node on which a script without cluster-wide objects has been applied."""
-    box = make(support.ONE.format(target=target))
-    support.apply(box).expect(0)
-    return box
 
 
 def install_script(box: Sandbox, text: str) -> None:
@@ -45,7 +39,7 @@ def check_imported_description(box: Sandbox, step: str) -> support.Run:
 
 
 def test_an_acl_entry_whose_role_cannot_be_described_is_kept(make: Make) -> None:
-    box = make_applied_node(make, "pve-9")
+    box = make_applied_node(make, ONE)
     box.put(
         "/etc/pve/user.cfg",
         "user:root@pam:1:0::::::\nuser:anna@pam:1:0::::::\n\n\n\nrole:TerraformProv:VM.Allocate,VM.Audit,VM.Monitor:\n\n"
@@ -55,13 +49,13 @@ def test_an_acl_entry_whose_role_cannot_be_described_is_kept(make: Make) -> None
 
 
 def test_an_imported_realm_in_the_pve_6_and_7_format_needs_no_change(make: Make) -> None:
-    box = make_applied_node(make, "pve-9")
+    box = make_applied_node(make, ONE)
     box.put("/etc/pve/domains.cfg", "ad: corp\n\tdomain corp.example.org\n\tserver1 10.0.0.5\n\tsecure 1\n\n")
     assert check_imported_description(box, "access").expect(0).changes == 0
 
 
 def test_an_imported_metric_server_without_a_name_needs_no_change(make: Make) -> None:
-    box = make_applied_node(make, "pve-9")
+    box = make_applied_node(make, ONE)
     box.put(
         "/etc/pve/status.cfg",
         "influxdb: inf\n\tserver 127.0.0.1\n\tport 8086\n\ngraphite:\n\tserver 127.0.0.2\n\tport 2003\n\n",
@@ -70,7 +64,7 @@ def test_an_imported_metric_server_without_a_name_needs_no_change(make: Make) ->
 
 
 def test_a_trailing_slash_in_a_storage_path_is_not_a_difference(make: Make) -> None:
-    box = make_applied_node(make, "pve-9")
+    box = make_applied_node(make, ONE)
     box.put(
         "/etc/pve/storage.cfg",
         "dir: local\n\tpath /var/lib/vz\n\tcontent iso\n\ndir: backup\n\tpath /mnt/backup/\n\tcontent backup\n\n",
@@ -80,7 +74,7 @@ def test_a_trailing_slash_in_a_storage_path_is_not_a_difference(make: Make) -> N
 
 
 def test_existing_firewall_aliases_and_group_rules_are_not_added_again(make: Make) -> None:
-    box = make_applied_node(make, "pve-9")
+    box = make_applied_node(make, ONE)
     box.put(
         "/etc/pve/firewall/cluster.fw",
         "[OPTIONS]\n\nenable: 1\n\n[ALIASES]\n\noffice 10.0.5.7/24\n\n[IPSET management]\n\n10.0.0.251\ndc/office\n\n"
@@ -95,7 +89,8 @@ NIGHTLY = "0 21 * * *           root vzdump --quiet 1 --mode snapshot --all 1 --
 
 
 def test_manually_written_vzdump_cron_lines_are_numbered_and_compared_correctly(make: Make) -> None:
-    box = make_applied_node(make, "pve-6")
+    box = make(support.ONE.format(target="pve-6"))
+    support.apply(box).expect(0)
     other = "0 3 * * 1,2           root vzdump 100 --quiet 1 --storage local\n"
     box.put("/etc/pve/vzdump.cron", HEAD + "0 1  * * 6 root vzdump 200 --quiet 1 --storage local\n" + NIGHTLY + other)
     install_script(

@@ -9,6 +9,7 @@ import pytest
 from sandbox import Sandbox
 
 from scripts import support
+from scripts.applied_nodes import restore_first_member
 from scripts.join_support import restore_pair, wait
 from scripts.nodes import Nodes, description, get_bail_reason, plain_description, read_root_login_settings
 
@@ -123,8 +124,7 @@ def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member
 @pytest.fixture(scope="module")
 def member() -> Iterator[Nodes]:
     """Yields the nodes after pve1 has created its cluster. Every test repairs what it damages."""
-    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
-        nodes.apply("pve1").expect(0)
+    with restore_first_member(plain_description("alt-p11", 2)) as nodes:
         yield nodes
 
 
