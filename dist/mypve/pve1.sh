@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='021adc7e2405457678b2f7abd739b686b8be2f0a647eb07871bf9ed0c8908698'
+digest='9955150d51e62d7443d6d40998cd93a7f767d91c7b36eccd987165e729f9fb29'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 44bd8f0c687d3657ca1417387f75ac8b3305108073c46cce9c8d8646aa8654a2
+# RUNTIME 0.8.0 etcnet c296d6e6dd94620328501685f2832d4f30bf7c04f9ff507089a988bcffa18d56
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9710,7 +9710,7 @@ explain_dropped_objects() {
         END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
     if [ -n "$1" ]; then printf '%s\n' "No longer described, but still giving access: $1. Remove them, or add them to except in [exclusive]."; fi
     printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
-        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
+        printf '%s\n' "$dropped_name is no longer described. If it still exists, it stays active until you remove it in the web interface."
     done
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be4bb59dd8ac24f9383968c0aa008bb395bb00ede6f601ebb99f01c780bd505f'
+digest='458f523e54112fba7289c8157ddcd1d4dbeb46133529e6842551d6ef23404455'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1605,7 +1605,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 44bd8f0c687d3657ca1417387f75ac8b3305108073c46cce9c8d8646aa8654a2
+# RUNTIME 0.8.0 etcnet c296d6e6dd94620328501685f2832d4f30bf7c04f9ff507089a988bcffa18d56
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10007,7 +10007,7 @@ explain_dropped_objects() {
         END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
     if [ -n "$1" ]; then printf '%s\n' "No longer described, but still giving access: $1. Remove them, or add them to except in [exclusive]."; fi
     printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
-        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
+        printf '%s\n' "$dropped_name is no longer described. If it still exists, it stays active until you remove it in the web interface."
     done
 }
 

@@ -54,6 +54,21 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
     return {node: reverted[node] for node in nodes if node in reverted}
 
 
+def list_description_files(path: Path, view: View) -> list[str]:
+    """Returns a description's own file, its included files and its source files, relative to its folder."""
+    sources = {leaf.value.path for leaf in list_leaf_keys(view.description) if isinstance(leaf.value, SourceFile)}
+    return [path.name, *list_included_files(path), *sorted(sources)]
+
+
+def load_committed_description(path: Path, commit: str, targets: Targets) -> View | None:
+    """Returns a description at a commit, or None if it is missing or invalid. Raises the errors of `run_git`."""
+    shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
+    if shown.returncode:
+        return None
+    read_source = CommittedFolder(path.parent, commit).read_file
+    return load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source).view
+
+
 def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
@@ -63,16 +78,11 @@ def _read_description_git_history(path: Path, now: View, targets: Targets) -> It
 
     A commit also counts if it changes only an included file or a source file of the current description `now`.
     """
-    sources = {leaf.value.path for leaf in list_leaf_keys(now.description) if isinstance(leaf.value, SourceFile)}
-    files = [path.name, *list_included_files(path), *sorted(sources)]
+    files = list_description_files(path, now)
     try:
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         for commit in log.stdout.decode().split():
-            shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
-            read_source = CommittedFolder(path.parent, commit).read_file
-            if shown.returncode == 0 and (
-                view := load_description_text(f"{commit}:{path}", shown.stdout, targets, read_source).view
-            ):
+            if view := load_committed_description(path, commit, targets):
                 yield commit, view
     except (OSError, subprocess.TimeoutExpired):
         return

@@ -277,11 +277,13 @@ def _format_pair(key: Path, value: Any) -> str:
 
 
 def _format_value(value: Any, like: Node | None = None) -> str:
-    """Format a value on one line. A string gets the single quotes of `like`, if they can hold it."""
+    """Format a value on one line. If possible, a string is spelled as `like` is: in single quotes, or as a number."""
     if isinstance(value, Mapping):
         return "{ " + ", ".join(_format_pair((key,), item) for key, item in value.items()) + " }"
     if isinstance(value, list):
         return "[" + ", ".join(map(_format_value, value)) + "]"
+    if like is not None and like.type == "integer" and re.fullmatch("[1-9][0-9]*", str(value)):
+        return str(value)
     is_literal = like is not None and (like.text or b"").startswith(b"'")
     if is_literal and isinstance(value, str) and value.isprintable() and "'" not in value:
         return f"'{value}'"

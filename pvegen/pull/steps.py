@@ -10,7 +10,10 @@ from pvegen.shell.steps import get_step_metadata, load_step_metadata
 
 def is_applied_by(step: str, table: str, name: str, key: str = "") -> bool:
     """Return whether a step applies a key of an entry."""
-    metadata = get_step_metadata(step)
+    try:
+        metadata = get_step_metadata(step)
+    except KeyError:  # a node also reports on other subjects, such as "requirements"
+        return False
     # The steps of a description's own share their metadata, and each has one entry.
     own_name = step.removeprefix(f"{metadata.name}-")
     if step != metadata.name and f"[{own_name}]" not in name and f"[{own_name} " not in name:

@@ -84,6 +84,7 @@ class Pulled:
         (GROUPS, acl("ops", "PVEAdmin"), acl("ops dev", "PVEAdmin"), ['+groups = ["ops", "dev"]']),
         (GROUPS, acl("ops dev", "PVEAdmin"), acl("ops dev", "PVEAuditor"), ['+roles = ["PVEAuditor"]']),
         (FIREWALL, rule(80) + 'comment = "web"', rule(81), ['+dport = "81"']),
+        (FIREWALL, rule(80).replace('"80"', "80"), rule(81), ["+dport = 81"]),
         (FIREWALL + rule(80), "", "enable = false", ["+enable = false"]),
     ],
 )
@@ -106,6 +107,7 @@ def test_a_changed_setting_is_edited_in_place(
         (HA, 'state = "started"', 'state = "stopped"'),
         ('[[replication]]\nid = "100-0"\n', 'target = "pve2"\nschedule = "*/15"', 'target = "pve1"'),
         ("[datacenter]\n", "crs_ha_rebalance_on_start = false", 'crs_ha = "basic"'),
+        (REALM + SYNC + table("[[user]]", name="bob@corp"), 'groups = ["it-corp"]', ""),
         (REALM + SYNC, "", table("[[group]]", name="it-corp") + table("[[user]]", name="bob@corp")),
         (
             REALM + SYNC + table("[[user]]", name="bob@corp"),
@@ -248,6 +250,12 @@ def test_only_new_access_is_named(tmp_path: Path, start: str, less: str, more: s
     assert len(Pulled(tmp_path, start + less, start + more).proposal.list_new_access()) == 1
     restricted = Pulled(tmp_path, start + more, start + less)
     assert restricted.lines and not restricted.report
+
+
+def test_lines_of_user_cfg_without_a_name_are_ignored(tmp_path: Path) -> None:
+    lines = ("user::1:0:", "group:::", "token:anna@pam:0:1:", "acl:1::anna@pam:PVEAdmin:")
+    pulled = Pulled(tmp_path, ANNA, facts(ANNA, *(f"account {line}" for line in lines)))
+    assert (pulled.lines, pulled.report) == ([], [])
 
 
 def test_without_a_record_only_the_values_of_described_keys_are_offered() -> None:

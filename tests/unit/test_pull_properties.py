@@ -18,6 +18,7 @@ from helpers.workstation import EXAMPLES, HOMELAB, ROOT, load_view, read_tree
 from pvegen.describe.model.kinds import ListOf
 from pvegen.probe.validation import validate_imported_data
 from pvegen.pull.entries import get_table_class, load_rules
+from pvegen.pull.report import list_findings
 
 pytestmark = pytest.mark.not_quick
 
@@ -117,3 +118,17 @@ def test_pull_changes_no_byte_without_a_change_and_leaves_nothing_to_plan_after_
     assert normalize(list_facts(load_view(path))) == normalize(now)
     again, _ = pull_file(path, applied, then, now)
     assert (again.changes, again.conflicts) == ([], [])
+
+
+@pytest.mark.parametrize("seed", range(60 if PROPERTIES_MODE else 3))
+def test_damaged_configuration_files_never_give_an_invalid_description(seed: int, tmp_path: Path) -> None:
+    random, path = Random(seed), tmp_path / "cluster.toml"
+    path.write_bytes(SAMPLES[0].read_bytes())
+    applied = load_view(path)
+    then = list_facts(applied)
+    words = re.split(r"([ :,\n])", "\n".join(then))
+    for index in random.sample(range(0, len(words), 2), 25):
+        words[index] = random.choice(["", "0", "99999999999", "é\"'\\", "%0A", "<hidden>", random.choice(words)])
+    found, proposal = pull_file(path, applied, then, ["".join(words)])
+    assert found.changes and list_facts(load_view(path)) == list_facts(proposal.view)
+    assert all(line.isprintable() for line in list_findings(found, proposal))

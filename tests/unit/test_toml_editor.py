@@ -100,5 +100,5 @@ def test_an_edit_follows_the_layout_around_it(before: str, edit: tuple[Any, ...]
 @pytest.mark.parametrize(("usual", "odd"), [("\n", "\r\n"), ("\r\n", "\n"), ("\r", "\r"), ("\r\r\n", "\r\n")])
 def test_an_edited_file_keeps_its_encoding_and_line_endings(encoding: str, usual: str, odd: str) -> None:
     original = f"é{usual}b{odd}c{usual}d".encode(encoding)
-    edited = encode_like(original, decode_text(original).replace("c", "new\nc"))
-    assert edited == f"é{usual}b{odd}new{usual}c{usual}d".encode(encoding)
+    edited = encode_like(original, decode_text(original).replace("c", "new\nc").replace("b", "B"))
+    assert edited == f"é{usual}B{odd}new{usual}c{usual}d".encode(encoding)

@@ -238,7 +238,7 @@ explain_dropped_objects() {
         END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }')"
     if [ -n "$1" ]; then printf '%s\n' "No longer described, but still giving access: $1. Remove them, or add them to except in [exclusive]."; fi
     printf '%s\n' "$dropped_objects" | sed -n 's/^stays //p' | while read -r dropped_name; do
-        printf '%s\n' "$dropped_name is no longer described. It stays active unless you remove it in the web interface."
+        printf '%s\n' "$dropped_name is no longer described. If it still exists, it stays active until you remove it in the web interface."
     done
 }
 

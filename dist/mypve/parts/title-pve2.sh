@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='be4bb59dd8ac24f9383968c0aa008bb395bb00ede6f601ebb99f01c780bd505f'
+digest='458f523e54112fba7289c8157ddcd1d4dbeb46133529e6842551d6ef23404455'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 ifupdown2 9a85071cf1ec6de242e6ab1a3bf9aba7d6e622d6ed65e5bdb9a05a6cdeb71f09
+# RUNTIME 0.8.0 ifupdown2 ac27d73a06d619505cbda132ce868a64d50af7506f34c9d5d3a44f6b7d242f03
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='70921f4770bfe749a60970c7758a00f758d13c9dc9f827baf9cb0b7e8175a887'
+digest='a7198cc5dd8b9e8b658703f294b7461c61fcccaff235670e1c0022e6f673e081'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

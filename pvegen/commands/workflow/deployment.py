@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 from pvegen.build import build_clusters, list_dropped_since_build
 from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.workflow import workflow_error, workflow_message
+from pvegen.commands.workflow.attribution import Attribution
 from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
@@ -58,8 +59,16 @@ class Deployment:
         self.receipt_folder = Path("receipts", self.cluster.name)
         destinations = {node.name: node.ssh.destination for node in self.cluster.nodes}
         self.advice = WorkflowAdvice(destinations, request=request)
+        self._attribution: Attribution | None = None
         self._printed: set[tuple[str, str]] = set()
         self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
+
+    def get_attribution(self, reachable: Collection[str]) -> Attribution:
+        """Return whose changes the description undoes. All stages share it, because apply renews the records."""
+        if self._attribution is None:
+            nodes = [node for node in self.cluster.nodes if node.name in reachable]
+            self._attribution = Attribution(self.request, self.view, self.targets, nodes)
+        return self._attribution
 
     def reuse_logins(self, earlier: Deployment) -> None:
         """Take over the connections of an earlier build for the same nodes."""

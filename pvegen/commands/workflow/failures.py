@@ -22,7 +22,8 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
     if any(map(tasks.is_waiting_for_upgrade, receipts)):
         advice = deployment.advice.convert(workflow_message("next_upgrade"))
     elif any(map(tasks.would_revert_changes, receipts)):
-        advice = workflow_message("next_take_back")
+        stale = deployment.get_attribution(session.statuses).explain_stale_clone()
+        advice = "\n".join([workflow_message("next_take_back"), *stale])
     else:
         advice = workflow_message("next_repeat")
     text = workflow_message(state, nodes=", ".join(failed), skipped=", ".join(skipped))

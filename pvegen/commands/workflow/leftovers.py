@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
@@ -22,8 +22,9 @@ def print_access_advice(deployment: Deployment, names: Sequence[str]) -> None:
         print("", format_deleted_access(staying), "", sep="\n")
 
 
-def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Iterable[Receipt]) -> Outcome:
+def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Sequence[Receipt]) -> Outcome:
     """Make the last line count what stays without giving access. The build or the plan has named it."""
-    names = {name for receipt in receipts for name in receipt.leftovers}
+    attribution = deployment.get_attribution([receipt.node for receipt in receipts])
+    names = {name for receipt in receipts for name in receipt.leftovers if not attribution.is_no_leftover(name)}
     names |= {one.name for one in deployment.dropped if one.fate in _KNOWN_ONLY_FROM_BUILD}
     return outcome.start_last_line(workflow_message("leftovers", count=len(names))) if names else outcome

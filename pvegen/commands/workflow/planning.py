@@ -12,6 +12,7 @@ from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.reports import format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.pull.plans import hide_dropped_names
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
@@ -56,12 +57,16 @@ def print_summary(deployment: Deployment, plans: Mapping[str, SavedPlan]) -> Non
     """Print all planned changes, each one once."""
     request = deployment.request
     shown = [_add_hidden_lines(deployment, plan) if request.show_hidden else plan for plan in plans.values()]
+    attribution = deployment.get_attribution(plans)
+    shown = [hide_dropped_names(plan, attribution.is_no_leftover) for plan in shown]
     summary = summarize_plans(shown, deployment.build)
     summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in deployment.names])
     verbose = request.verbose or request.show_hidden
     print(
         format_plans_as_text(summary, deployment.advice.convert, has_table=request.verbose, verbose=verbose), flush=True
     )
+    for line in attribution.explain_plans(plans.values()):
+        print_wrapped(f"  {line}")
     deployment.mark_notes_as_printed(plans)
 
 

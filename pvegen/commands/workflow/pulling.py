@@ -9,7 +9,6 @@ from pathlib import Path
 from pvegen.commands.diagnostics import load_description_or_exit
 from pvegen.commands.workflow.deployment import Deployment, build_deployment
 from pvegen.commands.workflow.planning import print_summary
-from pvegen.commands.workflow.records import ClusterRecords
 from pvegen.commands.workflow.request import Request
 from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
@@ -66,7 +65,10 @@ class Pull:
     def _compare_with_record(self, deployment: Deployment) -> Differences:
         logins = log_in_to_nodes(deployment.cluster.nodes, needs_all=False)
         self._reachable = [name for name in deployment.names if not logins[name].error]
-        records = ClusterRecords(self._view, deployment.cluster.select_nodes(self._reachable))
+        attribution = deployment.get_attribution(self._reachable)
+        if stale := attribution.explain_stale_clone():
+            raise errors.UserError("\n".join([pull_message("stale_refusal"), *stale]))
+        records = attribution.records
         for problem in (*(login.error for login in logins.values() if login.error), *records.problems):
             errors.print_error(problem)
         now = self._take_present_snapshot(records.probe_cluster()[1])

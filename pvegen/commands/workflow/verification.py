@@ -51,7 +51,12 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     outcome = add_leftover_count(outcome, deployment, [*receipts.values(), *(applied or {}).values()])
     outcome = _add_remaining_access(outcome, deployment, receipts, applied or {})
     deleted = list_deleted_access(receipts)
-    print_access_advice(deployment, deleted)
+    attribution = deployment.get_attribution(receipts)
+    print_access_advice(deployment, [name for name in deleted if not attribution.is_colleagues(name)])
+    failed_steps = {step for one in receipts.values() for step, state in one.steps.items() if state == "failed"}
+    if applied is None and (failed_steps or deleted):
+        for line in attribution.explain_failed_steps(failed_steps):
+            print_wrapped(f"  {line}")
     return add_deleted_access(outcome, deleted)
 
 

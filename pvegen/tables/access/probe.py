@@ -92,6 +92,8 @@ def import_user_config(
     groups: dict[str, list[str]] = {}
     for line in lines:
         kind, *fields = [*line.split(":"), *[""] * 9][:9]
+        if not _has_identity(kind, fields):
+            continue
         if kind == "group":
             made[kind].append(_drop_empty_values(name=fields[0], comment=unquote(fields[2])))
             for user in split_list(fields[1]):
@@ -177,6 +179,11 @@ def _drop_settings_of_realms(
         if own and (realm.has_claim or filled.intersection(own) or any(one.endswith(f"-{name}") for one in filled)):
             notes["user", number] = [import_message("in_groups", groups=", ".join(user.pop("groups")))]
     return notes
+
+
+def _has_identity(kind: str, fields: Sequence[str]) -> bool:
+    """Return whether a line names its object. Any other is ignored (parse_user_config in PVE::AccessControl)."""
+    return all({"acl": fields[1:4], "token": fields[0].partition("!")}.get(kind, fields[:1]))
 
 
 def _parse_user(fields: Sequence[str]) -> dict[str, Any]:

@@ -88,19 +88,19 @@ def _read_realms(facts: Facts, reading: Reading) -> None:
     reading.data["realm"] = [one.table for one in realms]
     reading.existing |= {f"realm/{one.id}" for one in parse_config_sections("domains.cfg", facts.lines["realm"])}
     with_job = {dict(job.options).get("realm") for job in parse_config_sections("jobs.cfg", facts.lines["job"])}
+    reading.parts |= {f"sync/sync-{name.replace('.', '-')}" for name in with_job if name}
     for realm in reading.data["realm"]:
         if realm["name"] in with_job and "sync_time" not in realm:
             reading.unknown_keys[f"realm/{realm['name']}"] = _SYNC_KEYS
 
 
 def _leave_accounts_to_realms(facts: Facts, description: Description, reading: Reading) -> None:
-    """Mark the users, groups and properties that a sync or a login maintains, and remove such memberships."""
+    """Mark the users, groups and properties that a sync or a login maintains. Such memberships count as described."""
     sources = read_realm_sources(facts.lines["realm"], facts.lines["job"])
     autocreating = {realm["name"] for realm in reading.data["realm"] if realm.get("autocreate")}
     described_groups = {user.name: user.groups or () for user in description.user}
     groups = [group["name"] for group in reading.data.get("group", ())]
-    filled = {group for group in groups if is_filled_by_realm(group, sources)}
-    reading.foreign |= {f"group/{group}" for group in filled}
+    reading.foreign |= {f"group/{group}" for group in groups if is_filled_by_realm(group, sources)}
     for user in reading.data["user"]:
         name, realm = f"user/{escape_non_ascii(user['name'])}", user["name"].rpartition("@")[2]
         source = sources.get(realm, RealmSource())
@@ -109,8 +109,11 @@ def _leave_accounts_to_realms(facts: Facts, description: Description, reading: R
         elif source.is_ldap:
             reading.doubtful.add(name)
         reading.unknown_keys[name] = (*source.user_keys, *["groups"] * source.overwrites_groups)
-        described = described_groups.get(user["name"], ())
-        user["groups"] = [group for group in user.get("groups", ()) if group not in filled or group in described]
+        if realm in sources:
+            local = [group for group in user.get("groups", ()) if not group.endswith(f"-{realm}")]
+            user["groups"] = local + [
+                one for one in described_groups.get(user["name"], ()) if one.endswith(f"-{realm}")
+            ]
 
 
 def _list_permissions(tables: probe.Tables, view: View) -> Iterator[Values]:
@@ -124,7 +127,7 @@ def _list_permissions(tables: probe.Tables, view: View) -> Iterator[Values]:
     for acl in tables.get("acl", ()):
         common = {key: acl[key] for key in ("path", "propagate") if key in acl}
         for holder, role in ((holder, role) for holder in list_holders(acl) for role in acl.get("roles", ())):
-            one = ClusterObject(load_removal_kinds()["acl"], f"{acl.get('path')}:{holder}:{role}")
+            one = ClusterObject(load_removal_kinds()["acl"], f"{acl['path']}:{holder}:{role}")
             kind = get_holder_kind(holder)
             is_valid = (kind != "token" or holder in tokens) and (role in roles or role.startswith("PVE"))
             if is_valid and (one.name in described or not is_excepted(one, view.description)):

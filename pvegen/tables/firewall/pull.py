@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from ipaddress import ip_network
 from typing import Any, ClassVar
 
 from pvegen.describe.derivation.views import View
@@ -10,6 +11,7 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.messages.catalogue import format_message
 from pvegen.probe.facts import Facts
+from pvegen.tables.firewall.kinds import format_network
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.model import FirewallRule
 from pvegen.tables.firewall.probe import read_cluster_firewall
@@ -33,6 +35,7 @@ class FirewallRules(PullRules):
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
         table, reading.unknown_keys[_FIREWALL] = read_cluster_firewall(facts, view)
         reading.data[_FIREWALL] = table
+        reading.parts |= {f"firewall/ipset/management/{format_network(ip_network(one))}" for one in table["management"]}
         if not facts.lines["firewall"]:
             reading.built_in.add(_FIREWALL)
 

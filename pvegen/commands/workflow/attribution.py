@@ -1,0 +1,149 @@
+"""Says whose changes a description would undo: those made outside pvegen, or those of a recorded apply."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from functools import cached_property
+from pathlib import Path
+
+from pvegen.commands.workflow.records import ClusterRecords, identify_folder
+from pvegen.commands.workflow.request import Request
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.spelling import spell_key
+from pvegen.messages.errors import UserError
+from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.pull import pull_message
+from pvegen.pull.changes import Change
+from pvegen.pull.entries import Settings, list_settings, load_rules
+from pvegen.pull.history import Undo, filter_uncommitted, find_undos
+from pvegen.pull.merge import find_differences
+from pvegen.pull.plans import is_changed_by, is_part_of, list_dropped_names
+from pvegen.pull.report import format_time, join_names
+from pvegen.pull.snapshot import Snapshot, take_snapshot
+from pvegen.pull.steps import is_applied_by
+from pvegen.remote.nodes import Node
+from pvegen.targets import Targets
+
+
+class Attribution:
+    """What the records of some nodes say about a description. The nodes are asked once, and only when needed.
+
+    If they have no records, or do not answer, nothing is attributed.
+    """
+
+    def __init__(self, request: Request, view: View, targets: Targets, nodes: Sequence[Node]) -> None:
+        self._request, self._view, self._targets, self._nodes = request, view, targets, nodes
+
+    @cached_property
+    def records(self) -> ClusterRecords:
+        """The records, as they were at the first use."""
+        return ClusterRecords(self._view, self._nodes)
+
+    def explain_plans(self, plans: Collection[SavedPlan]) -> list[str]:
+        """Return the lines that follow the summary of these plans."""
+        changes = [change for plan in plans for change in plan.changes]
+        dropped = [name for plan in plans for name in list_dropped_names(plan)]
+        if not changes and not dropped:
+            return []
+        drift = self._list_drift({change.step for change in changes})
+        reverted = [one for one in drift if is_changed_by(changes, one.entry.table, one.entry.name)]
+        undos = [
+            one
+            for one in self._undos
+            if (_is_enforced(one) and is_changed_by(changes, *one.setting[:3]))
+            or (one in self._unseen_undos and any(is_part_of(name, one.setting.name) for name in dropped))
+        ]
+        return [*self._format_drift("reverts", reverted), *self._format_undos(undos)]
+
+    def explain_failed_steps(self, steps: Collection[str]) -> list[str]:
+        """Return the lines that follow the failures of verify."""
+        return [*self._format_drift("drifted", self._list_drift(steps)), *self.explain_stale_clone()]
+
+    def explain_stale_clone(self) -> list[str]:
+        """Return the lines about the applied changes that this clone lacks, if there are any."""
+        return list(self._format_undos(self._unseen_undos))
+
+    def is_colleagues(self, name: str) -> bool:
+        """Return whether an object is undescribed only because this clone lacks the change that has added it."""
+        return any(one.value is None and is_part_of(name, one.setting.name) for one in self._unseen_undos)
+
+    def is_no_leftover(self, name: str) -> bool:
+        """Return whether a node is wrong to report an object as deleted from the description and still active."""
+        return self.is_colleagues(name) or self._has_vanished(name)
+
+    def _has_vanished(self, name: str) -> bool:
+        """Return whether an object has been deleted in the cluster. A script knows that only of some kinds."""
+        if self._comparison is None:
+            return False
+        _, then, now = self._comparison
+        existed = then.has(name) or name in then.guests or name in then.reading.parts
+        return existed and not now.has(name) and name not in now.reading.parts
+
+    @cached_property
+    def _comparison(self) -> tuple[Settings, Snapshot, Snapshot] | None:
+        """The applied settings, the cluster after that apply, and the cluster now."""
+        if not (found := self.records.find_baseline()):
+            return None
+        try:
+            _, present = self.records.probe_cluster()
+        except UserError:
+            return None
+        then, now = (take_snapshot(facts, self._view, self._targets) for facts in (found[1], present))
+        return found[0].settings, then, now
+
+    def _list_drift(self, steps: Collection[str]) -> list[Change]:
+        """Return the outside changes that these steps would revert."""
+        tables = {table for table in load_rules() for step in steps if is_applied_by(step, table, "")}
+        if not (tables or "exclusive" in steps) or self._comparison is None:
+            return []
+        found = find_differences(self._view, *self._comparison)
+        exclusive = tuple(f"{table}." for table in self._view.description.exclusive.tables)
+        return [
+            one
+            for one in (*found.changes, *(conflict.change for conflict in found.conflicts))
+            if one.entry.table in tables or "exclusive" in steps
+            if (f"{one.entry.table}.".startswith(exclusive) if one.kind == "add" else _is_described(one))
+        ]
+
+    @cached_property
+    def _undos(self) -> list[Undo]:
+        history = self.records.history
+        return list(find_undos(history, list_settings(self._view.description))) if len(history) > 1 else []
+
+    @cached_property
+    def _unseen_undos(self) -> list[Undo]:
+        path = Path(self._request.file)
+        foreign = [one for one in self._undos if identify_folder(path.parent) not in one.folders]
+        return filter_uncommitted(foreign, path, self._view, self._targets)
+
+    def _format_drift(self, key: str, changes: Sequence[Change]) -> Iterator[str]:
+        if changes:
+            command = self._request.format_command("pull", nodes=())
+            yield pull_message(key, names=join_names([one.label for one in changes]), command=command)
+
+    def _format_undos(self, undos: Sequence[Undo]) -> Iterator[str]:
+        for apply in self.records.history:
+            if names := _name_settings(one for one in undos if one.apply is apply):
+                yield pull_message("undoes", who=apply.who, time=format_time(apply.time), names=join_names(names))
+        if any(one in self._unseen_undos for one in undos):
+            yield pull_message("stale_clone")
+
+
+def _is_described(change: Change) -> bool:
+    """Return whether a change concerns what the description states. A script leaves the other keys as they are."""
+    is_whole = change.kind != "set" or change.entry.table in load_rules()[change.entry.table].ORDERED
+    return is_whole or not change.values.keys().isdisjoint(change.entry.values)
+
+
+def _is_enforced(undo: Undo) -> bool:
+    """Return whether a script acts on the undo. An option of an object keeps its value when its key is deleted."""
+    table, _, key, item = undo.setting
+    return not (table in load_rules() and key and item is None and undo.value is None)
+
+
+def _name_settings(undos: Iterable[Undo]) -> list[str]:
+    names = []
+    for undo in undos:
+        detail = spell_key(undo.setting.key) or pull_message("was_deleted" if undo.value else "was_added")
+        names.append(f"{undo.setting.name} ({detail})")
+    return list(dict.fromkeys(names))

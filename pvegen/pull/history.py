@@ -1,0 +1,103 @@
+"""Finds the recorded applies that a description undoes, and whether git has ever had their changes."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Iterator, Sequence
+from functools import cache
+from pathlib import Path
+from typing import NamedTuple
+
+from pvegen.comparison.reverts import list_description_files, load_committed_description
+from pvegen.describe.derivation.views import View
+from pvegen.pull.entries import Settings, list_settings
+from pvegen.pull.record import Apply
+from pvegen.support.git import run_git
+from pvegen.targets import Targets
+
+_MAX_COMMITS = 100
+"""How many commits of the description are searched for the change of one of the last applies."""
+
+
+class Setting(NamedTuple):
+    """The existence of an entry, the value of its `key`, or the presence of an `item` in that."""
+
+    table: str
+    name: str
+    key: str = ""
+    item: object = None
+
+
+class Undo(NamedTuple):
+    """A setting that returns to its `value` before an apply. None stands for a missing entry, key or item.
+
+    `later_values` are its other values since then, and `folders` have made that apply or a later one.
+    """
+
+    setting: Setting
+    value: object
+    apply: Apply
+    later_values: set[object]
+    folders: set[str]
+
+
+def find_undos(history: Sequence[Apply], described: Settings) -> Iterator[Undo]:
+    """Yield each setting that differs from the last apply, and has the value that some apply has replaced."""
+    states, own = [_flatten(one.settings) for one in history], _flatten(described)
+    for setting in own | states[-1] if states else ():
+        value = own.get(setting)
+        last = max((index for index, state in enumerate(states) if state.get(setting) == value), default=None)
+        if last is None or last == len(states) - 1:
+            continue
+        # An entry that appears or disappears stands for its keys.
+        existence = Setting(setting.table, setting.name)
+        if setting.key and len({existence in state for state in (own, states[last], states[last + 1])}) > 1:
+            continue
+        later_values = {state.get(setting) for state in states[last + 1 :]}
+        folders = {folder for one in history[last + 1 :] for folder in one.folders}
+        yield Undo(setting, value, history[last + 1], later_values, folders)
+
+
+def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: Targets) -> list[Undo]:
+    """Return the undos of changes that no commit has made. Without a complete git history, there are none.
+
+    Settings are compared one by one, because after a squash merge no commit has the applied description.
+    """
+
+    @cache
+    def load(commit: str) -> dict[Setting, object]:
+        committed = load_committed_description(path, commit, targets)
+        return _flatten(list_settings(committed.description)) if committed else {}
+
+    def is_made_by(undo: Undo, commit: str, parents: Sequence[str]) -> bool:
+        value = load(commit).get(undo.setting)
+        if not load(commit) or value not in undo.later_values:
+            return False
+        # A description that cannot be loaded may have had any value.
+        earlier = [load(parent).get(undo.setting) for parent in parents if load(parent)] if parents else [None]
+        return value not in earlier
+
+    try:
+        if not undos or run_git(path.parent, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
+            return []
+        options = ("--parents", "--full-history", f"--max-count={_MAX_COMMITS}", "HEAD")
+        log = run_git(path.parent, "rev-list", *options, "--", *list_description_files(path, view))
+        commits = [line.split() for line in log.stdout.decode().splitlines()]
+        return [one for one in undos if commits and not any(is_made_by(one, ids[0], ids[1:]) for ids in commits)]
+    except (OSError, subprocess.TimeoutExpired):
+        return []
+
+
+def _flatten(settings: Settings) -> dict[Setting, object]:
+    found: dict[Setting, object] = {}
+    for table, entries in settings.items():
+        for name, values in entries.items():
+            # A table of options, such as "datacenter" or "node[pve1].kernel", always exists.
+            if "/" in name or name.endswith("]"):
+                found[Setting(table, name)] = True
+            for key, value in values.items():
+                if isinstance(value, list):
+                    found |= {Setting(table, name, key, item): True for item in value}
+                else:
+                    found[Setting(table, name, key)] = value
+    return found

@@ -1,0 +1,125 @@
+"""`pvegen pull`, the record, and the attribution in plans, with a mock ssh, mock node scripts and given facts."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from helpers.account_support import format_table as table
+from helpers.import_facts_support import extend_facts
+from helpers.pull_support import HEAD, list_facts, make_view
+from helpers.run_support import NODES
+from helpers.saved_plan_support import build_plan
+from helpers.workflow_support import User, make_user
+
+from pvegen.commands.workflow import records
+from pvegen.support.git import run_git
+
+pytestmark = pytest.mark.not_quick
+
+EVE = table("[[user]]", name="eve@pam")
+FILE = Path("cluster.toml")
+
+
+def group(comment: str) -> str:
+    return table("[[group]]", name="ops", comment=comment)
+
+
+def get_store(user: User, node: str = "pve1") -> Path:
+    return user.host.get_node_folder(node) / "var/lib/pvegen/mypve"
+
+
+def set_cluster(tables: str, *lines: str) -> None:
+    Path("facts").write_text(extend_facts(*list_facts(make_view(tables)), *lines))
+
+
+def apply(user: User, tables: str) -> None:
+    FILE.write_text(HEAD + tables)
+    set_cluster(tables)
+    assert user.type("apply --yes --node pve1").status == 0
+
+
+def plan(user: User, changed: str) -> str:
+    (user.host.get_node_folder("pve1") / "pending").write_bytes(build_plan("pve1", f"change access object {changed}"))
+    result = user.type("plan --node pve1")
+    assert result.status == 4
+    return "\n".join(result.lines)
+
+
+def git(*words: str) -> None:
+    assert run_git(Path(), "-c", "user.email=a@example.org", *words).returncode == 0
+
+
+@pytest.fixture
+def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> User:
+    user = make_user(tmp_path, monkeypatch, capsys)
+    monkeypatch.setattr(records, "build_probe_script", lambda: f"cat {tmp_path}/facts")
+    for node in NODES:
+        get_store(user, node).mkdir(parents=True)
+        (get_store(user, node) / "builds").write_text("first\n")
+    return user
+
+
+def test_the_plan_names_an_outside_change_and_pull_asks_once(user: User) -> None:
+    apply(user, group("old") + EVE)
+    set_cluster(group("new") + EVE + 'comment = "undescribed"')
+    assert "outside pvegen: group/ops (comment). To keep them: pvegen pull\n" in plan(user, "group/ops")
+    assert "outside pvegen" not in plan(user, "user/eve@pam")
+    assert (user.type("pull").status, user.type("pull", "no").status) == (4, 4) and "old" in FILE.read_text()
+    shutil.rmtree(user.host.get_node_folder("pve3"))
+    result = user.type("pull", "yes", "unused")
+    assert (result.status, result.questions) == (0, 1) and group("new") in FILE.read_text()
+    assert "pve1: access" in result.lines, "the pending change is named"
+    FILE.write_text(HEAD + group("mine") + EVE)
+    assert user.type("pull --yes").status == 4 and group("mine") in FILE.read_text()
+
+
+def test_after_another_script_the_values_are_offered_one_by_one(user: User) -> None:
+    apply(user, group("old") + EVE + 'comment = "old"\n' + table("[[pool]]", name="gone"))
+    set_cluster(group("new") + EVE + 'comment = "new"')
+    (get_store(user) / "builds").write_text("first\nsecond\n")
+    before = FILE.read_text()
+    assert user.type("pull --yes", "unused").status == 1
+    assert user.type("pull --facts facts", "y", "n", "yes").status == 0
+    assert FILE.read_text() == before.replace("old", "new", 1)
+
+
+def test_a_record_that_cannot_be_stored_is_only_a_warning(user: User) -> None:
+    set_cluster("", "unreliable no-quorum")
+    first, newer, blocked = (get_store(user, node) / "applies.json" for node in NODES)
+    newer.write_text('{"format": 2}\n')
+    blocked.mkdir()
+    result = user.type("apply --yes")
+    assert result.status == 0 and any("not fully recorded" in line for line in result.lines)
+    record = json.loads(first.read_text())
+    assert (len(record["history"]), record["baseline"], first.stat().st_mode & 0o777) == (1, None, 0o600)
+    assert newer.read_text() == '{"format": 2}\n' and user.type("pull", "unused").status == 1
+
+
+def test_only_a_clone_that_lacks_an_offboarding_must_pull(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    git("init")
+    git("config", "user.name", "Anna")
+    git("add", "cluster.toml")
+    git("commit", "-m", "before Eve")
+    apply(user, EVE)
+    git("commit", "-am", "add Eve")
+    apply(user, "")
+    git("checkout", "cluster.toml")
+    own = plan(user, "user/eve@pam")
+    assert "Undoes what Anna applied on 2" in own and "user/eve@pam (deleted then)" in own and "git pull" not in own
+
+    monkeypatch.setattr("socket.gethostname", lambda: "other-workstation")
+    assert "git pull" in plan(user, "user/eve@pam")
+    refused = user.type("pull --yes")
+    assert refused.status == 1 and "git pull" in refused.lines[-1]
+
+    Path(".git/shallow").write_bytes(run_git(Path(), "rev-parse", "HEAD").stdout)
+    assert "git pull" not in plan(user, "user/eve@pam")
+    Path(".git/shallow").unlink()
+
+    FILE.write_text(HEAD + group("squashed"))
+    git("commit", "-am", "offboard Eve, and more")
+    FILE.write_text(HEAD + EVE)
+    assert plan(user, "user/eve@pam") == own
