@@ -95,7 +95,9 @@ def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve
         if low <= pve <= (*high, 99):
             before = {"": before[""]}
         objects[name] = before | found
-        _check_references(one, objects[name])
+        # PVE::API2::ReplicationConfig checks the target only of a new job.
+        if (call, one["path"]) != ("set", "/cluster/replication"):
+            _check_references(one, objects[name])
         _connect(one, objects[name])
         command.store(one["file"], "".join(_format_file(one, objects)))
 
