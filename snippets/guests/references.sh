@@ -20,7 +20,7 @@ select_references() {
         described_references="${described_references:-}$2 $3$line_break"
         return 1
     fi
-    ! is_cluster_state_unknown && (secret='' && in_its_cluster '')
+    ! is_cluster_state_unknown && in_its_cluster "${secret:-}"
 }
 
 # read_guest_record: prints "NAME GUEST IDENTITY VALUE" for each reference that has been in place. Until the cluster has
@@ -96,7 +96,7 @@ report_reference() {
         outlived) set -- {{ fault("guest.outlived", guest=v("$1"), thing=v("${reference_name%:*}")) }} ;;
         *) return 0 ;;
     esac
-    report_guest_task "$@" "$reference_task" {{ m("guest.overwrite_do", again=v("$again"), step=v("$step")) }}
+    report_guest_task "$@" "$reference_task" {{ m("guest.overwrite_do", step=v("$step")) }}
 }
 
 # report_guest_task --fault ID TEXT TASK ADVICE: reports a manual task. Only verify fails on it.
