@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9955150d51e62d7443d6d40998cd93a7f767d91c7b36eccd987165e729f9fb29'
+digest='fb63eb85ba7a828a5f90a596dbe420bdf258b89dbbf81008fc57cef7622d5e5b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet c296d6e6dd94620328501685f2832d4f30bf7c04f9ff507089a988bcffa18d56
+# RUNTIME 0.8.0 etcnet a62166409b963003c6dbc5af6d7a325432a9fa2fd378e283a1ef5110fb6d328a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7147,8 +7147,21 @@ need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
     nic_master=$(readlink "/sys/class/net/$1/master")
     nic_master=${nic_master##*/}
+    nic_advice="The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description."
+    if ! is_word "$nic_master" "$2" && carries_address "$nic_master"; then
+        nic_advice="The interface is a port of $nic_master, and the node is reached through it. Use another interface in the description, or describe $nic_master too (for the main bridge: the keys nic and bridge_name)."
+    fi
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+        "interface $1 belongs to no other bridge or bond" "$nic_advice" is_word "$nic_master" "$2"
+}
+
+# carries_address NAME: returns whether this interface, or one on top of it, has an address of the node.
+carries_address() {
+    if ip -o address show dev "$1" scope global | grep -q -e ' inet'; then return 0; fi
+    for upper_link in "/sys/class/net/$1"/upper_*; do
+        if [ -e "$upper_link" ] && (carries_address "${upper_link##*/upper_}"); then return 0; fi
+    done
+    return 1
 }
 
 # --- Network change: its description in a plan

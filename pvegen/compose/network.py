@@ -108,6 +108,8 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
         "peers": " ".join(n.host for n in view.nodes if n.index != node.index and n.host),
         "nameservers": [] if main.kind == EXISTING else list(view.description.network.nameservers),
     }
+    if main.kind == EXISTING and (parents := _list_vlan_parents(node)):
+        values["vlan_parents"] = parents
     if values["nameservers"]:
         values |= {"search": " ".join(view.description.network.search), "domain": view.description.cluster.domain}
     if manager == "etcnet":
@@ -146,7 +148,26 @@ def _find_topmost_master(node: NodeView, name: str) -> str:
 def _list_configured_interfaces(node: NodeView) -> list[str]:
     """Return the interfaces whose IP addresses the script may change: all except NICs that are only a VLAN's parent."""
     enslaved = {lower for one in node.interfaces if one.kind != "vlan" for lower in one.lowers}
-    return [one.name for one in node.interfaces if one.kind != "nic" or one.name in enslaved or "interface" in one.path]
+    parents = {lower for one in node.interfaces for lower in one.lowers} - enslaved
+    return [one.name for one in node.interfaces if one.kind != "nic" or one.all_addresses or one.name not in parents]
+
+
+def _list_vlan_parents(node: NodeView) -> list[dict[str, Any]]:
+    """Return the NICs that are only a VLAN's parent. Each of their VLANs has its ID and its first address, if any."""
+    configured = _list_configured_interfaces(node)
+    return [
+        {
+            "name": nic.name,
+            "mtu": str(nic.mtu or ""),
+            "vlans": [
+                [str(vlan.vlan_id), *(str(address.ip) for address in vlan.all_addresses[:1])]
+                for vlan in node.interfaces
+                if nic.name in vlan.lowers
+            ],
+        }
+        for nic in node.interfaces
+        if nic.name not in configured
+    ]
 
 
 def _list_required_ifupdown_features(interface: Interface) -> list[str]:

@@ -8,9 +8,7 @@ step_bridge() {
 {% for existing in existing_addresses %}
     need_address_elsewhere {{ existing }} {{ configured }}
 {% endfor %}
-{% for nic in nics %}
-    need_interface {{ nic }} {{ uppers | string }}
-{% endfor %}
+{% include 'network/nics.fragment.sh' %}
 {% if brctl %}
     need_commands brctl
 {% endif %}

@@ -2,9 +2,7 @@ step_bridge() {
 {% for existing in existing_addresses %}
     need_address_elsewhere {{ existing }} {{ configured }}
 {% endfor %}
-{% for nic in nics %}
-    need_interface {{ nic }} {{ uppers | string }}
-{% endfor %}
+{% include 'network/nics.fragment.sh' %}
 {% if may_be_classic %}
     need_brings_up {{ kinds }}
 {% endif %}
@@ -63,6 +61,13 @@ step_bridge() {
 # Settings for applying the network.
 network_ifup={{ ifup | string }} network_addons={{ addons | string }}
 {% include 'steps/bridge/state.sh' %}
+{% for parent in vlan_parents | default([]) %}
+
+# If this parent of a VLAN is a bridge port, it must not be cleared: that would take it out of its bridge.
+if [ -d {{ "/sys/class/net/" ~ parent.name ~ "/brport" }} ]; then
+    network_interfaces=$(echo "$network_interfaces" | tr ' ' '\n' | grep -v -x -F -e {{ parent.name }} | paste -s -d ' ' -)
+fi
+{% endfor %}
 
 # The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
 # added only with a new interface, or with a new option just above it.

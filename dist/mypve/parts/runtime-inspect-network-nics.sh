@@ -13,7 +13,20 @@ need_free() {
     if [ "$phase" = want ] || [ ! -e "/sys/class/net/$1/master" ]; then return 0; fi
     nic_master=$(readlink "/sys/class/net/$1/master")
     nic_master=${nic_master##*/}
+    nic_advice="The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description."
+    if ! is_word "$nic_master" "$2" && carries_address "$nic_master"; then
+        nic_advice="The interface is a port of $nic_master, and the node is reached through it. Use another interface in the description, or describe $nic_master too (for the main bridge: the keys nic and bridge_name)."
+    fi
     need --fault "need.nic_free|nic=$1" "interface $1 belongs to another bridge or bond" \
-        "interface $1 belongs to no other bridge or bond" "The interface is a port of $nic_master. Remove it from $nic_master, also in the network configuration files, or correct the description." is_word "$nic_master" "$2"
+        "interface $1 belongs to no other bridge or bond" "$nic_advice" is_word "$nic_master" "$2"
+}
+
+# carries_address NAME: returns whether this interface, or one on top of it, has an address of the node.
+carries_address() {
+    if ip -o address show dev "$1" scope global | grep -q -e ' inet'; then return 0; fi
+    for upper_link in "/sys/class/net/$1"/upper_*; do
+        if [ -e "$upper_link" ] && (carries_address "${upper_link##*/upper_}"); then return 0; fi
+    done
+    return 1
 }
 

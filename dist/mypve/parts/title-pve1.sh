@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9955150d51e62d7443d6d40998cd93a7f767d91c7b36eccd987165e729f9fb29'
+digest='fb63eb85ba7a828a5f90a596dbe420bdf258b89dbbf81008fc57cef7622d5e5b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

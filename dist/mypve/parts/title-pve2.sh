@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='458f523e54112fba7289c8157ddcd1d4dbeb46133529e6842551d6ef23404455'
+digest='71645b19ed9e88c0e69234edb1ab1035dfaeb575c37acf4e59b3b896384606e1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

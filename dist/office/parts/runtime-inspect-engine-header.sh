@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 ifupdown2 ac27d73a06d619505cbda132ce868a64d50af7506f34c9d5d3a44f6b7d242f03
+# RUNTIME 0.8.0 ifupdown2 5ffac653de46a3c75f75f840e4f354ccd692cc5058432cfea433c6c0925ed5c4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

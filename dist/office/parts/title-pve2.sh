@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a7198cc5dd8b9e8b658703f294b7461c61fcccaff235670e1c0022e6f673e081'
+digest='3c13bae593e80b3d1dac8ae475866eb923de6bdae5776fc21c065636d631698a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

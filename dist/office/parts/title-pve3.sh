@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9f2e4a997ef939b1a0fb47c757163aba553135de7723795079bcdb7e100a819e'
+digest='748f43362a731cc67b054b8d4bd05b994165a402f07d4c8fca819d91a50b5b49'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

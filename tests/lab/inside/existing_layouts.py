@@ -63,3 +63,14 @@ LAYOUTS = {
     # Only ifenslave, for classic ifupdown, knows bond-master.
     "bond-master-pve-6": _make_bond_master_layout("pve-6"),
 }
+
+_VLAN_ON_UPLINK = """\
+format = 2
+cluster = {{ name = "alone", target = "{target}", domain = "example.org" }}
+[[node]]
+name = "pve1"
+address = "10.0.0.251/24"
+vlan = [{{ parent = "nic0", id = 40, address = "10.0.40.1/24" }}]
+"""
+VLAN_ON_UPLINK = {target: _VLAN_ON_UPLINK.format(target=target) for target in ("pve-9", "pve-6", "alt-p10")}
+"""{target: a description without `nic` that adds a VLAN to the port of the existing vmbr0}"""
