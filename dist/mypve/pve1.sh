@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fb63eb85ba7a828a5f90a596dbe420bdf258b89dbbf81008fc57cef7622d5e5b'
+digest='6fd32d18f74dad850fc07a376119712434c843aab42c06319902b05ab3680921'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet a62166409b963003c6dbc5af6d7a325432a9fa2fd378e283a1ef5110fb6d328a
+# RUNTIME 0.8.0 etcnet c8b9d7613ff393f89d6cb94dc6d4c6550a78f2c19088a30af2020a663e136450
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1316,15 +1316,17 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS daf4b6236232fa4dbee69a19409a1539b85f34a746afe65a4f6705054d067b21
+# HANDS fa0c76a890a20a5f5e7445109d91f3ed052c66fa25460c2519190284b2d8008e
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
-#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic
+#   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
+#                             described_objects
+#   from a chapter            reference_keeper, a function, if the script refers to guests
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from
 #   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change);
-#                             access_record (the cluster's record of described access)
+#                             access_record, guest_record and realm_user_record (the cluster's records)
 # These variables hold the state of the run:
 #   phase     "need" while requirements are tested, then "want"
 #   step      the current step; on_change is the service to reload if the step changes a file
@@ -1881,7 +1883,8 @@ consult() {
 # forget_deleted_references: drops the references that have left the description from the record, so that their numbers
 # can be described again for other guests. Only a complete run of the first node knows all references.
 forget_deleted_references() {
-    if [ -n "$only$from" ] || ! has_described_objects || [ ! -e "$guest_record" ] || stays_older; then return 0; fi
+    if stays_older || ! has_described_objects; then return 0; fi
+    if [ -n "$only$from" ] || [ ! -e "$guest_record" ]; then return 0; fi
     remaining_references=$(print_described_references) && write_cluster_record "$guest_record" "$remaining_references"
 }
 
@@ -9552,6 +9555,7 @@ $1 ~ /^[a-z]+:/ { read_entry($0) }
 $1 == "storage.cfg" { Exists["storage/" $2] = 1 }
 $1 == "domains.cfg" { Exists["realm/" $2] = 1 }
 $1 == "jobs.cfg" { Exists["job/" $2] = HasNamedJobs = 1 }
+$1 ~ /^(replication|ha\/[a-z]+)[.]cfg$/ { Exists[$1 "/" $2] = 1 }
 $1 == "domains.cfg" && $4 == "sync-defaults-options" { IsSynced[$2] = 1 }
 $1 == "jobs.cfg" && $3 == "realm-sync" && $4 == "realm" { IsSynced[$5] = 1 }
 $0 == "complete" { IsComplete = 1 }
@@ -9602,6 +9606,7 @@ function is_excepted(name,    i) {
 # Before Proxmox VE 7.1, a backup job is in another file. The files of all further kinds are not read.
 function is_gone(name) {
     if (!IsComplete || name in Exists) return 0
+    if (name ~ /^(replication|ha\/resources|ha\/rules)[.]cfg\//) return 1
     return name ~ /^(user|token|acl|group|role|pool|storage|realm)\// || name ~ /^job\// && HasNamedJobs
 }
 
@@ -9702,8 +9707,8 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    for section_file in storage.cfg domains.cfg jobs.cfg; do
-        read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
+    for section_file in storage.cfg domains.cfg jobs.cfg replication.cfg ha/resources.cfg ha/rules.cfg; do
+        read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
     done
     pmxcfs_is_up
 }

@@ -47,8 +47,8 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    for section_file in storage.cfg domains.cfg jobs.cfg; do
-        read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
+    for section_file in storage.cfg domains.cfg jobs.cfg replication.cfg ha/resources.cfg ha/rules.cfg; do
+        read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
     done
     pmxcfs_is_up
 }

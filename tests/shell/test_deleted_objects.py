@@ -210,3 +210,13 @@ def test_only_the_first_node_names_objects_and_an_exception_links_no_removal_cod
     node = Node(tmp_path)
     node.apply(BOB)
     assert node.run([], "unset described_objects; judge_dropped_objects") == []
+
+
+def test_objects_that_have_gone_with_their_guest_do_not_stay(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    (node.pve / "ha").mkdir()
+    (node.pve / "ha" / "resources.cfg").write_text("vm: 101\n")
+    (node.pve / "replication.cfg").write_text("local: 101-0\n\ttarget pve2\n")
+    staying = ["ha/resources.cfg/101", "replication.cfg/101-0"]
+    node.apply(*staying, "ha/resources.cfg/100", "ha/rules.cfg/home", "replication.cfg/100-0")
+    assert node.judge() == [f"stays {name}" for name in staying]

@@ -26,6 +26,7 @@ def test_every_path_in_the_development_guide_exists() -> None:
         ROOT / "pvegen" / "tables",
         ROOT / "pvegen" / "tables" / "kernel",
         ROOT / "pvegen" / "tables" / "ceph",
+        ROOT / "pvegen" / "tables" / "files",
         ROOT / "snippets" / "units",
     ]
     assert [path for path in paths if not any(any(place.glob(path.rstrip("/"))) for place in places)] == []

@@ -67,6 +67,7 @@ $1 ~ /^[a-z]+:/ { read_entry($0) }
 $1 == "storage.cfg" { Exists["storage/" $2] = 1 }
 $1 == "domains.cfg" { Exists["realm/" $2] = 1 }
 $1 == "jobs.cfg" { Exists["job/" $2] = HasNamedJobs = 1 }
+$1 ~ /^(replication|ha\/[a-z]+)[.]cfg$/ { Exists[$1 "/" $2] = 1 }
 $1 == "domains.cfg" && $4 == "sync-defaults-options" { IsSynced[$2] = 1 }
 $1 == "jobs.cfg" && $3 == "realm-sync" && $4 == "realm" { IsSynced[$5] = 1 }
 $0 == "complete" { IsComplete = 1 }
@@ -117,6 +118,7 @@ function is_excepted(name,    i) {
 # Before Proxmox VE 7.1, a backup job is in another file. The files of all further kinds are not read.
 function is_gone(name) {
     if (!IsComplete || name in Exists) return 0
+    if (name ~ /^(replication|ha\/resources|ha\/rules)[.]cfg\//) return 1
     return name ~ /^(user|token|acl|group|role|pool|storage|realm)\// || name ~ /^job\// && HasNamedJobs
 }
 
@@ -217,8 +219,8 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    for section_file in storage.cfg domains.cfg jobs.cfg; do
-        read_sections "/etc/pve/$section_file" | sed "s/^/$section_file /"
+    for section_file in storage.cfg domains.cfg jobs.cfg replication.cfg ha/resources.cfg ha/rules.cfg; do
+        read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
     done
     pmxcfs_is_up
 }
