@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6fd32d18f74dad850fc07a376119712434c843aab42c06319902b05ab3680921'
+digest='4a17b51be4a294770b9a9ea8c88868279b088588c5237802b73d1d9281fb75ab'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1308,7 +1308,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet c8b9d7613ff393f89d6cb94dc6d4c6550a78f2c19088a30af2020a663e136450
+# RUNTIME 0.8.0 etcnet cb43bfa0bcc3977551e5d27586d5741fb9b09f738d5c99fd252b200888d013df
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1316,7 +1316,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS fa0c76a890a20a5f5e7445109d91f3ed052c66fa25460c2519190284b2d8008e
+# HANDS 12872fa3e1aeef8236ce83fcc31b68203971929f57df05d1c0572c674f54ea3d
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -1884,8 +1884,10 @@ consult() {
 # can be described again for other guests. Only a complete run of the first node knows all references.
 forget_deleted_references() {
     if stays_older || ! has_described_objects; then return 0; fi
-    if [ -n "$only$from" ] || [ ! -e "$guest_record" ]; then return 0; fi
-    remaining_references=$(print_described_references) && write_cluster_record "$guest_record" "$remaining_references"
+    if [ -e "$guest_record" ]; then set -- "$guest_record"; else set -- "$state_dir/guests"; fi
+    if [ -n "$only$from" ] || [ ! -e "$1" ]; then return 0; fi
+    remaining_references=$(print_described_references "$1") || return 0
+    if write_cluster_record "$guest_record" "$remaining_references"; then rm -f "$state_dir/guests"; fi
 }
 
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
@@ -4937,11 +4939,11 @@ read_realm_user_record() {
 
 guest_record=/etc/pve/pvegen-guests
 
-# print_described_references: prints the lines of the record whose references this script still describes.
+# print_described_references FILE: prints the lines of a record whose references this script still describes.
 print_described_references() {
     printf '%s' "${described_references:-}" | awk '
         NF == 2 { for (i = split($2, guests, ","); i > 0; i--) is_described[$1, guests[i]] }
-        NF > 2 && ($1, $2) in is_described' - "$guest_record"
+        NF > 2 && ($1, $2) in is_described' - "$1"
 }
 
 # --- The cluster's build. A node that was off during a change still has its old script, and only the cluster can tell

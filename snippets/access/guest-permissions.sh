@@ -16,9 +16,21 @@ want_guest_rights() {
     if has_guest_roles "$1" "$guest_roles" || has_guest_roles "$1" "$(print_applied_value)"; then
         permitted_guest=${1##*/}
     fi
-    judge_references "$permitted_guest" {{ m("rights.line", path=v("$1"), who=v("$3")) }} || return 0
+    if ! judge_references "$permitted_guest" {{ m("rights.line", path=v("$1"), who=v("$3")) }}; then
+        # The roles on a later guest are its owner's business.
+        if [ "$reference_verdict" != replaced ]; then want_no_further_roles "$1" "$2" "$3"; fi
+        return 0
+    fi
     want_rights "$@"
     if keeps_guest_record && has_guest_roles "$1" "$guest_roles"; then record_references "${1##*/}" "$guest_roles"; fi
+}
+
+# want_no_further_roles PATH groups|users|tokens WHO: ensures that WHO has no roles but $guest_roles, and grants none.
+want_no_further_roles() {
+    for guest_role in $(printf '%s\n' "$guest_roles" | tr , ' '); do
+        if has_guest_roles "$1" "$guest_role"; then set -- "$@" "$guest_role"; fi
+    done
+    want_rights "$@"
 }
 
 # has_guest_roles PATH ROLE,...: returns whether $guest_holder has all of these roles on the path, and at least one.

@@ -38,19 +38,20 @@ print_managing_realm_type() {
 
 # is_removed_user user/NAME: returns whether the user has existed while described, and is missing now.
 is_removed_user() {
-    [ -z "$overwrite" ] && ! value_of "$1" type && read_realm_user_record | grep -q -x -F -e "$1"
+    ! value_of "$1" type && read_realm_user_record | grep -q -x -F -e "$1"
 }
 
 # report_removed_user NAME: reports a manual task, and makes in_its_cluster leave out the user's tokens and permissions.
 report_removed_user() {
     removed_users="${removed_users:-} $1" actual=''
     set -- "$(decode_escapes "$1")"
+    set -- "$1" "$(as_typed "$1")"
     leave_to_people {{ fault("user.removed", name=v("$1")) }} "$1" {{ m("user.removed_task", name=v("$1")) }} \
-        {{ m("user.removed_do", again=v("$again")) }} false
+        {{ m("user.removed_do", name=v("$2")) }} false
 }
 
 # compare_realm_groups word|record: runs the awk program above for $realm_user.
 compare_realm_groups() {
     { read_realm_user_record && cluster_values "$realm_user" && echo complete; } |
-        user=$realm_user awk -v Output="$1" -v Word="$described_groups" -v Overwrite="$overwrite" "$awk_realm_groups"
+        user=$realm_user awk -v Output="$1" -v Word="$described_groups" "$awk_realm_groups"
 }

@@ -1,5 +1,5 @@
 # Combines a user's described groups with those that the realm manages. Such a membership is added once when it
-# enters the description, and removed once when it leaves it. Overwrite adds it again.
+# enters the description, and removed once when it leaves it.
 #
 # Word is the described "groups=LIST" or "groups+=LIST", or empty. If Output is "word", it prints the word to apply. If
 # it is "record", it prints the whole new record, unsorted. The input:
@@ -32,7 +32,7 @@ function is_managed(group) {
 
 function is_wanted(group) {
     if (!is_managed(group)) return group in IsDescribed || Word ~ /^groups[+]/
-    return !(group in IsApplied) || group in IsDescribed && (group in IsPresent || Overwrite != "")
+    return !(group in IsApplied) || group in IsDescribed && group in IsPresent
 }
 
 # If groups are exclusive, "groups+=" leaves the other memberships to a plan. It cannot remove one of the realm.

@@ -85,7 +85,8 @@ judge_references() {
 report_reference() {
     case $reference_name in
         job/*:exclude) reference_task={{ m("guest.delete_exclusion", guest=v("$1"), line=v("$3")) }} ;;
-        job/* | ha/rules.cfg/*) reference_task={{ m("guest.delete_item", guest=v("$1"), line=v("$3")) }} ;;
+        job/*) reference_task={{ m("guest.delete_backup", guest=v("$1"), line=v("$3")) }} ;;
+        ha/rules.cfg/*) reference_task={{ m("guest.delete_item", guest=v("$1"), line=v("$3")) }} ;;
         *) reference_task={{ m("guest.delete_entry", line=v("$3")) }} ;;
     esac
     case $2 in

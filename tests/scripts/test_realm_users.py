@@ -44,11 +44,12 @@ def test_a_user_whom_a_sync_has_removed_is_a_task_and_the_rest_is_applied(releas
         nodes.rebuild(describe(["admins"], EVA))
         if release:
             nodes.apply("pve1", "--only", "names").expect(0)
-        nodes.apply("pve1", *ONLY).expect(0)
+        nodes.apply("pve1", *ONLY, "--overwrite").expect(0)
         assert list_groups(box, "ivan@corp") == ["admins", "ops-corp"]
         assert "eva@corp" not in box.read("/etc/pve/user.cfg")
         assert nodes.call("pve1", "verify", *ONLY).expect(1).failure_ids == ["user.removed|name=eva@corp"]
-        nodes.apply("pve1", *ONLY, "--overwrite").expect(0)
+        box.run("pveum useradd eva@corp").check()
+        nodes.apply("pve1", *ONLY).expect(0)
         assert "acl:1:/:eva@corp:PVEAuditor:" in box.read("/etc/pve/user.cfg")
 
 

@@ -71,6 +71,22 @@ def test_guest_without_identity_can_be_demoted_but_gets_nothing_back(cluster: Cl
     assert [command.split()[1] for command in demotion.commands] == ["aclmod", "acldel"]
 
 
+def test_further_role_is_revoked_although_the_guest_is_unknown(cluster: Cluster) -> None:
+    cluster.create_vm(100, "")
+    grant_and_lose(cluster)
+    cluster.write("user.cfg", GROUP + GRANTED.replace("PVEVMAdmin", "Administrator"))
+    revocation = "pveum acldel /vms/100 --groups ops --roles Administrator"
+    assert cluster.run(PERMISSION)[:2] == ([revocation], ["guest.unknown"])
+
+
+def test_lost_reference_of_the_last_script_is_forgotten_when_it_is_deleted(cluster: Cluster) -> None:
+    (cluster.folder / "newest.sh").write_text(render_script(PERMISSION), "utf-8")
+    cluster.write("user.cfg", GROUP)
+    assert cluster.run(PERMISSION, "apply", "only=access").tasks == ["guest.unknown"]
+    cluster.adopt("")
+    assert cluster.run(PERMISSION).commands == [GRANT]
+
+
 def test_permission_for_a_future_guest_is_granted_once(cluster: Cluster) -> None:
     cluster.delete_guest(100)
     cluster.write("user.cfg", GROUP)

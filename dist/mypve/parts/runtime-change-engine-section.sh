@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS fa0c76a890a20a5f5e7445109d91f3ed052c66fa25460c2519190284b2d8008e
+# HANDS 12872fa3e1aeef8236ce83fcc31b68203971929f57df05d1c0572c674f54ea3d
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -2,10 +2,10 @@
 
 guest_record=/etc/pve/pvegen-guests
 
-# print_described_references: prints the lines of the record whose references this script still describes.
+# print_described_references FILE: prints the lines of a record whose references this script still describes.
 print_described_references() {
     printf '%s' "${described_references:-}" | awk '
         NF == 2 { for (i = split($2, guests, ","); i > 0; i--) is_described[$1, guests[i]] }
-        NF > 2 && ($1, $2) in is_described' - "$guest_record"
+        NF > 2 && ($1, $2) in is_described' - "$1"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e8ae0a2f9c94e5d86a85976666e5a69025bce0dcd21a29d316824d5061a1985d'
+digest='269ab31d125a441b750278bf7f3a29eb6d34a50a21dda75d8531b1faa3a258e6'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

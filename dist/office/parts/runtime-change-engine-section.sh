@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS d68a80d38a810b6ce28c6580db9926fff3834f32b42fa8391632b0fba7d211bf
+# HANDS 8b6df592eaf4304ea1276f455f48af22caf4c0fecf737bee4406c65097e22923
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
