@@ -161,9 +161,16 @@ class TomlEditor:
     def _find_comments_above(self, node: Node) -> int:
         """Return the start of the comment lines directly above a node, or else of its own line."""
         start = self._find_line_start(node.start_byte)
-        while start and self._data[(above := self._find_line_start(start - 1)) : start].lstrip().startswith(b"#"):
+        while start and self._is_comment_line(above := self._find_line_start(start - 1)):
             start = above
         return start
+
+    def _is_comment_line(self, start: int) -> bool:
+        """Return whether a line has only a comment. A line of a multi-line string can start with `#` too."""
+        end = self._find_line_end(start)
+        first = end - len(self._data[start:end].lstrip(b" \t"))
+        node = self._root.descendant_for_byte_range(first, first + 1)
+        return node is not None and node.type == "comment"
 
     def _list_movable_spans(self, path: Path) -> list[tuple[int, int]]:
         """Return the span of a table. An inline table on its own lines also has the comments above and after it."""

@@ -12,7 +12,30 @@ print_records() {
         [ ! -e "$store/entries" ] || print_recorded_entries "$store" || fact record store "$store/entries"
     done
     print_described_access | sort -u | sed 's/^/described-access /'
-    [ ! -r /etc/pve/pvegen-guests ] || awk 'NF >= 4 { print "guest-reference", $1, $2 }' /etc/pve/pvegen-guests
+    [ ! -r /etc/pve/pvegen-guests ] || print_guest_references </etc/pve/pvegen-guests
+}
+
+# print_guest_references: prints the references in the record on standard input, and which of them have lost their guest.
+print_guest_references() {
+    while read -r reference guest identity applied_value; do
+        [ -n "$applied_value" ] || continue
+        printf 'guest-reference %s %s\n' "$reference" "$guest"
+        has_recorded_guest "$reference" "${guest#*:}" "$identity" || printf 'lost-guest %s %s\n' "$reference" "$guest"
+    done
+}
+
+# has_recorded_guest REFERENCE NUMBER IDENTITY: fails if the guest is known to be deleted or replaced.
+has_recorded_guest() {
+    [ "$3" != none ] || return 0
+    guest_lines=$(print_guest_lines /etc/pve/nodes/*/qemu-server/"$2.conf" /etc/pve/nodes/*/lxc/"$2.conf") || return 0
+    [ -n "$guest_lines" ] || return 1
+    # A place in a backup job passes to the next guest.
+    case $1 in job/*:exclude) ;; job/*) return 0 ;; *) ;; esac
+    [ "$3" != unknown ] || return 0
+    printf '%s\n' "$guest_lines" | awk -v identity="$3" "$awk_properties$awk_guests"'
+        Section != "-" || Key !~ /^(smbios1|net[0-9]+)$/ { next }
+        index("," identity ",", "," tolower(get_property($0, Key == "smbios1" ? "uuid" : "hwaddr")) ",") { found = 1 }
+        END { exit !found }'
 }
 
 # print_described_access: prints the users, tokens and permissions that a node script would name if it lacked them.

@@ -83,6 +83,8 @@ def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: T
         options = ("--parents", "--full-history", f"--max-count={_MAX_COMMITS}", "HEAD")
         log = run_git(path.parent, "rev-list", *options, "--", *list_description_files(path, view))
         commits = [line.split() for line in log.stdout.decode().splitlines()]
+        if len(commits) == _MAX_COMMITS:
+            del commits[-1][1:]  # it stands for all earlier commits
         return [one for one in undos if commits and not any(is_made_by(one, ids[0], ids[1:]) for ids in commits)]
     except (OSError, subprocess.TimeoutExpired):
         return []

@@ -44,8 +44,9 @@ def get_default(table: str, key: str) -> Any:
     """Return the value that describes a missing option, or None if only a missing key does."""
     if f"{table}.{key}" in (stated := load_rules()[table].DEFAULTS):
         return stated[f"{table}.{key}"]
-    declared = get_table_class(table).KEYS[key]
-    if declared.default not in (None, REQUIRED):
+    # A later version of pvegen may have recorded the key.
+    declared = get_table_class(table).KEYS.get(key)
+    if declared is None or declared.default not in (None, REQUIRED):
         return None
     if text := _list_file_defaults(table).get(spell_key(key)):
         return convert_to_toml_value(declared.kind, text)

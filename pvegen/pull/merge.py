@@ -92,8 +92,11 @@ class _Merge:
         """Return the values of an entry after the last apply, as if that had restored its references to guests."""
         values, guests = dict(then.values), self._then.guests.get(then.name, ())
         for key, items in self._applied.get(then.name, {}).items():
-            if isinstance(items, list) and (references := [item for item in items if str(item) in guests]):
-                values[key] = [*values.get(key, ()), *references]
+            if isinstance(items, list) and any(str(item) in guests for item in items):
+                # An object whose described guests are all gone has kept its own, which these would have replaced.
+                replaced = next((group for group in load_rules()[then.table].ALTERNATIVES if key in group), ())
+                values = {other: value for other, value in values.items() if other not in replaced}
+                values[key] = [item for item in items if str(item) in guests or item in then.values.get(key, ())]
         return values
 
     def _list_changed_settings(self, entry: Entry, old: Values, new: Values) -> Iterable[tuple[str, ...]]:

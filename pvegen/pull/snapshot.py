@@ -18,12 +18,14 @@ class Snapshot(NamedTuple):
     """The cluster's entries at one time.
 
     `guests` has, by entry, the guests to which it has ever referred after an apply. If such a reference is described
-    but missing, the scripts do not restore it, because its guest was deleted.
+    but missing, the scripts do not restore it, because its guest was deleted. `lost_guests` has those that are known
+    to be deleted or replaced.
     """
 
     entries: dict[str, Entry]
     reading: Reading
     guests: dict[str, set[str]]
+    lost_guests: dict[str, set[str]]
 
     def has(self, name: str) -> bool:
         """Return whether an object exists, even if no description can express it."""
@@ -35,12 +37,17 @@ def take_snapshot(facts: Facts, view: View, targets: Targets) -> Snapshot:
     reading = Reading()
     for rules in list_rules():
         rules.read(facts, view, targets.load(view.description.cluster.target), reading)
+    guests, lost_guests = (_group_guests(facts.lines[key]) for key in ("guest-reference", "lost-guest"))
+    return Snapshot(list_entries(parse_covered_tables(reading.data)), reading, guests, lost_guests)
+
+
+def _group_guests(references: list[str]) -> dict[str, set[str]]:
     guests: dict[str, set[str]] = {}
-    for name, _, guest in (line.partition(" ") for line in facts.lines["guest-reference"]):
+    for name, _, guest in (line.partition(" ") for line in references):
         # A reference may be named after a part of its entry, as in job/nightly:exclude.
         for entry in (name, name.rpartition(":")[0]):
             guests.setdefault(entry, set()).add(guest)
-    return Snapshot(list_entries(parse_covered_tables(reading.data)), reading, guests)
+    return guests
 
 
 def parse_complete_facts(source: str, data: bytes) -> Facts:

@@ -83,7 +83,7 @@ SOURCES = {
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
             FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh
-                firewall/firewall.traffic.sh guests/references.sh""",
+                firewall/firewall.traffic.sh guests/references.sh pvegen/probe/records.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh",
             "names a path of the API": "update/inspect/ha.sh",
         },

@@ -125,3 +125,17 @@ def test_a_route_inherits_nothing_from_the_previous_one(tmp_path: Path) -> None:
     routes = "default via 10.0.0.1 dev vmbr0 metric 100\n10.8.0.0/16 dev vmbr1 scope link"
     commands = f"""ip() {{ [ "$1" != -4 ] || echo '{routes}'; }}; print_running_network"""
     assert run_probe(tmp_path, {}, commands) == ["route default 10.0.0.1 vmbr0 100", "route 10.8.0.0/16 - vmbr1 0"]
+
+
+def test_a_guest_is_lost_if_it_was_deleted_or_replaced(tmp_path: Path) -> None:
+    kept = ["job/a:exclude 100 ab-1", "job/b:exclude 100 unknown", "job/a:exclude 102 none", "job/c 100 ab-2"]
+    kept += ["ha/rules.cfg/a ct:101 bc:01,bc:02"]
+    lost = ["job/d:exclude 100 ab-2", "job/e:exclude 100 gone", "job/d:exclude 102 unknown", "job/c 102 ab-1"]
+    files = {
+        "etc/pve/pvegen-guests": "".join(f"{line} -\n" for line in kept + lost),
+        "etc/pve/nodes/pve1/qemu-server/100.conf": "name: gone\nsmbios1: uuid=ab-1\n",
+        "etc/pve/nodes/pve2/lxc/101.conf": "net0: name=eth0,hwaddr=BC:02\n",
+    }
+    lines = [line.split() for line in run_probe(tmp_path, files, "print_records")]
+    for key, expected in (("guest-reference", kept + lost), ("lost-guest", lost)):
+        assert [words[1:] for words in lines if words[0] == key] == [line.split()[:2] for line in expected]

@@ -41,8 +41,8 @@ def apply(user: User, tables: str) -> None:
     assert user.type("apply --yes --node pve1").status == 0
 
 
-def plan(user: User, changed: str) -> str:
-    (user.host.get_node_folder("pve1") / "pending").write_bytes(build_plan("pve1", f"change access object {changed}"))
+def plan(user: User, changed: str, step: str = "access") -> str:
+    (user.host.get_node_folder("pve1") / "pending").write_bytes(build_plan("pve1", f"change {step} object {changed}"))
     result = user.type("plan --node pve1")
     assert result.status == 4
     return "\n".join(result.lines)
@@ -123,3 +123,40 @@ def test_only_a_clone_that_lacks_an_offboarding_must_pull(user: User, monkeypatc
     git("commit", "-am", "offboard Eve, and more")
     FILE.write_text(HEAD + EVE)
     assert plan(user, "user/eve@pam") == own
+
+
+def test_an_object_from_before_the_searched_commits_needs_no_pull(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pvegen.pull.history._MAX_COMMITS", 1)
+    git("init")
+    git("config", "user.name", "Anna")
+    git("add", "cluster.toml")
+    apply(user, "")
+    apply(user, EVE)
+    git("commit", "-am", "add Eve")
+    FILE.write_text(f"{HEAD}{EVE}# a comment\n")
+    git("commit", "-am", "add a comment")
+    FILE.write_text(HEAD)
+    monkeypatch.setattr("socket.gethostname", lambda: "other-workstation")
+    summary = plan(user, "user/eve@pam")
+    assert "Undoes what Anna" in summary and "git pull" not in summary
+
+
+def test_the_plan_does_not_claim_to_restore_a_deleted_guest(user: User) -> None:
+    job = table("[[backup]]", id="nightly", storage="local", time="21:00")
+    apply(user, job + "guests = [100, 101]")
+    set_cluster(job + "guests = [101]")
+    assert "outside pvegen: job/nightly (guests)" in plan(user, "job/nightly", "backup")
+    set_cluster(job + "guests = [101]", "lost-guest job/nightly 100")
+    assert "outside pvegen" not in plan(user, "job/nightly", "backup")
+
+
+def test_an_exception_about_the_facts_is_only_a_warning(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    def fail(*arguments: object) -> None:
+        raise KeyError("odd")
+
+    apply(user, EVE)
+    for function in ("attribution.find_differences", "records.parse_complete_facts"):
+        monkeypatch.setattr(f"pvegen.commands.workflow.{function}", fail)
+        assert "KeyError: 'odd'" in plan(user, "user/eve@pam")
+    result = user.type("apply --yes --node pve1")
+    assert result.status == 0 and any("not fully recorded" in line for line in result.lines)

@@ -15,7 +15,7 @@ from helpers.workstation import read_tree
 from pvegen.bundle.file import write_atomically
 from pvegen.messages.errors import UserError
 from pvegen.pull import files
-from pvegen.pull.merge import find_differing_values
+from pvegen.pull.merge import find_differences, find_differing_values
 from pvegen.pull.report import list_findings
 from pvegen.pull.snapshot import parse_complete_facts
 
@@ -207,6 +207,40 @@ def test_an_older_reference_to_a_deleted_guest_goes_and_a_waiting_one_stays(tmp_
     assert pulled.text.split() == (HEAD + kept + "guests = [101]").split()
 
 
+@pytest.mark.parametrize("own", ["guests = [101]", 'pool = "web"'])
+def test_a_job_whose_described_guests_are_gone_does_not_become_one_for_all(tmp_path: Path, own: str) -> None:
+    cluster = facts(DAILY + own, "guest-reference job/nightly 100")
+    assert Pulled(tmp_path, DAILY + "guests = [100]", cluster, then=cluster).text == HEAD + DAILY + own
+
+
+@pytest.mark.parametrize("is_older", [False, True])
+@pytest.mark.parametrize("others", [[], [101]])
+def test_an_exclusion_that_has_outlived_its_guest_goes(tmp_path: Path, others: list[int], is_older: bool) -> None:
+    applied = f"{DAILY}exclude = {[100, *others]}"
+    then = facts(applied, *(f"guest-reference job/nightly:exclude {guest}" for guest in (100, *others)))
+    now = [*then, "lost-guest job/nightly:exclude 100"]
+    assert Pulled(tmp_path, applied, now, then=now if is_older else then).text == f"{HEAD}{DAILY}exclude = {others}"
+
+
+def test_a_holder_who_keeps_only_an_undescribed_role_leaves_the_description(tmp_path: Path) -> None:
+    applied, then, now = (GROUPS + acl("ops", roles) for roles in ("PVEAuditor", "PVEAuditor PVEAdmin", "PVEAdmin"))
+    assert Pulled(tmp_path, applied, now, then=then).text.split() == (HEAD + GROUPS).split()
+
+
+@pytest.mark.parametrize("lines", [("|DROP", "ACCEPT", "DROP"), ("ACCEPT", "DROP", "|DROP")])
+def test_a_disabled_copy_neither_disables_nor_moves_a_rule(tmp_path: Path, lines: tuple[str, ...]) -> None:
+    rules = [f"firewall IN {line} -p tcp -dport 80".replace("IN |", "|IN ") for line in lines]
+    now = facts(FIREWALL, "firewall [RULES]", *rules)
+    assert Pulled(tmp_path, FIREWALL + rule(80) + rule(80, "DROP"), now).lines == []
+
+
+def test_a_recorded_key_of_a_later_version_counts_as_deleted_by_the_user() -> None:
+    view = make_view(ANNA)
+    then, now = (make_snapshot(facts(tables), view) for tables in (ANNA, ""))
+    found = find_differences(view, {"user": {"user/anna@pam": {"name": "anna@pam", "future": 1}}}, then, now)
+    assert (found.changes, len(found.conflicts)) == ([], 1)
+
+
 def test_secrets_and_invalid_objects_stay_out_and_the_rest_is_taken(tmp_path: Path) -> None:
     hook = [
         f"object notifications.cfg {line}"
@@ -240,6 +274,7 @@ def test_secrets_and_invalid_objects_stay_out_and_the_rest_is_taken(tmp_path: Pa
         ('[[role]]\nname = "Ops"\n', 'privileges = ["VM.Audit"]', 'privileges = ["VM.Audit", "Sys.Modify"]'),
         (GROUPS, acl("ops", "NoAccess"), ""),
         (GROUPS + acl("ops", "PVEAdmin"), "propagate = false", ""),
+        (GROUPS + acl("ops", "NoAccess"), "", "propagate = false"),
         (FIREWALL, "", rule(80)),
         (FIREWALL, rule(80, "DROP"), ""),
         (FIREWALL, "enable = true", "enable = false"),

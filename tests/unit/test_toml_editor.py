@@ -87,6 +87,11 @@ def test_random_edits_give_the_same_data_in_every_spelling(seed: int) -> None:
         ("t = { a = 1, b = 2 }\n", ("delete", ("t", "a")), "t = { b = 2 }\n"),
         ("a = 1\n\n[[t]]\nb = 1\n\n# u\n[u]\n", ("delete", ("t", 0)), "a = 1\n\n# u\n[u]\n"),
         ("[[t]]\n# b = 1\n\n# u\n[u]\n", ("insert_item", ("t", 1), {}), "[[t]]\n# b = 1\n\n[[t]]\n\n# u\n[u]\n"),
+        (
+            "s = '''\n# text'''\n  # t\n[[t]]\n",
+            ("insert_item", ("t", 0), {"a": 1}),
+            "s = '''\n# text'''\n[[t]]\na = 1\n\n  # t\n[[t]]\n",
+        ),
         ("a = [\n 1, # one\n 2 # two\n]", ("swap_items", ("a", 0), ("a", 1)), "a = [\n 2, # two\n 1 # one\n]"),
     ],
 )

@@ -12,7 +12,7 @@ from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
-from pvegen.commands.workflow.records import ClusterRecords
+from pvegen.commands.workflow.records import ClusterRecords, warn_on_failure
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
@@ -174,7 +174,8 @@ class Application:
         """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
         deployment = self._deployment
         records = ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
-        records.add_apply(Path(deployment.request.file).parent, deployment.request.step)
+        with warn_on_failure("not_recorded"):
+            records.add_apply(Path(deployment.request.file).parent, deployment.request.step)
         for problem in sorted(records.problems):
             print_wrapped(pull_message("not_recorded", problem=problem))
 

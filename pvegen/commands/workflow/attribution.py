@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 
-from pvegen.commands.workflow.records import ClusterRecords, identify_folder
+from pvegen.commands.workflow.records import ClusterRecords, identify_folder, warn_on_failure
 from pvegen.commands.workflow.request import Request
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.spelling import spell_key
 from pvegen.messages.errors import UserError
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.pull import pull_message
-from pvegen.pull.changes import Change
+from pvegen.pull.changes import Change, Differences
 from pvegen.pull.entries import Settings, list_settings, load_rules
 from pvegen.pull.history import Undo, filter_uncommitted, find_undos
 from pvegen.pull.merge import find_differences
@@ -45,7 +46,7 @@ class Attribution:
         dropped = [name for plan in plans for name in list_dropped_names(plan)]
         if not changes and not dropped:
             return []
-        drift = self._list_drift({change.step for change in changes})
+        drift = [one for one in self._list_drift({change.step for change in changes}) if not self._is_guest_loss(one)]
         reverted = [one for one in drift if is_changed_by(changes, one.entry.table, one.entry.name)]
         undos = [
             one
@@ -71,6 +72,15 @@ class Attribution:
         """Return whether a node is wrong to report an object as deleted from the description and still active."""
         return self.is_colleagues(name) or self._has_vanished(name)
 
+    def _is_guest_loss(self, change: Change) -> bool:
+        """Return whether a change only drops deleted guests from a list. A script does not restore them."""
+        lost = self._comparison[2].lost_guests.get(change.entry.name, set()) if self._comparison else set()
+        pairs = [(change.entry.values.get(key), value) for key, value in change.values.items()]
+        return bool(lost and pairs) and all(
+            isinstance(old, list) and isinstance(new, list) and {str(item) for item in {*old} ^ {*new}} <= lost
+            for old, new in pairs
+        )
+
     def _has_vanished(self, name: str) -> bool:
         """Return whether an object has been deleted in the cluster. A script knows that only of some kinds."""
         if self._comparison is None:
@@ -82,21 +92,21 @@ class Attribution:
     @cached_property
     def _comparison(self) -> tuple[Settings, Snapshot, Snapshot] | None:
         """The applied settings, the cluster after that apply, and the cluster now."""
-        if not (found := self.records.find_baseline()):
-            return None
-        try:
-            _, present = self.records.probe_cluster()
-        except UserError:
-            return None
-        then, now = (take_snapshot(facts, self._view, self._targets) for facts in (found[1], present))
-        return found[0].settings, then, now
+        with warn_on_failure("not_compared"), suppress(UserError):
+            if found := self.records.find_baseline():
+                _, present = self.records.probe_cluster()
+                then, now = (take_snapshot(facts, self._view, self._targets) for facts in (found[1], present))
+                return found[0].settings, then, now
+        return None
 
     def _list_drift(self, steps: Collection[str]) -> list[Change]:
         """Return the outside changes that these steps would revert."""
         tables = {table for table in load_rules() for step in steps if is_applied_by(step, table, "")}
         if not (tables or "exclusive" in steps) or self._comparison is None:
             return []
-        found = find_differences(self._view, *self._comparison)
+        found = Differences()
+        with warn_on_failure("not_compared"):
+            found = find_differences(self._view, *self._comparison)
         exclusive = tuple(f"{table}." for table in self._view.description.exclusive.tables)
         return [
             one

@@ -6,8 +6,8 @@ import getpass
 import hashlib
 import socket
 import subprocess
-from collections.abc import Callable, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -24,6 +24,7 @@ from pvegen.remote.apply_record import StoredRecord, download_record, run_probe,
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
 from pvegen.support.git import run_git
+from pvegen.support.wrapping import print_wrapped
 
 
 class ClusterRecords:
@@ -102,6 +103,15 @@ class ClusterRecords:
             return True
 
         run_parallel(run, self._nodes, len(self._nodes), lambda: disconnect_nodes(self._nodes))
+
+
+@contextmanager
+def warn_on_failure(message_key: str) -> Iterator[None]:
+    """Turn any exception into a warning. Facts that pvegen cannot process must not block plan, apply or verify."""
+    try:
+        yield
+    except Exception as error:
+        print_wrapped(pull_message(message_key, problem=f"{type(error).__name__}: {error}"))
 
 
 def identify_folder(folder: Path) -> str:

@@ -38,6 +38,7 @@ class AccessRules(PullRules):
         "user.enable": True,
         "token.privsep": True,
         "acl.holder": None,
+        "acl.roles": [],
         f"acl.{NOT_PROPAGATED}": [],
     }
 

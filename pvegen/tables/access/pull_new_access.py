@@ -39,7 +39,8 @@ def _list_new_roles(entry: Entry, before: Values, after: Values) -> Iterator[str
     now_propagated = [role for role in _list_added(NOT_PROPAGATED, after, before) if role in after.get("roles", ())]
     for key, roles in (("access_role", _list_added("roles", before, after)), ("access_below", now_propagated)):
         yield from (_format(key, role=role, **place) for role in roles if role != _NO_ACCESS)
-    if _NO_ACCESS in _list_added("roles", after, before):
+    now_limited = [role for role in _list_added(NOT_PROPAGATED, before, after) if role in before.get("roles", ())]
+    if _NO_ACCESS in (*_list_added("roles", after, before), *now_limited):
         yield _format("access_unblocked", role=_NO_ACCESS, **place)
 
 

@@ -41,6 +41,7 @@ class FirewallRules(PullRules):
 
     def adapt_entries(self, entries: list[Entry], description: Description) -> Iterator[Entry]:
         names: dict[Path, str] = {}
+        found: dict[str, Entry] = {}
         for entry in entries:
             parent = names.get(entry.path[:-2], "")
             if entry.table in _RULES:
@@ -51,8 +52,12 @@ class FirewallRules(PullRules):
             else:
                 name = _FIREWALL
             names[entry.path] = name
+            # Among the copies of a rule, the first enabled one takes effect.
+            if name in found and found[name].values.get("enable") is False and entry.values.get("enable", True):
+                del found[name]
             if entry.values:
-                yield entry._replace(name=name, parent=parent)
+                found.setdefault(name, entry._replace(name=name, parent=parent))
+        yield from found.values()
 
     def normalize(self, key: str, value: Any) -> Any:
         if (key, value) == ("log", "nolog"):

@@ -33,6 +33,10 @@ class JobRules(PullRules):
         sections = parse_config_sections("jobs.cfg", facts.lines["job"])
         schedules = {one.id: dict(one.options).get("schedule") for one in sections if one.type == "vzdump"}
         jobs = [one.table for one in import_backup_jobs(facts, target)[0] if one.table["id"] in schedules]
+        # An exclusion outlives a guest that is deleted without "purge", and would leave the next one without backups.
+        lost = set(facts.lines["lost-guest"])
+        for job in (job for job in jobs if "exclude" in job):
+            job["exclude"] = [guest for guest in job["exclude"] if f"job/{job['id']}:exclude {guest}" not in lost]
         reading.data["backup"] = [_replace_schedule(job, {"schedule": schedules[job["id"]]}) for job in jobs]
         reading.data["datacenter"] = import_datacenter_options(facts.lines["option"]).table
         reading.existing |= {f"job/{name}" for name in schedules}
