@@ -72,7 +72,8 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     by_api = workstation.load_view_from_text(workstation.describe_small_cluster().replace("[network]", more), tmp_path)
     old_jobs = workstation.load_view_from_text(
         workstation.describe_small_cluster(target="alt-p9")
-        + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n',
+        + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nguests = [100]\n'
+        + '[[acl]]\npath = "/vms/100"\nusers = ["root@pam"]\nroles = ["PVEAuditor"]\n',
         tmp_path,
     )
     machine = workstation.load_view_from_text(
@@ -191,7 +192,7 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     )
     # format_change calls describe_FUNCTION for the state-changing FUNCTION.
     words.update(f"describe_{name}" for name in defined)
-    words.update(["want_state"])  # for the script of a [[step]]
+    words.update(["want_state", "need_not_disabled"])  # for the script of a [[step]], and for replaced snippets
     # undo_whole_step calls undo_STEP.
     words.update(f"undo_{layout.get_stem(path)}" for path in layout.list_shell_files("step"))
     # The guard calls the functions of each condition by its name.
