@@ -124,7 +124,7 @@ def test_a_week_harms_no_guest_and_blocks_no_change(lab: MakeLab, tmp_path: Path
     [successor] = {STARTED, STOPPED} - guests.originals
     guests.start_or_stop(successor)
     output = apply(0, describe([STARTED, STOPPED], DAYS), "--overwrite")
-    assert "stays active" not in output and output.splitlines()[-1].startswith("Cluster complete")
+    assert "undescribed:" not in output and output.splitlines()[-1].startswith("Cluster complete")
     assert read_numbers(nodes, "user.cfg", r":/vms/(\d+):") == guests.read_ha_states().keys() == {STARTED, STOPPED}
     assert read_numbers(nodes, "jobs.cfg", r"\texclude (.*)") == set()
     assert ("Interrupts" in output) == (successor not in guests.list_running()) == (successor == STOPPED)
