@@ -39,7 +39,8 @@ def cluster() -> Iterator[Nodes]:
     """Yields the first node of a cluster, with a guest. The second node has not joined."""
     with Nodes(DESCRIPTION, ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
-        nodes["pve1"].run("cd /etc/pve/nodes/pve1 && mkdir -p qemu-server && touch qemu-server/100.conf").check()
+        identity = "smbios1: uuid=00000000-0000-4000-8000-000000000100\n"
+        nodes["pve1"].put("/etc/pve/nodes/pve1/qemu-server/100.conf", identity)
         nodes.apply("pve1", "--only", "ha").expect(0)
         yield nodes
 
