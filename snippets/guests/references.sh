@@ -44,7 +44,8 @@ print_applied_value() {
 # gets its own UUID, and a container its own MAC addresses (create_vm and clone_vm in PVE::API2::Qemu and ::LXC).
 print_guest_identities() {
     for guest_number in $(printf '%s\n' "$1" | tr -c '0-9' ' '); do
-        for guest_path in /etc/pve/nodes/*/qemu-server/"$guest_number.conf" /etc/pve/nodes/*/lxc/"$guest_number.conf"; do
+        guest_file_name=$guest_number.conf
+        for guest_path in /etc/pve/nodes/*/qemu-server/"$guest_file_name" /etc/pve/nodes/*/lxc/"$guest_file_name"; do
             if [ ! -e "$guest_path" ]; then continue; fi
             case ${guest_path%/*} in */lxc) echo "guest ct $guest_number" ;; *) echo "guest vm $guest_number" ;; esac
             set -- "$@" "$guest_path"

@@ -24,9 +24,9 @@ want_resolv_conf() {
 # domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
     if has_resolvconf; then return 0; fi
-    # shellcheck disable=SC2086 # split into words
-    if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then
-        if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then return 0; fi
+    if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then
+        # shellcheck disable=SC2086 # split into words
+        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then return 0; fi
     fi
     on_change ''
     want_resolv_conf "$@"

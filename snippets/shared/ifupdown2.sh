@@ -1,6 +1,6 @@
 # The syntax check of ifupdown2.
 
-# list_interfaces_errors STATUS OUTPUT: prints the errors, given the exit status and the output of "ifreload -a -s 2>&1".
+# list_interfaces_errors STATUS OUTPUT: prints the errors, given the exit status and output of "ifreload -a -s 2>&1".
 # That check also fails for settings that work, and prints real errors as warnings. So only these warnings pass:
 #   bridge-fd 0      the installer and the SDN write it; 3.3.0 wants 2 to 255 (_modinfo in addons/bridge.py)
 #   bridge-ports     3.0.0 takes "none" for a missing interface (_keyword_interface_list in ifupdownmain.py)

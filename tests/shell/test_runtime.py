@@ -73,7 +73,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     old_jobs = workstation.load_view_from_text(
         workstation.describe_small_cluster(target="alt-p9")
         + '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nguests = [100]\n'
-        + '[[acl]]\npath = "/vms/100"\nusers = ["root@pam"]\nroles = ["PVEAuditor"]\n',
+        + '[[group]]\nname = "ops"\n[[acl]]\npath = "/vms/100"\ngroups = ["ops"]\nroles = ["PVEAuditor"]\n',
         tmp_path,
     )
     machine = workstation.load_view_from_text(

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf 263d6e2016eab605c9bd69765e4cc4235e3964c067692bab023976d6a47d62c2
+# CHAPTER resolv-conf 829dcf4ec3b866b627a445e4040ec6ab69dcdb5ae1bba64431d3afabc84500b8
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
@@ -24,9 +24,9 @@ want_resolv_conf() {
 # domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
     if has_resolvconf; then return 0; fi
-    # shellcheck disable=SC2086 # split into words
-    if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then
-        if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then return 0; fi
+    if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then
+        # shellcheck disable=SC2086 # split into words
+        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then return 0; fi
     fi
     on_change ''
     want_resolv_conf "$@"

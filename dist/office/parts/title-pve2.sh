@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='22d89c4ebee5be440233c4b7d345b5736c8c45c9faa02d2454f55cc0f91a6462'
+digest='199cf764b0eac949095d0d26f700a93eaacbf98ab2a2b41f162f38c2313633f2'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f11b9a2ce4953de2c5668374f01a0d90b83a310ad35ef48671f4f0542c072417'
+digest='37329f5967c49b0a1b244ee36ca8ed24261013b28a1c20df419fc459843edc7e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
