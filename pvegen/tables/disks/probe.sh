@@ -45,8 +45,8 @@ print_used_devices() {
 # shows no mount point for the members of a ZFS pool, whose label is the pool's name, and for only one member of Btrfs.
 is_root_member() {
     case $2 in
-        zfs_member) is_root_pool "$(lsblk -n -d -r -o LABEL "$1")" ;;
-        btrfs) [ "$(lsblk -n -d -r -o UUID "$1")" = "$(findmnt -n -o UUID /)" ] ;;
+        zfs_member) is_root_pool "$(lsblk -n -d -r -o LABEL "$1" 2>/dev/null)" ;;
+        btrfs) [ "$(lsblk -n -d -r -o UUID "$1" 2>/dev/null || echo unreadable)" = "$(findmnt -n -o UUID /)" ] ;;
         *) return 1 ;;
     esac
 }
