@@ -77,6 +77,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # In a hook or a rebase, git passes its repository to child processes. Tests create their own repositories.
     for name in GIT_REPOSITORY_VARIABLES:
         os.environ.pop(name, None)
+    os.environ.pop("PVEGEN_USER", None)
     if not hasattr(config, "workerinput"):
         config.pluginmanager.register(table.Collector(), "faults")
         config.pluginmanager.register(record.Collector(), "lab-record")

@@ -21,7 +21,7 @@ from pvegen.probe.facts import MAX_SIZE, BrokenFacts, Facts, parse_facts
 from pvegen.probe.host import list_collected_tables, require_host_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.remote.login_errors import diagnose_login
-from pvegen.remote.nodes import default_to_root_user, is_valid_ssh_destination
+from pvegen.remote.nodes import add_default_user, is_valid_ssh_destination
 from pvegen.remote.ssh import LOST, Ssh, is_root_destination
 from pvegen.targets import Targets
 
@@ -35,6 +35,7 @@ from pvegen.targets import Targets
     metavar="DESTINATION",
     help="Read the facts from this node over ssh; can be repeated.",
 )
+@options.user
 @click.option("-o", "--output", type=options.FILE_PATH, metavar="FILE", help="Write to FILE instead of printing.")
 @click.option(
     "--no-network", is_flag=True, help="Describe only the nodes' addresses, and leave their network unmanaged."
@@ -60,6 +61,7 @@ def import_description(
     output: Path | None,
     *,
     targets: str | None,
+    user: str = "root",
     no_network: bool = False,
     exclusive: bool = False,
     host_tables: Collection[str] = (),
@@ -67,7 +69,7 @@ def import_description(
     """Generates a description of an existing cluster, and writes it to `output` or to standard output.
 
     - `paths`: files with the output of the probe script, which collects a node's settings.
-    - `hosts`: ssh destinations on which to run that script.
+    - `hosts`: ssh destinations on which to run that script. `user` is the account wherever they name none.
     - `exclusive`: add the table [exclusive].
     - `host_tables`: the host settings to collect over ssh, which the files must have too.
 
@@ -76,7 +78,7 @@ def import_description(
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
     known = Targets(targets)
-    found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts, host_tables)])
+    found = _parse_probe_outputs([*_read_probe_output_files(paths), *_run_probe_over_ssh(hosts, user, host_tables)])
     require_host_facts(found, host_tables)
     text, warnings = format_description(found, known, with_network=not no_network, exclusive=exclusive)
     if warnings:
@@ -107,7 +109,9 @@ def _read_probe_output_files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes
             yield str(path), import_message("unreadable", path=path, why=error)
 
 
-def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> Iterator[tuple[str, bytes | str]]:
+def _run_probe_over_ssh(
+    hosts: Sequence[str], user: str, host_tables: Collection[str]
+) -> Iterator[tuple[str, bytes | str]]:
     """Collects the settings of each host by running the probe script over ssh.
 
     Yields the script's output as bytes, or an error message as a string if the host failed.
@@ -117,7 +121,7 @@ def _run_probe_over_ssh(hosts: Sequence[str], host_tables: Collection[str]) -> I
             yield host, import_message("no_destination", host=host)
             continue
         # The script is too long for a command line.
-        ssh, script = Ssh(default_to_root_user(host)), build_probe_script(host_tables).encode()
+        ssh, script = Ssh(add_default_user(host, user)), build_probe_script(host_tables).encode()
         done = ssh.run("sh -s", stdin=script)
         if done.status not in (0, LOST) and not is_root_destination(ssh.destination):
             # An account without sudo can still read a part of the settings. The import then warns of that.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -87,6 +88,13 @@ def _run_old_version_if_snippets_need_it(
     return folder
 
 
+def _validate_account_name(_context: click.Context, _parameter: click.Parameter, name: str) -> str:
+    """Refuses a name that ssh could take for an option. A directory's accounts can have an @ in their names."""
+    if not re.fullmatch(r"\w[\w.@-]*", name):
+        raise click.BadParameter(f"{name!r} is not an account name. Example: --user anna")
+    return name
+
+
 def make_format_option(*formats: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
     """Returns a click `--format` option that accepts the given formats. The first one is the default."""
     return click.option(
@@ -106,7 +114,16 @@ hosts = click.option(
     "hosts",
     multiple=True,
     metavar="NODE=DESTINATION",
-    help="The ssh destination of a node. Default: root at the node's described address.",
+    help="The ssh destination of a node. Default: its described address.",
+)
+user = click.option(
+    "--user",
+    default="root",
+    envvar="PVEGEN_USER",
+    show_envvar=True,
+    metavar="ACCOUNT",
+    callback=_validate_account_name,
+    help="Log in as this account, which needs sudo. Default: root.",
 )
 take_back = click.option(
     "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."

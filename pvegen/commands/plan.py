@@ -51,6 +51,7 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
     """
     if paths and not (len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()):
         verbose = given.pop("verbose")
+        del given["user"]  # it has a default, and can come from the environment
         if any(given.values()):
             raise click.UsageError(
                 "Saved plans take only --built, --format and -v. A description's name ends in .toml."

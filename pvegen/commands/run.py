@@ -23,7 +23,7 @@ from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.node_output.receipts.text_report import RemoteRun
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
-from pvegen.remote.advice import Advice, format_options
+from pvegen.remote.advice import Advice, format_options, list_login_options
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
 from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, save_receipts
@@ -57,6 +57,7 @@ def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     help="Run only on this node; can be repeated.",
 )
 @options.hosts
+@options.user
 @click.option(
     "--jobs",
     type=click.IntRange(1, 64),
@@ -142,16 +143,17 @@ def _set_secrets(
     built: Path | None,
     only: Sequence[str],
     hosts: Sequence[str],
+    user: str,
     verbose: bool,
     **others: Any,
 ) -> int:
     """Sets the secret that `words` names, or else each missing one. Returns the exit status."""
     if others["dry_run"] or others["jobs"]:
         raise click.UsageError("--dry-run and --jobs are not for secret.")
-    cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh)
+    cluster = nodes.load_cluster(built or find_only_built_folder(Path("dist")), hosts, Ssh, user)
     chosen = cluster.select_nodes(only)
     warn_of_stale_build(cluster.folder)
-    advice = _make_advice(cluster, _list_connection_options(built, hosts, old_build=others["old_build"]))
+    advice = _make_advice(cluster, _list_connection_options(built, hosts, user, old_build=others["old_build"]))
     return set_secrets(words, chosen, files, advice, are_chosen=bool(only), verbose=verbose)
 
 
@@ -162,6 +164,7 @@ def run_on_nodes(
     built: Path | None,
     only: Sequence[str],
     hosts: Sequence[str],
+    user: str,
     receipts: Path,
     jobs: int | None = None,
     dry_run: bool = False,
@@ -175,7 +178,7 @@ def run_on_nodes(
     - `words`: options for the node scripts.
     - `built`: the build folder, by default the only cluster in dist/.
     - `only`: limits the run to these nodes.
-    - `hosts`: ssh destinations, as NODE=DESTINATION pairs.
+    - `hosts`: ssh destinations, as NODE=DESTINATION pairs. `user` is the account wherever they name none.
     - `jobs`: how many nodes run in parallel. By default all do, except for apply.
     - `receipts`: the folder for the nodes' result files, which get one subfolder per cluster.
     - `plan_folder`: the action `plan` saves its plans here. Other actions may make only the changes in these plans.
@@ -185,7 +188,7 @@ def run_on_nodes(
     Returns 0 for success, 4 if changes are pending or access remains, and 1 for a failure.
     """
     folder = built or find_only_built_folder(Path("dist"))
-    cluster = nodes.load_cluster(folder, hosts, DryRunSsh if dry_run else Ssh)
+    cluster = nodes.load_cluster(folder, hosts, DryRunSsh if dry_run else Ssh, user)
     names = [node.name for node in cluster.select_nodes(only)]
     (require_current_build if call in ("plan", "apply", "verify") and not old_build else warn_of_stale_build)(folder)
     if call == "update":
@@ -194,7 +197,7 @@ def run_on_nodes(
         plan_folder = plan_folder or Path("plans", cluster.name)
     if plan_folder:
         plans.require_plan_support(cluster)
-    connection = _list_connection_options(built, hosts, old_build=old_build)
+    connection = _list_connection_options(built, hosts, user, old_build=old_build)
     apply = ApplyCommand(connection, plan_folder, words)
     if plan_folder and call != "plan":
         cluster = plans.attach_plans(cluster, names, plan_folder, apply)
@@ -295,12 +298,12 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
     return ["--text"] if sys.stdout.isatty() and all(b"--text" in node.script for node in cluster.nodes) else []
 
 
-def _list_connection_options(built: Path | None, hosts: Sequence[str], *, old_build: bool) -> list[str]:
+def _list_connection_options(built: Path | None, hosts: Sequence[str], user: str, *, old_build: bool) -> list[str]:
     """Returns the options with which a follow-up command uses the same build and reaches the same nodes."""
     return [
         *(["--built", str(built)] if built else []),
         *["--old-build"] * old_build,
-        *(word for host in hosts for word in ("--host", host)),
+        *list_login_options(hosts, user),
     ]
 
 

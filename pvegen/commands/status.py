@@ -31,6 +31,7 @@ def command(only: tuple[str, ...], **given: Any) -> int:
         built=deployment.cluster.folder,
         only=only,
         hosts=deployment.request.hosts,
+        user=deployment.request.user,
         receipts=deployment.receipt_folder.parent,
         advice=deployment.advice,
     )

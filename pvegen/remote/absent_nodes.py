@@ -13,7 +13,7 @@ from pvegen.remote.advice import format_options
 class ApplyCommand(NamedTuple):
     """The options of a suggested `pvegen run apply`, apart from its nodes.
 
-    `connection` has the --built and --host options, and `words` the options for the scripts.
+    `connection` has the --built, --host and --user options, and `words` the options for the scripts.
     """
 
     connection: Sequence[str]

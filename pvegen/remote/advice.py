@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -30,12 +31,18 @@ def format_options(words: Sequence[str]) -> str:
     return "".join(f' "{word}"' if " " in word else f" {word}" for word in words)
 
 
+def list_login_options(hosts: Sequence[str], user: str) -> list[str]:
+    """Return the --host and --user options with which a suggested command logs in like this one."""
+    default_user = os.environ.get("PVEGEN_USER") or "root"
+    return [*(word for host in hosts for word in ("--host", host)), *(["--user", user] if user != default_user else [])]
+
+
 @dataclass(frozen=True)
 class Advice:
     """The facts about a `pvegen run` that a suggested command needs in order to reach the same nodes.
 
     - `destinations`: the ssh destination of each node.
-    - `connection`: the --built and --host options.
+    - `connection`: the --built, --host and --user options.
     - `plan_folder`: the folder of the plans. With `is_planned`, every suggested apply is limited to them.
     """
 

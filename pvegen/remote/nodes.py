@@ -147,11 +147,13 @@ class Cluster:
         return replace(self, nodes=nodes)
 
 
-def load_cluster(folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, str], Ssh]) -> Cluster:
+def load_cluster(
+    folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, str], Ssh], user: str = "root"
+) -> Cluster:
     """Load the cluster from a build folder. Raises UserError if the folder was modified after the build.
 
-    hosts are NODE=DESTINATION overrides for ssh. create_ssh is called with each node's destination and described
-    address.
+    `hosts` are NODE=DESTINATION overrides for ssh, and `user` is the account wherever they name none. `create_ssh` is
+    called with each node's destination and described address.
     """
     _, files = read_build_folder(folder)
     manifest = read_manifest(str(folder), files)
@@ -167,7 +169,7 @@ def load_cluster(folder: Path, hosts: Sequence[str], create_ssh: Callable[[str, 
     for file in manifest.order:
         name, joins = scripts[file].node, scripts[file].joins
         address = addresses.get(name, "")
-        destination = destinations.get(name) or f"root@{address or name}"
+        destination = add_default_user(destinations.get(name) or address or name, user)
         nodes.append(Node(name, files[file], folder / file, joins, address, create_ssh(destination, address)))
     return Cluster(manifest.cluster, folder, manifest.join, manifest.trust, limits, nodes, stated)
 
@@ -187,7 +189,7 @@ def _parse_host_options(hosts: Sequence[str], known: Sequence[str]) -> dict[str,
             raise run_error("no_node", node=name, nodes=", ".join(known))
         if not is_valid_ssh_destination(destination):
             raise run_error("no_destination", host=host, node=name)
-        found[name] = default_to_root_user(destination)
+        found[name] = destination
     return found
 
 
@@ -196,9 +198,9 @@ def is_valid_ssh_destination(text: str) -> bool:
     return _DESTINATION.fullmatch(text) is not None
 
 
-def default_to_root_user(destination: str) -> str:
-    """Add "root@" to an ssh destination that names no user."""
+def add_default_user(destination: str, user: str) -> str:
+    """Add the account to an ssh destination that names none."""
     if "@" in destination:
         return destination
     scheme, slashes, rest = destination.rpartition("://")
-    return f"{scheme}{slashes}root@{rest}"
+    return f"{scheme}{slashes}{user}@{rest}"

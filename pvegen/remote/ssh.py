@@ -23,7 +23,7 @@ from pvegen.remote.shell import wrap_for_login_shell
 OPTIONS = (
     "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5",
     "-o", "ServerAliveCountMax=3", "-o", "RemoteCommand=none", "-o", "ClearAllForwardings=yes", "-o", "ForwardX11=no",
-    "-o", "PermitLocalCommand=no", "-o", "LogLevel=ERROR",
+    "-o", "PermitLocalCommand=no", "-o", "LogLevel=ERROR", "-o", "Compression=yes",
 )  # fmt: skip
 # Only this log level says that sshd has closed the connection before any authentication, and which key it accepts.
 _TRACE_OPTIONS = ("-o", "LogLevel=DEBUG1")

@@ -21,7 +21,7 @@ from .workstation import SSHWorkstation
 pytestmark = pytest.mark.sandbox
 
 ADDRESS = get_node_address(1)
-AS_ANNA = ("--host", f"pve1=anna@{ADDRESS}")
+AS_ANNA = ("--user", "anna")
 JUMP_HOST = f"Host {ADDRESS}\n ProxyJump root@bastion\nHost bastion\n HostName {ADDRESS}\n HostKeyAlias bastion\n"
 SITE_FILE = format_file("/etc/site", content="x\n")
 # Runs the Python statements of its argument, in which `ssh` reaches the node and `port()` identifies the login.

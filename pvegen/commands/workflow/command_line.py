@@ -30,7 +30,7 @@ def _combine(*decorators: Callable[[_Command], _Command]) -> Callable[[_Command]
 
 
 node_option = click.option("--node", "only", multiple=True, metavar="NODE", help="Use only this node; can be repeated.")
-deployment_options = _combine(options.hosts, options.snippets, options.targets, options.no_lint)
+deployment_options = _combine(options.hosts, options.user, options.snippets, options.targets, options.no_lint)
 shared_options = _combine(
     node_option,
     deployment_options,

@@ -53,7 +53,7 @@ class Deployment:
     ) -> None:
         self.request, self.view, self.targets, self.dropped = request, view, targets, dropped
         self._description_checksum = hash_description(view)
-        self.cluster = load_cluster(folder, request.hosts, Ssh)
+        self.cluster = load_cluster(folder, request.hosts, Ssh, request.user)
         self.build = load_build(folder)
         self.names = [node.name for node in self.cluster.select_nodes(request.only)]
         self.receipt_folder = Path("receipts", self.cluster.name)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pvegen.describe.load import DEFAULT
-from pvegen.remote.advice import OVERRIDES, Advice, format_options
+from pvegen.remote.advice import OVERRIDES, Advice, format_options, list_login_options
 
 _CHANGING_COMMANDS = ("plan", "apply")
 
@@ -18,7 +18,7 @@ class Request:
 
     - `only`: the selected nodes; all if it is empty.
     - `step`: the only step to run, or None for all.
-    - `hosts`: ssh destinations, as NODE=DESTINATION.
+    - `hosts`: ssh destinations, as NODE=DESTINATION. `user` is the account wherever they name none.
     - `take_back`, `overwrite`, `new_cluster`: the script options that override a refusal.
     - `show_hidden`: whether the terminal shows more of the lines that plans hide.
     """
@@ -27,6 +27,7 @@ class Request:
     only: Sequence[str] = ()
     step: str | None = None
     hosts: Sequence[str] = ()
+    user: str = "root"
     snippets: Path | None = None
     targets: str | None = None
     no_lint: bool = False
@@ -54,7 +55,7 @@ class Request:
             *(["--snippets", str(self.snippets)] if self.snippets else []),
             *(["--targets", self.targets] if self.targets else []),
             *["--no-lint"] * self.no_lint,
-            *(word for host in self.hosts for word in ("--host", host)),
+            *list_login_options(self.hosts, self.user),
             *(word for node in (self.only if nodes is None else nodes) for word in ("--node", node)),
             *(self.step_options if name in _CHANGING_COMMANDS else []),
             *(option for option in self.overrides if name in _CHANGING_COMMANDS and option not in extra),
