@@ -48,10 +48,23 @@ function list_literal_matches(key,    i, found) {
 }
 
 # Indentation is not compared. A comment needs the same comment sign, so that "#Port" skips "# Port to listen on".
-function matches_key(line, key,    name) {
+function matches_key(line, key) {
     if (!starts_with(unindent(line), is_comment(line) ? unindent(key) : uncomment(key))) return 0
-    name = get_name(line)
-    return name == get_name(key) || name == get_name(Wanted[key])
+    return has_same_name(line, key, key) || has_same_name(line, Wanted[key], key)
+}
+
+function has_same_name(line, other, key) {
+    return get_name(line) == get_name(other) && get_name_after_key(line, key) == get_name_after_key(other, key)
+}
+
+# A colon within the key is a part of the name, as in "shadow:snapdir". A later one ends it, except in APT's "A::B".
+function get_name_after_key(line, key,    word, rest) {
+    word = get_first_word(line)
+    key = get_first_word(key)
+    sub(/:+$/, "", key)
+    rest = substr(word, length(key) + 1)
+    if (word !~ /^[A-Za-z][^:]*(::[^:]+)+$/) sub(/:.*/, "", rest)
+    return rest
 }
 
 # The space at the end of "name " may be one that is left out before "=".
@@ -128,8 +141,14 @@ function uncomment(line,    rest) {
     return rest == "" ? line : rest
 }
 
-function get_name(line) {
+function get_first_word(line) {
     line = uncomment(line)
-    sub(/[ \t\r=:].*/, "", line)
+    sub(/[ \t\r=].*/, "", line)
+    return line
+}
+
+function get_name(line) {
+    line = get_first_word(line)
+    sub(/:.*/, "", line)
     return line
 }
