@@ -22,7 +22,7 @@ remove_empty_directory() {
 load_unit_files() {
     run systemd systemctl daemon-reload || return 1
     if [ -n "${2:-}" ]; then
-        look_at_unit "$2"
+        require_unit_state "$2"
         if [ "$unit_load" = loaded ]; then run "$2" systemctl try-restart "$2" || return 1; fi
     fi
     forget_pending "$1"

@@ -12,7 +12,7 @@ undo_unit() {
         if is_word "$1" "${undone_units:-}"; then return 0; fi
         undone_units="${undone_units:-} $1"
     fi
-    look_at_unit "$1"
+    require_unit_state "$1"
     case ${2% *}/$unit_file in
         masked/masked) undo_verbs='' ;;
         masked/*) undo_verbs=' disable mask' ;;

@@ -32,3 +32,14 @@ RELOAD = "reload_unit cron systemctl reload cron"
 def test_only_a_known_state_is_recorded(command: str, answers: int, expected: list[str]) -> None:
     output = run_runtime(f"{read_chapters('units')}{MOCKS}answers={answers}\n{command}")
     assert output.splitlines() == expected
+
+
+@pytest.mark.parametrize(("answers", "expected"), [(1, "forgotten: cron"), (0, STOPPED)])
+def test_an_undo_is_forgotten_only_if_the_state_is_known(answers: int, expected: str) -> None:
+    commands = """
+phase=want line_break='\n'
+list_gone_entries() { echo 'cron enabled active'; }
+forget_entry() { echo "forgotten: $1"; }
+undo_units
+"""
+    assert run_runtime(f"{MOCKS}answers={answers}{commands}").splitlines() == [expected]
