@@ -15,6 +15,9 @@ from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description
 from pvegen.support import textfile
 
+# These versions sorted the `lines` of a [[file]], so their manifests do not have the described order.
+_VERSIONS_WITH_SORTED_LINES = ("0.5.", "0.6.")
+
 
 def require_current_build(folder: Path) -> None:
     """Raises UserError if the description differs from the build."""
@@ -35,27 +38,29 @@ def find_edited_description(folder: Path) -> str:
     current if one of them matches.
     """
     manifest = open_built_folder(folder).manifest
-    checksums = {path.name: _hash_file(path, manifest.cluster) for path in sorted(Path().glob("*.toml"))}
+    checksums = {path.name: _hash_file(path, manifest) for path in sorted(Path().glob("*.toml"))}
     own = {file: checksum for file, checksum in checksums.items() if checksum is not None}
     if not own or not manifest.digest or manifest.digest in own.values() or _hash_recorded(manifest) in own.values():
         return ""
     return ", ".join(own)
 
 
-def _hash_file(path: Path, cluster: str) -> str | None:
-    """Returns the checksum of a description of this cluster, "" if it has errors, and None for any other file."""
+def _hash_file(path: Path, manifest: Manifest) -> str | None:
+    """Returns the checksum of a description of the built cluster, "" if it has errors, and None for any other file."""
     try:
         text = textfile.read_text_file(str(path))
     except (OSError, ValueError):
         return None
     # The text is searched, because a file with a syntax error has no values.
-    is_named = re.search(rf"""\bname["']?\s*=\s*["']{re.escape(cluster)}["']""", text)
+    is_named = re.search(rf"""\bname["']?\s*=\s*["']{re.escape(manifest.cluster)}["']""", text)
     if path.name == MANIFEST or not is_named or "cluster" not in text:
         return None
     view = load_unchecked_description(path)
     if view is None:
         return ""
-    return hash_description(view) if view.description.cluster.name == cluster else None
+    if view.description.cluster.name != manifest.cluster:
+        return None
+    return hash_description(view, ignore_line_order=manifest.version.startswith(_VERSIONS_WITH_SORTED_LINES))
 
 
 def _hash_recorded(manifest: Manifest) -> str | None:

@@ -101,11 +101,11 @@ def _build_script_entry(node: str, member: str | None, digests: Mapping[str, str
     return {"file": name, "node": node, "sha256": digests[name], **({"joins": member} if member else {})}
 
 
-def hash_description(view: View) -> str:
+def hash_description(view: View, *, ignore_line_order: bool = False) -> str:
     """Returns the SHA-256 of a description's values and source files, ignoring comments, key order and formatting."""
     import json
 
-    data = convert_to_plain_data(view.description, _protect_order)
+    data = convert_to_plain_data(view.description, dict if ignore_line_order else _protect_order)
     text = json.dumps(data, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     return hashlib.sha256(text.encode()).hexdigest()
 

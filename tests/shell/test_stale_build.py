@@ -69,6 +69,22 @@ def test_an_edit_is_found_by_the_cluster_name(
     assert find_edited_description(Path("dist")) == edited
 
 
+@pytest.mark.parametrize(
+    ("version", "value", "edited"), [("0.6.0", 1, ""), ("0.6.0", 2, "cluster.toml"), ("0.7.0", 1, "cluster.toml")]
+)
+def test_the_order_of_lines_counts_only_for_a_build_that_kept_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str, value: int, edited: str
+) -> None:
+    description = tmp_path / "cluster.toml"
+    description.write_text(TEXT.replace('source = "motd"', 'lines = { a = "a 1", b = "b 1" }'))
+    manifest = tomllib.loads(render_manifest(workstation.load_view(description), {"pve1.sh": "0"}, []))
+    (tmp_path / "dist").mkdir()
+    (tmp_path / "dist/manifest.toml").write_text(tomli_w.dumps(manifest | {"pvegen": version}))
+    description.write_text(TEXT.replace('source = "motd"', f'lines = {{ b = "b 1", a = "a {value}" }}'))
+    monkeypatch.chdir(tmp_path)
+    assert find_edited_description(Path("dist")) == edited
+
+
 @pytest.fixture
 def host(tmp_path: Path) -> MockSshWorkstation:
     """Returns a workstation on which a user was deleted from the description after the build."""
