@@ -23,6 +23,11 @@ def diagnose(table: str, line: str) -> Diagnostic:
     ("table", "line", "right"),
     [
         ("storage", 'exprot = "/x"', 'export = "/x"'),
+        ("storage", 'exprot = "relative"', 'export = "relative"'),
+        ("network", 'nameserver = ["10.1.1.1", "10.1.1"]', 'nameservers = ["10.1.1.1", "10.1.1"]'),
+        ("file", 'sorce = "files/own"', 'source = "files/own"'),
+        ("file", 'linse = { a = "a 1" }', "lines"),
+        ("file", f'contnet = "{"long " * 50}"', "content"),
         ("storage", 'host = "nas"', 'server = "nas"'),
         ("storage", "enabled = false", "disable = true"),
         ("storage", 'node = "pve1"', 'nodes = ["pve1"]'),

@@ -64,27 +64,29 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
 def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
     """Return a suggested TOML line `key = value` for the key at `path`.
 
-    `value` is converted to the key's type if possible; otherwise an example value is used.
+    The line has the user's `value`, converted to the key's type if possible: another value would change the setting.
+    If it cannot be repeated, only the key is returned. Without a value, the line has an example.
     """
+    name = spell_key(str(path[-1]))
+    if value is None:
+        return f"{name} = {suggest_example_value(key, path, data)}"
+    right = None
     if isinstance(key.kind, ListOf):
-        items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else value
-        meant = [
-            _coerce_to_expected_type(key.kind.item, item, data)
-            for item in (items if isinstance(items, list) else [items])
-        ]
-        right = None if None in meant or not meant else f"[{', '.join(map(str, meant))}]"
-    elif isinstance(key.kind, MapOf):
-        right = None
-    else:
-        assert isinstance(key.kind, Kind)
-        right = _coerce_to_expected_type(
-            key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data
-        )
-        # Another choice would have another meaning. The next check explains why this one is not valid.
-        if right is None and path[-1] == "root_login" and parse_bool(value) is False:
-            right = '"no"'
-    shown = right is not None and right.isprintable() and len(right) <= _LONGEST_VALUE
-    return f"{spell_key(str(path[-1]))} = {right if shown else suggest_example_value(key, path, data)}"
+        items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else _as_table_list(value)
+        meant = [_format_own_value(key.kind.item, item, data) for item in items]
+        right = None if None in meant else f"[{', '.join(map(str, meant))}]"
+    elif name == "root_login" and parse_bool(value) is False:
+        right = '"no"'  # the next check explains why this choice is not valid
+    elif isinstance(key.kind, Kind):
+        right = _format_own_value(key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data)
+    return f"{name} = {right}" if right and right.isprintable() and len(right) <= _LONGEST_VALUE else name
+
+
+def _format_own_value(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
+    """Return a scalar in TOML syntax, or None for another value. If it is not valid, the next check explains why."""
+    if not isinstance(value, str | int):
+        return None
+    return _coerce_to_expected_type(kind, value, data) or format_toml_value(value)
 
 
 def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
