@@ -34,7 +34,7 @@ def replace_step_macs_with_nic_placeholders(node: NodeView, step: Step) -> Step:
 
 def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the script steps that check a node's existing IP addresses and configure its described interfaces."""
-    steps = [] if node.manages_main_bridge else [plan_existing_address_check(node)]
+    steps = [] if node.manages_main_bridge else [plan_existing_address_check(target, node)]
     if node.managed_interfaces:
         steps.append(replace_step_macs_with_nic_placeholders(node, plan_network(view, target, node)))
     # The copy is written as a whole, so it would lose a main bridge that is not described.
@@ -56,7 +56,7 @@ def plan_resolver(view: View) -> Step:
     return Step("resolver", "resolver", values)
 
 
-def plan_existing_address_check(node: NodeView) -> Step:
+def plan_existing_address_check(target: Target, node: NodeView) -> Step:
     """Return the script step that checks that a node already has its described IP addresses.
 
     This is for nodes without `nic`, whose main interface pvegen does not configure. Each address is passed with the
@@ -65,7 +65,9 @@ def plan_existing_address_check(node: NodeView) -> Step:
     main = node.main
     keyed = [(main.address, "address"), (main.address6, "address6"), *((one, "addresses") for one in main.addresses)]
     addresses = [[str(address), key] for address, key in keyed if address]
-    return Step("address", "address", {"address": str(main.address), "addresses": addresses})
+    # The step that configures interfaces enables the network service itself.
+    units = [] if node.managed_interfaces else [*target.network["boot_units"], *target.network["rivals"]]
+    return Step("address", "address", {"address": str(main.address), "addresses": addresses, "boot_units": units})
 
 
 def list_main_nics(node: NodeView) -> list[str]:

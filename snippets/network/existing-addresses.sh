@@ -28,6 +28,22 @@ need_address_elsewhere() {
         {{ m("address.elsewhere_do", interface=v("$address_holder")) }} test -z "$address_holder"
 }
 
+# expect_network_at_boot UNIT...: reports a manual task unless one of these network services is enabled. Purging
+# ifupdown disables the one that it shares with ifupdown2.
+expect_network_at_boot() {
+    if [ "$phase" != want ]; then return 0; fi
+    installed_manager='' actual=''
+    for network_service in "$@"; do
+        require_unit_state "$network_service"
+        # netplan's generator enables systemd-networkd at each boot.
+        case $unit:$unit_file in *:enabled | systemd-networkd:enabled-runtime) return 0 ;; esac
+        if [ "$unit_load" != not-found ]; then installed_manager=${installed_manager:-$unit}; fi
+    done
+    installed_manager=${installed_manager:-$1}
+    leave_to_people {{ fault("address.not_at_boot") }} "$1" {{ m("address.enable_service") }} \
+        {{ m("address.not_at_boot_do", unit=v("$installed_manager")) }} false
+}
+
 # list_addresses: prints the global addresses of all interfaces that are up, with their prefix lengths, on one line.
 list_addresses() {
     # A point-to-point address is shown as "ADDRESS peer PEER/PREFIX". A duplicate IPv6 address is marked "dadfailed".

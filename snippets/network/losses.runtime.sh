@@ -53,6 +53,12 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken={{ m("net.member_by_it", cluster=v("$member_cluster")) }}; fi
+    if [ -n "$broken" ] && [ "$1" = "$2" ]; then
+        old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
+        need_failed {{ fault("net.old_prefix", old=v("$old_cidr")) }} \
+            {{ m("net.old_prefix_do", lines=v("$broken"), old=v("$old_cidr"), again=v("$again")) }}
+        return 0
+    fi
     [ -z "$broken" ] || need_failed {{ fault("net.old_address", old=v("$1"), new=v("$2")) }} \
         {{ m("net.old_address_do", lines=v("$broken"), again=v("$again")) }}
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
