@@ -30,6 +30,9 @@ def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None
     for table in TABLES:
         if import_records := load_declaration(table).import_records:
             import_records(nodes, data)
+    # Only the script tells a described policy from one that "keep" has preserved. Old sshd says "without-password".
+    if policies := {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}:
+        data.setdefault("ssh", {})["root_login"] = "yes" if policies == {"yes"} else "prohibit-password"
 
 
 def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:

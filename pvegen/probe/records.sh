@@ -11,8 +11,16 @@ print_records() {
         [ ! -e "$store/paths" ] || print_recorded_paths "$store" || fact record store "$store/paths"
         [ ! -e "$store/entries" ] || print_recorded_entries "$store" || fact record store "$store/entries"
     done
+    print_last_applied_script | sed -n 's/^    want_root_login \([a-z-]*\)$/applied-root-login \1/p'
     print_described_access | sort -u | sed 's/^/described-access /'
     [ ! -r /etc/pve/pvegen-guests ] || print_guest_references </etc/pve/pvegen-guests
+}
+
+# print_last_applied_script: prints the node script that was applied last, if the node has a copy.
+print_last_applied_script() {
+    # shellcheck disable=SC2012 # these names have no special characters
+    applied_script=$(ls -t /var/lib/pvegen/*/newest.sh 2>/dev/null | head -n 1)
+    [ -z "$applied_script" ] || cat "$applied_script"
 }
 
 # print_guest_references: prints the references in the record on standard input, and which of them have lost their guest.

@@ -22,6 +22,12 @@ need_newest() {
     failed {{ fault("need.newest", found=v("$reverted_changes")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
 }
 
+# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
+warn_of_ending_watch() {
+    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
+    if ! stays_older && ! is_last_applied; then note_warning {{ m("watch.will_end") }}; fi
+}
+
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
 # newest one would not make with these options.
 list_reverted_changes() {

@@ -60,6 +60,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    warn_of_ending_watch
 {% if has_host_code %}
     need_conditions
 {% else %}

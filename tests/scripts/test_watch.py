@@ -320,6 +320,9 @@ def test_removing_the_watch_table_disables_drift_detection() -> None:
         box.put(support.PLACE, without)
         refused = support.run(box, "watch", tap=False)
         assert refused.status == 64 and "Add a [watch] table to the description" in refused.stderr
+        box.run(f"sh {support.PLACE} plan /root/plan").check()
+        (warning,) = (line for line in box.run("cat /root/plan").stdout.splitlines() if line.startswith("warning "))
+        assert "[watch]" in warning
         support.apply(box).expect(0)
         assert (run_scheduled_check(box).status, fetch_mails(box)) == (0, [])
         assert not box.exists("/var/lib/pvegen/alone/watch") and not box.exists(

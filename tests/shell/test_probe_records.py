@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import subprocess
+import tomllib
 from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
 from helpers.account_support import make_key
+from helpers.import_facts_support import extend_facts, import_as_toml
+from scripts import support
 
 from pvegen.probe.script import build_probe_script
 from pvegen.tables.accounts.model import compute_fingerprint
@@ -139,3 +142,19 @@ def test_a_guest_is_lost_if_it_was_deleted_or_replaced(tmp_path: Path) -> None:
     lines = [line.split() for line in run_probe(tmp_path, files, "print_records")]
     for key, expected in (("guest-reference", kept + lost), ("lost-guest", lost)):
         assert [words[1:] for words in lines if words[0] == key] == [line.split()[:2] for line in expected]
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    "tables",
+    [
+        "",
+        '[watch]\nevery = "daily"\n[ssh]\nroot_login = "yes"\n',
+        '[watch]\nevery = "Sun 03:00"\npatience = 0\ntextfiles = "/srv/m"\n[ssh]\nroot_login = "prohibit-password"\n',
+    ],
+)
+def test_the_watch_and_root_login_of_the_last_script_are_imported(tmp_path: Path, tables: str) -> None:
+    script = support.build(support.ONE.format(target="pve-9") + tables)["pve1"]
+    facts = run_probe(tmp_path, {f"{STORE}/newest.sh": script}, "print_records; print_watch")
+    imported = tomllib.loads(import_as_toml(extend_facts(*facts)))
+    assert {name: imported[name] for name in ("watch", "ssh") if name in imported} == tomllib.loads(tables)

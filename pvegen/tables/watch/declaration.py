@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from pvegen.tables.declaration import Declaration, Planner
-from pvegen.tables.watch import plan
+from pvegen.tables.declaration import Declaration, Planner, Probe
+from pvegen.tables.watch import plan, probe
 
 DECLARATION = Declaration(
     planners=(Planner("last", plan.plan_drift_detection),),
+    probes=(Probe("watch", probe.import_table),),
 )

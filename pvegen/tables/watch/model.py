@@ -11,9 +11,9 @@ from pvegen.describe.model.declarations import Table, declare_toml_key
 _HOUR = 3600
 _DAY = 24 * _HOUR
 _INTERVALS = {"hourly": _HOUR, "daily": _DAY, "weekly": 7 * _DAY}
-_DEFAULT_PATIENCE = 10
+DEFAULT_PATIENCE = 10
 # The textfile directory of Debian's node_exporter package.
-_DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
+DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
 
 
 class Watch(Table):
@@ -35,7 +35,7 @@ class Watch(Table):
         "the nodes' scripts",
         "30",
         default=None,
-        derived=str(_DEFAULT_PATIENCE),
+        derived=str(DEFAULT_PATIENCE),
     )
     textfiles: str | None = declare_toml_key(
         own.STORAGE_PATH,
@@ -43,18 +43,18 @@ class Watch(Table):
         "`pvegen.prom` in this directory",
         '"/srv/metrics"',
         default=None,
-        derived=f'`"{_DEFAULT_TEXTFILE_DIRECTORY}"`',
+        derived=f'`"{DEFAULT_TEXTFILE_DIRECTORY}"`',
     )
 
     @property
     def minutes(self) -> int:
         """How many minutes a problem must persist before it is reported."""
-        return _DEFAULT_PATIENCE if self.patience is None else self.patience
+        return DEFAULT_PATIENCE if self.patience is None else self.patience
 
     @property
     def place(self) -> str:
         """The directory for node_exporter's metrics file."""
-        return self.textfiles or _DEFAULT_TEXTFILE_DIRECTORY
+        return self.textfiles or DEFAULT_TEXTFILE_DIRECTORY
 
     @property
     def seconds(self) -> int:

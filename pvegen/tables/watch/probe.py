@@ -1,0 +1,18 @@
+"""Imports the drift detection that node scripts have set up."""
+
+from __future__ import annotations
+
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Notes
+from pvegen.tables.watch.model import DEFAULT_PATIENCE, DEFAULT_TEXTFILE_DIRECTORY
+
+_DEFAULTS = {"patience": str(DEFAULT_PATIENCE), "textfiles": DEFAULT_TEXTFILE_DIRECTORY}
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Adds [watch], with the settings of the first node that has it."""
+    for line in next(filter(None, (facts.lines["watch"] for facts in context.nodes)), []):
+        key, _, value = line.partition(" ")
+        if value != _DEFAULTS.get(key):
+            context.data.setdefault("watch", {})[key] = int(value) if value.isdecimal() else value
+    return {}
