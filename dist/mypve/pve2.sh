@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='269ab31d125a441b750278bf7f3a29eb6d34a50a21dda75d8531b1faa3a258e6'
+digest='8cdf47dcd94d24d641b17979cb1d6c647801c81d44348805f7cf2a21eddebd10'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1605,7 +1605,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet cb43bfa0bcc3977551e5d27586d5741fb9b09f738d5c99fd252b200888d013df
+# RUNTIME 0.8.0 etcnet af682554c0438c24d3be1975e0e9e7f097c8dec0c2cc487fcecd73025ecabacc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -1613,7 +1613,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 12872fa3e1aeef8236ce83fcc31b68203971929f57df05d1c0572c674f54ea3d
+# HANDS fdcee78903d4b7bca240d90642c099bbf0271aaf6cfa6f6be859419dee2d166f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -2105,14 +2105,6 @@ save() {
 }
 
 # --- Services and the node's certificate
-
-# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. An undo that lacks the
-# earlier state would stop a unit that was running.
-require_unit_state() {
-    look_at_unit "$1"
-    if [ -n "$unit_active" ]; then return 0; fi
-    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
-}
 
 # set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
 # succeeded.
@@ -2909,6 +2901,12 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
+# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
+warn_of_ending_watch() {
+    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
+    if ! stays_older && ! is_last_applied; then note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'; fi
+}
+
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
 # newest one would not make with these options.
 list_reverted_changes() {
@@ -3438,6 +3436,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    warn_of_ending_watch
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
     if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
@@ -5100,6 +5099,14 @@ look_at_unit() {
     set -- $seen_units
     while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
+}
+
+# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. Without the earlier
+# state, an undo would stop a unit that was running. Without the present one, it would find nothing to do.
+require_unit_state() {
+    look_at_unit "$1"
+    if [ -n "$unit_active" ]; then return 0; fi
+    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
 }
 
 # query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
@@ -7325,6 +7332,12 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    if [ -n "$broken" ] && [ "$1" = "$2" ]; then
+        old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
+        need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \
+            "$broken -- These could stop working. Describe the address as $old_cidr, or change or remove each one; then run the script again. To ignore them: sh $again apply --overwrite"
+        return 0
+    fi
     [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi

@@ -6,6 +6,7 @@ Run `python -m pvegen.reference` to update them. A test fails if they are out of
 from __future__ import annotations
 
 import textwrap
+import tomllib
 from pathlib import Path
 
 from pvegen.error_report import json as json_format
@@ -14,6 +15,7 @@ from pvegen.messages.catalogue import Catalogue
 from pvegen.messages.markdown import escape_markdown, format_code_span
 from pvegen.reference.tables import TABLE_PAGES, render_description_pages
 from pvegen.runbook.messages import ScriptMessages
+from pvegen.shell import layout
 from pvegen.shell.call_comments import parse_function_comment
 from pvegen.shell.documented_functions import load_documented_functions
 from pvegen.shell.render import Renderer
@@ -44,19 +46,48 @@ def render_errors_page(texts: Catalogue) -> str:
 
 # These messages have advice, but only name a feature in the failure text of `need_version`.
 _NOT_FAULTS = {"access.version", "backup.version", "cluster.coefficient", "cluster.many_links", "storage.version"}
+# The headings of the snippet folders whose names do not say enough.
+_SUBJECTS = {
+    "access": "Users and permissions",
+    "accounts": "Linux accounts and SSH keys",
+    "acme": "ACME",
+    "collections": "HA, SDN, notifications and other objects",
+    "engine": "General",
+    "exclusive": "Exclusive tables",
+    "guard": "Protection against harmful changes",
+    "membership": "Cluster membership",
+    "qdevice": "Quorum device",
+    "site_steps": "Custom steps",
+    "units": "Services",
+    "watch": "Drift detection",
+    "web": "Web interface",
+}
 
 
 def render_messages_page() -> str:
-    """Returns the generated part of docs/reference/messages.md: each script failure with its fix."""
+    """Returns the generated part of docs/reference/messages.md: each script failure with its fix, by subject."""
     renderer = Renderer()
     format_text, known = ScriptMessages(renderer, {}), renderer.messages.fields
-    rows = [
-        f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
-        f"| {escape_markdown(format_text(name))} |"
-        for name in sorted(known)
-        if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
-    ]
-    return "\n".join(["| Message | What to do |", "|---|---|", *rows, ""])
+    lines = []
+    for subject, names in sorted(_group_messages_by_subject().items()):
+        rows = [
+            f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
+            f"| {escape_markdown(format_text(name))} |"
+            for name in sorted(names)
+            if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
+        ]
+        if rows:
+            lines += [f"## {subject}", "", "| Message | What to do |", "|---|---|", *rows, ""]
+    return "\n".join(lines)
+
+
+def _group_messages_by_subject() -> dict[str, list[str]]:
+    subjects: dict[str, list[str]] = {}
+    for path in layout.list_files("messages.toml"):
+        folder = path.partition("/")[0]
+        messages = tomllib.loads(Path(layout.find_snippets_folder(), path).read_text("utf-8"))
+        subjects.setdefault(_SUBJECTS.get(folder, folder.capitalize()), []).extend(messages)
+    return subjects
 
 
 # The functions that the recipes of docs/steps.md teach.

@@ -318,7 +318,7 @@ def test_a_missing_pycdlib_is_reported_with_the_install_command(
     build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(sys.modules, "pycdlib", None)
-    assert "pip install 'pvegen[iso]'" in _expect_user_error(
+    assert "pip install pycdlib" in _expect_user_error(
         lambda: run(["bundle", str(build_folder), "--iso", "-o", str(tmp_path)])
     )
     assert list(tmp_path.iterdir()) == []

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 12872fa3e1aeef8236ce83fcc31b68203971929f57df05d1c0572c674f54ea3d
+# HANDS fdcee78903d4b7bca240d90642c099bbf0271aaf6cfa6f6be859419dee2d166f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

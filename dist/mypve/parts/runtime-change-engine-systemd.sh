@@ -1,13 +1,5 @@
 # --- Services and the node's certificate
 
-# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. An undo that lacks the
-# earlier state would stop a unit that was running.
-require_unit_state() {
-    look_at_unit "$1"
-    if [ -n "$unit_active" ]; then return 0; fi
-    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
-}
-
 # set_unit UNIT VERB...: runs systemctl with each VERB. After a start it waits for the unit, to see whether the start
 # succeeded.
 set_unit() {

@@ -53,6 +53,12 @@ need_unused_address() {
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
     if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    if [ -n "$broken" ] && [ "$1" = "$2" ]; then
+        old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
+        need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \
+            "$broken -- These could stop working. Describe the address as $old_cidr, or change or remove each one; then run the script again. To ignore them: sh $again apply --overwrite"
+        return 0
+    fi
     [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
     if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi

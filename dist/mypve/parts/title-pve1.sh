@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4a17b51be4a294770b9a9ea8c88868279b088588c5237802b73d1d9281fb75ab'
+digest='b5b838e29193537fc7872b765839936744acb41a82997e681c0c6d4aa3ec91b1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

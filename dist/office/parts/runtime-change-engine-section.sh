@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 8b6df592eaf4304ea1276f455f48af22caf4c0fecf737bee4406c65097e22923
+# HANDS 9b8b6ef6c1108ac60854049b06f88dbcb83d17b6908baeb499b75f91e1f02ed6
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -22,6 +22,12 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
+# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
+warn_of_ending_watch() {
+    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
+    if ! stays_older && ! is_last_applied; then note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'; fi
+}
+
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
 # newest one would not make with these options.
 list_reverted_changes() {

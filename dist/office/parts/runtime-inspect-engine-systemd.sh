@@ -20,6 +20,14 @@ look_at_unit() {
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
 }
 
+# require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. Without the earlier
+# state, an undo would stop a unit that was running. Without the present one, it would find nothing to do.
+require_unit_state() {
+    look_at_unit "$1"
+    if [ -n "$unit_active" ]; then return 0; fi
+    stop "systemctl show $1 failed" "To find the cause: systemctl status $1; journalctl -b -u $1"
+}
+
 # query_units UNIT...: prints "UNIT ID LOAD ACTIVE STATE FILE" for each unit, all on one line.
 query_units() {
     unit_facts=Id,LoadState,ActiveState,UnitFileState,ConditionResult,ConditionTimestampMonotonic,Job

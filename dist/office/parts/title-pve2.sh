@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='199cf764b0eac949095d0d26f700a93eaacbf98ab2a2b41f162f38c2313633f2'
+digest='d5cdeb94edf4897e6da01cf7ccfb0c3466e879221a2dc9f57b967770366e619b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
