@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5b838e29193537fc7872b765839936744acb41a82997e681c0c6d4aa3ec91b1'
+digest='39ccea1917bffe54cb9054455eaf9ff3180d79ce97e227c8565a996a0bbe36e2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -335,6 +335,7 @@ step_manager() {
     expect_own_certificate 10.0.0.251 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests # reports each such guest, with the command that gives it to a node
 }
 
 # ===========================================================================
@@ -458,7 +459,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating b40d6730bffd1ca234cae6848de5c9d80c6db28d87499e8003509341aa3f7968
+# CHAPTER creating 13ccbd6a5e4bc7e2d06c182154f45b8d243dc9c6ef76bf85a561bdf94f7d7844
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -494,7 +495,7 @@ ask_others() {
     others_in=$(printf '%s\n' "$others_say" | sed -n 's/^in //p' | paste -s -d ' ' -)
     others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
     if [ -n "$others_in" ]; then
-        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, run on a member: pvecm delnode $node; then put one of $others_in before $node in the description, so that $node joins, and build again. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
+        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     elif [ -n "$others_silent" ]; then
         announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
@@ -760,6 +761,71 @@ copy_database() {
 list_copies_by_age() {
     # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+
+# ---------------------------------------------------------------------------
+# Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
+# up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
+# CHAPTER orphaned-guests fe163b043a5cdb944a4218f37930928951a49d3b5263ddf527e73c061cb0bab0
+
+# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+report_orphaned_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    look_member
+    for orphan_file in /etc/pve/nodes/*/qemu-server/[1-9]*.conf /etc/pve/nodes/*/lxc/[1-9]*.conf; do
+        orphan_folder=${orphan_file%/*/*}
+        orphan_folder=${orphan_folder##*/}
+        if is_word "$orphan_folder" "$node $member_nodes" || [ ! -e "$orphan_file" ]; then continue; fi
+        orphan_id=${orphan_file##*/}
+        orphan_id=${orphan_id%.conf}
+        # pmxcfs takes only a number for a guest (name_is_vm_config in memdb.c).
+        case $orphan_id in *[!0-9]*) continue ;; esac
+        advise_on_orphan "$orphan_file" "${orphan_folder%-saved}" \
+            --fault "guest.orphaned|guest=$orphan_id|folder=$orphan_folder" "guest $orphan_id belongs to no existing node ($orphan_folder)"
+    done
+}
+
+# advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
+# member again, only it reports the guest, because it knows the state of its storages.
+advise_on_orphan() {
+    if [ "$2" = "$node" ]; then
+        if [ -z "${has_storage_status:-}" ]; then
+            # shellcheck disable=SC2046 # IDs have no blanks
+            storages_are_active $(read_storages | cut -d ' ' -f 1)
+        fi
+        orphan_task=$(print_orphan_return "$1")
+    elif is_word "$2" "$member_nodes"; then
+        return 0
+    else
+        case " $other_nodes" in
+            *" $2="*) orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
+            *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
+        esac
+    fi
+    if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
+        failed "$3" "$4" "$5" help "$orphan_task"
+    else
+        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+    fi
+}
+
+# print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
+print_orphan_return() {
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
+        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+        if has_storage_state "$orphan_storage" 'inactive|0'; then
+            printf '%s\n' "make storage $orphan_storage active on $node, for example by importing its pool, and then verify again. See there: pvesm status"
+            return 0
+        fi
+    done
+    print_orphan_move "$1" "$node"
+}
+
+# print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
+print_orphan_move() {
+    set -- "$1" "${2:-$node}" "${1%/*}"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
+    printf '%s\n' "make sure that no other machine still runs it. If its disks are lost, restore a backup over it after the move. To move it, run on $1: $2"
 }
 
 # ---------------------------------------------------------------------------
@@ -1147,6 +1213,34 @@ END
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-parse_guest_disks 7f44d01cb22b1cf29f45f968286a2a912aab5f606cad47f59043b8884629a3be
+
+# parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume,
+# snippet and passed-through device; see awk_guests. SOURCE may contain spaces. It is STORAGE:VOLUME or a path, but
+# hostpciN and usbN have an address or mapping=NAME, and lxc.cgroup*.devices.allow has MAJOR:MINOR.
+parse_guest_disks() {
+    awk "$awk_properties$awk_guests"'
+        function print_record(source) {
+            if (source !~ /^(none|cdrom|spice)?$/) print GuestNode, GuestType, GuestId, Section, Key, source
+        }
+        function print_each(list, separator,    count, items, item) {
+            count = split(list, items, separator)
+            for (item = 1; item <= count; item++) print_record(items[item])
+        }
+        is_volume_key(Key) || Key ~ /^((dev|usb)[0-9]+|vmstate)$/ { print_record(get_source($0)) }
+        Key ~ /^hostpci[0-9]+$/ { print_each(get_source($0), ";") }
+        Key == "hookscript" { print_record($0) }
+        Key == "cicustom" { gsub(/(^|,)[a-z]+=/, ","); print_each($0, ",") }
+        Key == "fleecing-images" { print_each($0, ",") }
+        Key == "lxc.mount.entry" && /^\// { print_record($1) }
+        Key ~ /^lxc[.]cgroup2?[.]devices[.]allow$/ && $1 == "b" { print_record($2) }
+        Key == "args" {
+            for (text = $0; match(text, /\/dev\/[^ \t,"\047]+/); text = substr(text, RSTART + RLENGTH))
+                print_record(substr(text, RSTART, RLENGTH))
+        }'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-awk_guests 80fb5c9999447ac51e1a40b2dbd4b78276652a1743e12fbb0c516fa2722ca47b
 
 # awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
@@ -1224,21 +1318,6 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-is_quorate_view 53a62ac8b5f956cdd908aa99f61222723a9879c928c2f6b474fded500251b476
-
-# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
-# here-document, which bash cannot create on a full disk.
-is_quorate_view() {
-    view_newline='
-'
-    view_rest=$view_newline$1
-    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
-    view_rest=${view_rest#*"${view_newline}cluster "}
-    view_rest=${view_rest%%"$view_newline"*}
-    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
@@ -1308,7 +1387,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet af682554c0438c24d3be1975e0e9e7f097c8dec0c2cc487fcecd73025ecabacc
+# RUNTIME 0.8.0 etcnet ab9fba319b550068aa45c6ee3b49cb89c1fe4b985473bbf5fe21e02ec38d3537
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -2912,6 +2991,7 @@ finish() {
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }
@@ -4991,10 +5071,13 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# expect_pmxcfs: tests that /etc/pve is mounted.
+# expect_pmxcfs: tests that /etc/pve is mounted on a single node. The last member of a cluster also needs quorum.
 expect_pmxcfs() {
     expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
         '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+    if ! is_member || [ "$member_nodes" != "$node" ]; then return 0; fi
+    expect --fault 'cluster.own_quorum' 'this node, the only member of its cluster, has no quorum, so /etc/pve is read-only' \
+        'this node, the only member of its cluster, has quorum' "$limit_quorum" 'A cluster of one still needs corosync. See: systemctl status corosync; pvecm status' has_quorum
 }
 
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
@@ -5037,15 +5120,16 @@ need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+    elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+    elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
+        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
+    else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
             test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     fi
 }
 
@@ -10377,6 +10461,23 @@ parse_members() {
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
     [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
+# here-document, which bash cannot create on a full disk.
+is_quorate_view() {
+    view_newline='
+'
+    view_rest=$view_newline$1
+    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
+    view_rest=${view_rest#*"${view_newline}cluster "}
+    view_rest=${view_rest%%"$view_newline"*}
+    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
 }
 
 # get_member_address NODE: prints the address that the member has announced, or nothing.

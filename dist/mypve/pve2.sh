@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8cdf47dcd94d24d641b17979cb1d6c647801c81d44348805f7cf2a21eddebd10'
+digest='006b7a2a9a824799a218ea00ab1187029e6c66915b5d186ae33cc026884bef83'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -344,6 +344,7 @@ step_manager() {
     expect_own_certificate 10.0.0.252 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests # reports each such guest, with the command that gives it to a node
 }
 
 # ===========================================================================
@@ -524,7 +525,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 67daa1ca259a85a82e85af786ceb15e8c5f65bef2040251b929156af65f6aa66
+# CHAPTER joining 7a0b26bea5aab29e47b2835104110dd1e1cfb9e03dfa9652048ba4ad5f74671d
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -680,9 +681,9 @@ judge_member() {
     elif is_word listed-online "$member_facts"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
     elif is_word listed "$member_facts"; then
-        wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
+        wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, pvegen apply shows the steps that keep its guests; without ssh access, use: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
     elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
-        wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
+        wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node, pvegen apply shows the steps that keep them; without ssh access, use: pvegen diff --runbook DIR --replaced $node"
     elif [ -n "$own_address" ] && member_state_matches "$own_address"; then
         wrong="a node of the cluster already has the address $own_address" wrong_do="Two nodes with the same address break the cluster. See on $join_member: cat /etc/pve/.members. If this node is a clone, give it its own address. If it replaces that node, first remove the old one from the cluster (pvecm delnode)."
     # pvecm detects this only after the member may already have added the node.
@@ -1027,6 +1028,71 @@ copy_database() {
 list_copies_by_age() {
     # A temporary prefix sorts them: 0 for those, 1 for all others.
     find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+
+# ---------------------------------------------------------------------------
+# Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
+# up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
+# CHAPTER orphaned-guests fe163b043a5cdb944a4218f37930928951a49d3b5263ddf527e73c061cb0bab0
+
+# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+report_orphaned_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    look_member
+    for orphan_file in /etc/pve/nodes/*/qemu-server/[1-9]*.conf /etc/pve/nodes/*/lxc/[1-9]*.conf; do
+        orphan_folder=${orphan_file%/*/*}
+        orphan_folder=${orphan_folder##*/}
+        if is_word "$orphan_folder" "$node $member_nodes" || [ ! -e "$orphan_file" ]; then continue; fi
+        orphan_id=${orphan_file##*/}
+        orphan_id=${orphan_id%.conf}
+        # pmxcfs takes only a number for a guest (name_is_vm_config in memdb.c).
+        case $orphan_id in *[!0-9]*) continue ;; esac
+        advise_on_orphan "$orphan_file" "${orphan_folder%-saved}" \
+            --fault "guest.orphaned|guest=$orphan_id|folder=$orphan_folder" "guest $orphan_id belongs to no existing node ($orphan_folder)"
+    done
+}
+
+# advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
+# member again, only it reports the guest, because it knows the state of its storages.
+advise_on_orphan() {
+    if [ "$2" = "$node" ]; then
+        if [ -z "${has_storage_status:-}" ]; then
+            # shellcheck disable=SC2046 # IDs have no blanks
+            storages_are_active $(read_storages | cut -d ' ' -f 1)
+        fi
+        orphan_task=$(print_orphan_return "$1")
+    elif is_word "$2" "$member_nodes"; then
+        return 0
+    else
+        case " $other_nodes" in
+            *" $2="*) orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
+            *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
+        esac
+    fi
+    if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
+        failed "$3" "$4" "$5" help "$orphan_task"
+    else
+        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+    fi
+}
+
+# print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
+print_orphan_return() {
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
+        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+        if has_storage_state "$orphan_storage" 'inactive|0'; then
+            printf '%s\n' "make storage $orphan_storage active on $node, for example by importing its pool, and then verify again. See there: pvesm status"
+            return 0
+        fi
+    done
+    print_orphan_move "$1" "$node"
+}
+
+# print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
+print_orphan_move() {
+    set -- "$1" "${2:-$node}" "${1%/*}"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
+    printf '%s\n' "make sure that no other machine still runs it. If its disks are lost, restore a backup over it after the move. To move it, run on $1: $2"
 }
 
 # ---------------------------------------------------------------------------
@@ -1444,6 +1510,34 @@ is_as_packaged() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-parse_guest_disks 7f44d01cb22b1cf29f45f968286a2a912aab5f606cad47f59043b8884629a3be
+
+# parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume,
+# snippet and passed-through device; see awk_guests. SOURCE may contain spaces. It is STORAGE:VOLUME or a path, but
+# hostpciN and usbN have an address or mapping=NAME, and lxc.cgroup*.devices.allow has MAJOR:MINOR.
+parse_guest_disks() {
+    awk "$awk_properties$awk_guests"'
+        function print_record(source) {
+            if (source !~ /^(none|cdrom|spice)?$/) print GuestNode, GuestType, GuestId, Section, Key, source
+        }
+        function print_each(list, separator,    count, items, item) {
+            count = split(list, items, separator)
+            for (item = 1; item <= count; item++) print_record(items[item])
+        }
+        is_volume_key(Key) || Key ~ /^((dev|usb)[0-9]+|vmstate)$/ { print_record(get_source($0)) }
+        Key ~ /^hostpci[0-9]+$/ { print_each(get_source($0), ";") }
+        Key == "hookscript" { print_record($0) }
+        Key == "cicustom" { gsub(/(^|,)[a-z]+=/, ","); print_each($0, ",") }
+        Key == "fleecing-images" { print_each($0, ",") }
+        Key == "lxc.mount.entry" && /^\// { print_record($1) }
+        Key ~ /^lxc[.]cgroup2?[.]devices[.]allow$/ && $1 == "b" { print_record($2) }
+        Key == "args" {
+            for (text = $0; match(text, /\/dev\/[^ \t,"\047]+/); text = substr(text, RSTART + RLENGTH))
+                print_record(substr(text, RSTART, RLENGTH))
+        }'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-awk_guests 80fb5c9999447ac51e1a40b2dbd4b78276652a1743e12fbb0c516fa2722ca47b
 
 # awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
@@ -1521,21 +1615,6 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-is_quorate_view 53a62ac8b5f956cdd908aa99f61222723a9879c928c2f6b474fded500251b476
-
-# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
-# here-document, which bash cannot create on a full disk.
-is_quorate_view() {
-    view_newline='
-'
-    view_rest=$view_newline$1
-    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
-    view_rest=${view_rest#*"${view_newline}cluster "}
-    view_rest=${view_rest%%"$view_newline"*}
-    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
-}
-
-# ---------------------------------------------------------------------------
 # CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
@@ -1605,7 +1684,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet af682554c0438c24d3be1975e0e9e7f097c8dec0c2cc487fcecd73025ecabacc
+# RUNTIME 0.8.0 etcnet ab9fba319b550068aa45c6ee3b49cb89c1fe4b985473bbf5fe21e02ec38d3537
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3209,6 +3288,7 @@ finish() {
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }
@@ -5288,10 +5368,13 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# expect_pmxcfs: tests that /etc/pve is mounted.
+# expect_pmxcfs: tests that /etc/pve is mounted on a single node. The last member of a cluster also needs quorum.
 expect_pmxcfs() {
     expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
         '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+    if ! is_member || [ "$member_nodes" != "$node" ]; then return 0; fi
+    expect --fault 'cluster.own_quorum' 'this node, the only member of its cluster, has no quorum, so /etc/pve is read-only' \
+        'this node, the only member of its cluster, has quorum' "$limit_quorum" 'A cluster of one still needs corosync. See: systemctl status corosync; pvecm status' has_quorum
 }
 
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
@@ -5334,15 +5417,16 @@ need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+    elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+    elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
+        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
+    else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
             test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     fi
 }
 
@@ -10674,6 +10758,23 @@ parse_members() {
 # read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
 read_members() {
     [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
+# here-document, which bash cannot create on a full disk.
+is_quorate_view() {
+    view_newline='
+'
+    view_rest=$view_newline$1
+    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
+    view_rest=${view_rest#*"${view_newline}cluster "}
+    view_rest=${view_rest%%"$view_newline"*}
+    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
 }
 
 # get_member_address NODE: prints the address that the member has announced, or nothing.

@@ -8,7 +8,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from pvegen.bundle import make_bundle_error
-from pvegen.bundle.start import render_start_here
+from pvegen.bundle.change_runbook import RUNBOOK_FILES, read_change_runbook
+from pvegen.bundle.start import render_change_start, render_start_here
 from pvegen.output import lock
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
 from pvegen.output.parts import REVIEW_NAMES
@@ -24,8 +25,11 @@ class Bundle(NamedTuple):
     files: dict[str, bytes]
 
 
-def create_bundle_from_folder(folder: Path) -> Bundle:
-    """Creates the bundle for a built folder. Raises UserError if the folder was modified after the build."""
+def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bundle:
+    """Creates the bundle for a built folder. Raises UserError if the folder was modified after the build.
+
+    `runbook` is the folder of a change runbook to include.
+    """
     names, files = read_build_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
@@ -33,7 +37,9 @@ def create_bundle_from_folder(folder: Path) -> Bundle:
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
-    files[START] = render_start_here(manifest).encode()
+    if runbook:
+        files |= read_change_runbook(runbook, manifest)
+    files[START] = (render_change_start(manifest) if runbook else render_start_here(manifest)).encode()
     return Bundle(manifest.cluster, sort_bundle_files(files | {SUMS: compute_sha256sums(files)}))
 
 
@@ -61,7 +67,7 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
     manifest = read_manifest(where, files)
     if manifest.cluster != bundle.cluster:
         raise make_bundle_error("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
-    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, *manifest.digests})
+    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, *RUNBOOK_FILES, *manifest.digests})
     rest = {name: content for name, content in files.items() if name != SUMS}
     if START not in rest or files.get(SUMS) != compute_sha256sums(rest):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)

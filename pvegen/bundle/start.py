@@ -18,10 +18,8 @@ _COMMAND = 28
 
 def render_start_here(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt. Commands break only before an option, so long names may exceed the width."""
-    title = _format("start_title", cluster=manifest.cluster)
     alone = len(manifest.order) == 1
-    lines = [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", _format("start_whole"), ""]
-    lines += [*_wrap_paragraph(_format("start_whole_do"), 3), "", "       sha256sum -c SHA256SUMS", ""]
+    lines = _format_opening(_format("start_title", cluster=manifest.cluster), _format("start_first_day"))
     lines += [_format("start_local" if alone else "start_order"), ""]
     if not alone:
         lines += [*_wrap_paragraph(_format("start_order_do"), 3), ""]
@@ -30,12 +28,7 @@ def render_start_here(manifest: Manifest) -> str:
     scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_setup_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
         lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
-    lines += [_format("start_stops"), ""]
-    for name in ("start_refused", "start_part", "start_cut", "start_network"):
-        lines += [*_wrap_paragraph(_format(name), 3), ""]
-    lines += [*_wrap_paragraph(_format("start_back"), 3), "", "       sh NODE.sh rollback", ""]
-    lines += [_format("start_receipts"), "", *_wrap_paragraph(_format("start_receipts_do"), 3), ""]
-    lines += [f"       /var/log/pvegen/{manifest.cluster}.verify.receipt", ""]
+    lines += _format_closing(manifest)
     if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
         odd = " --force" if len(manifest.order) % 2 else ""
@@ -48,6 +41,33 @@ def render_start_here(manifest: Manifest) -> str:
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
     return "\n".join(lines)
+
+
+def render_change_start(manifest: Manifest) -> str:
+    """Returns the text of START-HERE.txt for a bundle that carries the runbook of a change."""
+    lines = _format_opening(_format("change_title", cluster=manifest.cluster), _format("change_what"))
+    lines += [_format("change_follow"), "", *_wrap_paragraph(_format("change_copy"), 3), ""]
+    lines += ["       cp *.sh CHANGE.md /root/ && cd /root", ""]
+    lines += [*_wrap_paragraph(_format("change_read"), 3), "", "       more CHANGE.md", ""]
+    return "\n".join([*lines, *_format_closing(manifest)])
+
+
+def _format_opening(title: str, purpose: str) -> list[str]:
+    """Formats the title, the bundle's purpose and the section that verifies its files."""
+    lines = [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", *_wrap_paragraph(purpose), ""]
+    lines += [_format("start_whole"), "", *_wrap_paragraph(_format("start_whole_do"), 3), ""]
+    return [*lines, "       sha256sum -c SHA256SUMS", ""]
+
+
+def _format_closing(manifest: Manifest) -> list[str]:
+    """Formats the sections about failures and receipts."""
+    lines = [_format("start_stops"), ""]
+    for name in ("start_refused", "start_part", "start_cut", "start_network"):
+        lines += [*_wrap_paragraph(_format(name), 3), ""]
+    lines += [*_wrap_paragraph(_format("start_back"), 3), "", "       sh NODE.sh rollback", ""]
+    lines += [_format("start_receipts"), "", *_wrap_paragraph(_format("start_receipts_do"), 3), ""]
+    lines += [f"       /var/log/pvegen/{manifest.cluster}.verify.receipt", ""]
+    return lines
 
 
 def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:

@@ -29,6 +29,9 @@ from pvegen.output.manifest import MANIFEST
     help="The output folder, or the file name of a single bundle. Default: the current folder.",
 )
 @click.option("--iso", is_flag=True, help="Also write an ISO image, for virtual media.")
+@click.option(
+    "--runbook", type=options.FOLDER_PATH, metavar="DIR", help="Include the runbook of `pvegen diff --runbook DIR`."
+)
 @options.old_build
 def command(**given: Any) -> int:
     """Pack a built folder into one file for air-gapped nodes.
@@ -38,7 +41,9 @@ def command(**given: Any) -> int:
     return write_bundles(**given)
 
 
-def write_bundles(folders: Sequence[Path], place: str, *, iso: bool, old_build: bool = False) -> int:
+def write_bundles(
+    folders: Sequence[Path], place: str, *, iso: bool, runbook: Path | None = None, old_build: bool = False
+) -> int:
     """Writes a bundle for each built folder. Nothing is written if any folder was modified after the build.
 
     `place` is the output folder, or the name of a single bundle if it ends in .tar or .iso and is not an existing
@@ -50,7 +55,7 @@ def write_bundles(folders: Sequence[Path], place: str, *, iso: bool, old_build: 
     if named and not iso and Path(place).suffix.lower() == ".iso":
         raise make_bundle_error("without_iso", path=place)
     folders = folders or [find_only_built_folder(Path("dist"))]
-    bundles = [create_bundle_from_folder(folder) for folder in folders]
+    bundles = [create_bundle_from_folder(folder, runbook) for folder in folders]
     for folder in folders:
         (warn_of_stale_build if old_build else require_current_build)(folder)
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]

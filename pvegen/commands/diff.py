@@ -103,7 +103,8 @@ def print_diff(
     else:
         before = _load_dist_baseline(Path(dist or "dist"), now, known, snippets)
     runbook_command = ""
-    if runbook is None and before.view is not None and list_manual_change_operations(before.view, now, replaced):
+    parts = list_manual_change_operations(before.view, now, replaced) if before.view else []
+    if runbook is None and parts:
         runbook_command = _format_runbook_command(
             described, dist=dist, against=against, since=since, snippets=snippets, targets=targets
         )
@@ -115,9 +116,14 @@ def print_diff(
     dropped = list_dropped_entries(old, now, known) if old else []
     name = catalogue.escape_unprintable(new.source.name)
     added_code = find_added_code(old, now, known, Renderer(snippets)) if old and compared.changes else []
-    report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code)
+    if replaced:
+        # The other nodes create what the new machine has lost in /etc/pve, and must accept its keys.
+        compared = compared._replace(run=[node.name for node in sort_nodes_in_run_order(now.nodes)])
+    report = DiffReport(before, name, compared, runbook_command, reverted, dropped, added_code, replaced)
+    if runbook is not None and parts and parts[0].kind == "first_joins":
+        report = report._replace(obstacle=catalogue.format_message("review", "first_joins", **parts[0].facts))
     # After the change is built, the comparison is empty. Keep the runbook that was written before the build.
-    if runbook is not None and (not is_built or compared.run or replaced):
+    if runbook is not None and (not is_built or compared.run):
         _write_runbook(runbook, report, now, known, replaced, snippets)
     if form == "json":
         print(format_diff_json(report), end="")

@@ -56,6 +56,8 @@ class DiffReport(NamedTuple):
     - `reverted`: maps each node whose script returns to an earlier version to the commit of that version.
     - `dropped`: the objects that only the old description has.
     - `added_code`: the names of the shared code that only the new scripts have.
+    - `replaced`: the nodes that get a new machine.
+    - `obstacle`: why the new scripts must not be run, or "".
     """
 
     before: Baseline
@@ -65,6 +67,8 @@ class DiffReport(NamedTuple):
     reverted: Mapping[str, str] = {}
     dropped: Sequence[DroppedObject] = ()
     added_code: Sequence[str] = ()
+    replaced: Sequence[str] = ()
+    obstacle: str = ""
 
     @property
     def old(self) -> str:
@@ -83,8 +87,8 @@ class DiffReport(NamedTuple):
 
     @property
     def has_changes(self) -> bool:
-        """Whether the description or the scripts' code has changed."""
-        return bool(self.compared.changes) or self.new or self.has_code_changes
+        """Whether the description, a machine or the scripts' code has changed."""
+        return bool(self.compared.changes or self.replaced) or self.new or self.has_code_changes
 
 
 def format_diff_text(report: DiffReport, *, colour: bool) -> str:
@@ -183,6 +187,8 @@ def _format_header(report: DiffReport) -> list[str]:
     names = {"old": report.old, "new": report.after}
     if report.new or report.compared.changes:
         return [_format("new_cluster" if report.new else "head", **names)]
+    if report.replaced:
+        return [_format("same_description", **names)]
     if report.has_code_changes:
         return [_format("only_code_changed", **names)]
     return [_format("nothing", **names), *([_format("built_already")] if report.before.kind == "folder" else [])]
@@ -193,7 +199,12 @@ def _format_footer(report: DiffReport) -> list[str]:
     compared = report.compared
     if old_name := next((change.old for change in compared.changes if change.key == "cluster.name"), ""):
         return [_format("keeps_name", old=old_name)]
+    if report.obstacle:
+        return [report.obstacle]
     lines = [_format("new_node", node=node) for node in compared.added]
+    lines += [_format("replaced", node=node) for node in report.replaced]
+    if report.before.view and not report.before.view.is_cluster:
+        lines += [_format("move_guests", old=one.old, new=one.new) for one in compared.changes if one.kind == "renamed"]
     lines += [_format("gone", node=node) for node in compared.removed]
     code = report.before.code
     if code is None and report.before.kind == "revision" and not report.new:

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+import hashlib
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
+from pvegen.probe.corosync import parse_corosync_conf
+from pvegen.remote import run_error, run_message
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.runbook.change.running import compare_with_running_cluster, find_removed_node_leftovers
 from pvegen.runbook.change.steps import build_change_steps, render_change_script
 from pvegen.targets import Targets
+
+_CHANGE_SCRIPT = "/root/change.sh"
 
 
 class ManualChange(NamedTuple):
@@ -38,33 +43,80 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
     if converted.diagnostics:
         return None
-    found = member.ssh.run(build_remote_command("members")).out.partition("pvegen-cluster\n")[2]
-    configuration, _, rest = found.partition("pvegen-members\n")
-    members, _, folders = rest.partition("pvegen-folders\n")
-    if not configuration or not members:
+    configuration, members, folders, certified = _read_membership(member)
+    if not members or _parse_cluster_name(configuration) != cluster.name:
         return None
     view = derive_cluster_settings(converted.description)
     parts = compare_with_running_cluster(configuration, members, view, fresh)
     targets, target = Targets(None), converted.description.cluster.target
     if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:
         parts = [part for part in parts if part.kind != "links"]
-    blocks_apply = bool(parts)
-    parts = parts or find_removed_node_leftovers(configuration, folders.split(), view)
+    leftovers = find_removed_node_leftovers(configuration, folders, view, set(fresh) & set(certified))
+    blocks_apply = bool(parts) or any(part.facts["back"] for part in leftovers)
+    parts = parts or leftovers
     network_steps = {node.name: "bridge" if b"\nstep_bridge()" in node.script else "address" for node in cluster.nodes}
     all_steps = [step for one in build_change_steps(parts, network_steps) for step in one]
     if not all_steps:
         return None
     new_links = any(step.kind == "reach" for step in all_steps)
     removed_nodes = tuple(part.facts["node"] for part in parts if part.kind == "leaves" and not part.facts["back"])
+    # An unchanged upload keeps its date. For a second replacement, change.sh must be newer than the last join.
+    stamp = f"# Written for the corosync.conf with the checksum {hashlib.sha256(configuration.encode()).hexdigest()}\n"
     return ManualChange(
-        render_change_script(cluster.name, parts, all_steps).encode(),
+        (render_change_script(cluster.name, parts, all_steps) + stamp).encode(),
         removed_nodes,
         blocks_apply,
         network_steps if new_links else {},
     )
 
 
-def forward_file(member: Node, node: str, path: str) -> bool:
+def deliver_manual_change(change: ManualChange, members: Sequence[Node]) -> str:
+    """Copy change.sh to the members and to the nodes that leave. Return its output, or "" if no step is left."""
+    for node in members:
+        node.upload(_CHANGE_SCRIPT, change.script)
+    result = members[0].ssh.run(build_remote_command("change", file=_CHANGE_SCRIPT))
+    if result.status == 0:
+        return ""
+    paragraphs = [result.out.partition("pvegen-change\n")[2].rstrip()]
+    if not paragraphs[0]:
+        raise run_error("command_failed", node=members[0].name, why=result.err.strip())
+    for name in change.removed_nodes if change.blocks_apply else ():
+        if not _forward_file(members[0], name, _CHANGE_SCRIPT):
+            paragraphs.append(run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT))
+    return "\n\n".join(paragraphs)
+
+
+def refuse_second_cluster(cluster: Cluster, members: Sequence[Node]) -> None:
+    """Raise UserError if one of these nodes is already in the cluster that the first node is about to create."""
+    for member in members:
+        if _parse_cluster_name(_read_membership(member).configuration) == cluster.name:
+            raise run_error("second_cluster", first=cluster.names[0], member=member.name, cluster=cluster.name)
+
+
+class _Membership(NamedTuple):
+    """A member's corosync.conf and .members, the folders in /etc/pve/nodes, and those of them with a certificate."""
+
+    configuration: str
+    members: str
+    folders: list[str]
+    certified: list[str]
+
+
+def _read_membership(member: Node) -> _Membership:
+    result = member.ssh.run(build_remote_command("members"))
+    if result.status:
+        raise run_error("command_failed", node=member.name, why=result.err.strip())
+    configuration, _, rest = result.out.partition("pvegen-cluster\n")[2].partition("pvegen-members\n")
+    members, _, rest = rest.partition("pvegen-folders\n")
+    folders, _, certified = rest.partition("pvegen-certified\n")
+    return _Membership(configuration, members, folders.split(), certified.split())
+
+
+def _parse_cluster_name(configuration: str) -> str:
+    return parse_corosync_conf([*map(str.strip, configuration.splitlines())]).name
+
+
+def _forward_file(member: Node, node: str, path: str) -> bool:
     """Copy a file from a member to a node that leaves, whose address the build lacks. Return whether that worked."""
     folder, _, name = path.rpartition("/")
     return member.ssh.run(build_remote_command("forward", node=node, file=path, folder=folder, name=name)).status == 0

@@ -30,7 +30,7 @@ class Login(NamedTuple):
     """The result of testing the ssh login to a node.
 
     - `error`: the message for the user, or "" on success.
-    - `state`: "member" of a cluster, "new" (never in a cluster), or "".
+    - `state`: "member" of a cluster, "new" (never in a cluster), "standalone", or "" while pve-cluster is stopped.
     - `ssh_error`: the last line that ssh printed, if the login failed for an ordinary reason.
     """
 

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import pairwise
 from pathlib import Path
 
 from pvegen.messages.catalogue import escape_unprintable
@@ -15,7 +16,7 @@ from pvegen.node_output.plans.parser import SavedPlan, parse_plan
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
-from pvegen.remote.change import ManualChange, find_manual_change, forward_file
+from pvegen.remote.change import ManualChange, deliver_manual_change, find_manual_change, refuse_second_cluster
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
@@ -37,7 +38,7 @@ CHANGES_PENDING = 2
 _CHECK_STATUSES = (0, CHANGES_PENDING)
 # A usage error and a refusal. The script always prints their reason.
 _REFUSAL_STATUSES = (64, 78)
-_CHANGE_SCRIPT = "/root/change.sh"
+_NEW_CLUSTER = "--new-cluster"
 
 
 class PlansRefused(UserError):
@@ -102,6 +103,8 @@ class Session:
         """
         try:
             nodes = self._find_reachable_nodes(needs_all=needs_all or self._action == "apply")
+            if self._action in ("plan", "apply") and not isinstance(nodes[0].ssh, DryRunSsh):
+                self._check_newcomers(nodes)
             if self._action == "apply" and checks_plans and any(node.plan for node in nodes):
                 self._check_plans(nodes)
             if self._action == "apply" and "--only" not in self._options and not self._prepare_manual_change(nodes):
@@ -132,10 +135,37 @@ class Session:
     def find_manual_change(self) -> ManualChange | None:
         """Return the manual steps that the running cluster needs, if any. It changes nothing, and may follow `run`."""
         members = self._list_nodes_in_state("member")
-        if not members:
+        if not members or (_NEW_CLUSTER in self._options and members[0].joins):
             return None
         fresh = {node.name for node in self._list_nodes_in_state("new")}
         return find_manual_change(self._cluster, replace(members[0], ssh=members[0].ssh.renew()), fresh)
+
+    def deliver_manual_change(self, change: ManualChange) -> str:
+        """Copy change.sh to the members after `run`, and return its output, or "" if no step is left."""
+        members = [replace(node, ssh=node.ssh.renew()) for node in self._list_nodes_in_state("member")]
+        return deliver_manual_change(change, members)
+
+    def _check_newcomers(self, nodes: Sequence[Node]) -> None:
+        """Find the members if one of these nodes is in no cluster. Raises UserError if it would create a second one."""
+        newcomers = [node for node in nodes if self._logins[node.name].state in ("new", "standalone")]
+        step = dict(pairwise(self._options)).get("--only", "create")
+        if not newcomers or _NEW_CLUSTER in self._options or step != "create":
+            return
+
+        def log_in_to_member(node: Node) -> bool:
+            if (login := check_login(node, lambda _: None, may_be_joining=False)).state == "member":
+                self._logins[node.name] = login
+            return True
+
+        unselected = [node for node in self._cluster.nodes if node.name not in self._logins]
+        if unselected and not self._list_nodes_in_state("member"):
+            run_parallel(log_in_to_member, unselected, len(unselected), self._disconnect_all)
+        if not newcomers[0].joins:
+            refuse_second_cluster(self._cluster, self._list_nodes_in_state("member"))
+
+    def _list_script_options(self, node: Node) -> list[str]:
+        """Return the options for a node's script. That of a joining node rejects --new-cluster."""
+        return [option for option in self._options if option != _NEW_CLUSTER or not node.joins]
 
     def _find_reachable_nodes(self, *, needs_all: bool) -> list[Node]:
         """Return the selected nodes to which root can log in.
@@ -175,7 +205,7 @@ class Session:
             try:
                 with self._create_interruptible_script_run(node, output.append) as run:
                     node.upload_script()
-                    status = run.run([node.script_path, "check", *self._options, *node.plan_options])
+                    status = run.run([node.script_path, "check", *self._list_script_options(node), *node.plan_options])
                     run.finish()
             except (UserError, RunLostError) as error:
                 status = 1
@@ -208,18 +238,9 @@ class Session:
         for node in [node for node in members if node in nodes and change.network_steps]:
             if not self._run_on_node(node, ["--only", change.network_steps[node.name]]):
                 return False
-        for node in members:
-            node.upload(_CHANGE_SCRIPT, change.script)
-        result = members[0].ssh.run(build_remote_command("change", file=_CHANGE_SCRIPT))
-        if result.status == 0:
-            return True
-        self.manual_steps = result.out.partition("pvegen-change\n")[2].rstrip() or result.err.strip()
-        for name in change.removed_nodes if change.blocks_apply else ():
-            if not forward_file(members[0], name, _CHANGE_SCRIPT):
-                advice = run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT)
-                self.manual_steps += f"\n\n{advice}"
-        self.is_blocked = change.blocks_apply
-        return not change.blocks_apply
+        self.manual_steps = deliver_manual_change(change, members)
+        self.is_blocked = change.blocks_apply and bool(self.manual_steps)
+        return not self.is_blocked
 
     def _run_on_nodes(self, nodes: Sequence[Node], jobs: int) -> None:
         """Run the action on the nodes. Their output and results are in the nodes' order, whichever ends first."""
@@ -281,7 +302,12 @@ class Session:
     def _run_with_receipt(self, node: Node, run: ScriptRun, extra_options: Sequence[str]) -> None:
         """Run check, apply or verify, and fetch the receipt."""
         with self._grant_ssh_access_for_join(node):
-            options = [*extra_options, *self._options, *node.plan_options, *self._build_api_join_options(node)]
+            options = [
+                *extra_options,
+                *self._list_script_options(node),
+                *node.plan_options,
+                *self._build_api_join_options(node),
+            ]
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
             stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):
@@ -303,7 +329,14 @@ class Session:
 
         The plan is not used after a failure, because the file on the node may be from an earlier run.
         """
-        arguments = [node.script_path, "plan", node.plan_path, *self._options, "--receipt", node.receipt_path]
+        arguments = [
+            node.script_path,
+            "plan",
+            node.plan_path,
+            *self._list_script_options(node),
+            "--receipt",
+            node.receipt_path,
+        ]
         status = self.statuses[node.name] = run.run(arguments, node.receipt_path)
         self.receipts[node.name] = run.finish(node.receipt_path)
         content = run.finish(node.plan_path)

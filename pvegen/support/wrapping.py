@@ -10,7 +10,7 @@ import sys
 from typing import TextIO
 
 _MIN_COLUMNS, _DEFAULT_COLUMNS = 40, 80
-_PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|rm|ip|grep|find|sed|cat|openssl"
+_PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|rm|mv|ip|grep|find|sed|cat|openssl"
 # A command is in backticks, or it extends to the next punctuation mark that is followed by a space.
 _COMMAND = rf"`[^`]+`|(?:pvegen (?:run|update|secret)|sh \S+\.sh|(?<=[:;] )(?:{_PROGRAMS})) .*?(?=[;.,] |$)"
 _WORD = re.compile(rf"( *)((?:{_COMMAND})[^ ]*|[^ ]+)")

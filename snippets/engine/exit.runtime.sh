@@ -14,6 +14,7 @@ finish() {
         check-*) end 2 {{ m("end.check_changes", count=v("$changes"), again=v("$again"), part=v("$repeated_options")) }} ;;
         apply-*-0-*) end 0 {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }} ;;
         apply-*) end 0 {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }} ;;
+        verify-*-[!0]*-*) end 0 {{ m("end.verify_left", count=v("$changes_left")) }} ;;
         *) end 0 {{ m("end.verify") }} ;;
     esac
 }

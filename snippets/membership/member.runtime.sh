@@ -5,9 +5,11 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# expect_pmxcfs: tests that /etc/pve is mounted.
+# expect_pmxcfs: tests that /etc/pve is mounted on a single node. The last member of a cluster also needs quorum.
 expect_pmxcfs() {
     expect {{ check("cluster.pmxcfs") }} "$limit_unit" {{ m("unit.run_failed_do", unit="pve-cluster") }} pmxcfs_is_up
+    if ! is_member || [ "$member_nodes" != "$node" ]; then return 0; fi
+    expect {{ check("cluster.own_quorum") }} "$limit_quorum" {{ m("cluster.own_quorum_do") }} has_quorum
 }
 
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
@@ -48,14 +50,15 @@ need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+    elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
+        need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
+    elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
+        need_failed {{ fault("cluster.more_members", node=v("$node"), nodes=v("$member_nodes")) }} {{ m("cluster.more_members_do") }}
+    else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need {{ check("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
             test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
     fi
 }
 

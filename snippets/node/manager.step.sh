@@ -15,4 +15,5 @@ step_manager() {
     expect_logins
 {% endif %}
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests
 }

@@ -9,6 +9,7 @@ import pytest
 from helpers import workstation
 from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build_change_runbook, describe_cluster
 
+from pvegen.bundle import archive
 from pvegen.compose.update import UPDATE, plan_update_script
 from pvegen.runbook.change import HTML, MARKDOWN, SCRIPT
 from pvegen.targets import Targets
@@ -153,3 +154,45 @@ def test_a_member_admits_the_address_of_a_new_node_before_the_join(
     before_join = files[MARKDOWN].partition("sh pve3.sh apply")[0]
     assert re.findall(r"sh pve1.sh apply --only (\w+)", before_join) == steps
     assert " ".join(["join pve3 pve1", *steps]) + "\n" in files[SCRIPT]
+
+
+@pytest.mark.not_quick
+def test_the_runbook_for_a_replaced_first_node_says_to_move_a_member_to_the_top(tmp_path: Path) -> None:
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2))
+    call = ("diff", "--against", "cluster.toml", "--runbook", "change", "--replaced", "pve1")
+    assert "such as pve2, to the top" in workstation.run_pvegen(*call, cwd=tmp_path).stdout
+    text = (tmp_path / "change" / MARKDOWN).read_text()
+    assert "such as `pve2`, to the top" in text and "sh pve1.sh" not in text
+    kinds = build_change_runbook(tmp_path, describe_cluster(1, 2), describe_cluster(2, 1), "pve1")[0]
+    assert kinds == ["leaves pve1", "comes pve1"]
+
+
+@pytest.mark.not_quick
+def test_a_bundle_carries_only_the_runbook_of_its_own_description(tmp_path: Path) -> None:
+    def run(command: str) -> workstation.CommandResult:
+        return workstation.run_pvegen(*command.split(), cwd=tmp_path)
+
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2))
+    (tmp_path / "other.toml").write_text(describe_cluster(1))
+    run("build --no-lint")
+    assert "CHANGE.md" in run("bundle --runbook change").stderr
+    run("diff other.toml --runbook change")
+    assert "does not lead to the built description" in run("bundle --runbook change").stderr
+    assert not (tmp_path / "mypve.tar").exists()
+    report = run("diff --runbook change --replaced pve2").stdout
+    assert "pve2: replaced" in report and "nothing changes" not in report
+    assert run("bundle --runbook change").returncode == run("verify-bundle mypve.tar --no-signature").returncode == 0
+    files = archive.unpack_tar("mypve.tar", (tmp_path / "mypve.tar").read_bytes()).files
+    for name in (MARKDOWN, HTML, SCRIPT):
+        assert files[name] == (tmp_path / "change" / name).read_bytes() and name.encode() in files["SHA256SUMS"]
+    assert b"sh pve2.sh verify" in files[MARKDOWN]
+    assert b"more CHANGE.md" in files["START-HERE.txt"] and b"creates the cluster" not in files["START-HERE.txt"]
+
+
+@pytest.mark.not_quick
+def test_diff_names_the_move_of_a_renamed_single_nodes_guests(tmp_path: Path) -> None:
+    (tmp_path / "old.toml").write_text(describe_cluster(1))
+    (tmp_path / "cluster.toml").write_text(describe_cluster(1).replace("pve1", "atlas"))
+    report = workstation.run_pvegen("diff", "--against", "old.toml", cwd=tmp_path).stdout
+    for kind in ("qemu-server", "lxc"):
+        assert f"`mv -n /etc/pve/nodes/pve1/{kind}/*.conf /etc/pve/nodes/atlas/{kind}/`" in report

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import STORAGE_AND_USER, describe_cluster
+
+from pvegen.bundle.archive import MADE
 
 REMOVE_NODE, REMOVE_FROM_CEPH, REMOVE_STORAGE = "4", "6", "2"
 
@@ -58,3 +61,33 @@ def test_a_storage_stays_while_a_guest_configuration_cannot_be_read(tmp_path: Pa
     assert (pve.pve / "storage.cfg").read_text() == "dir: tank\n"
     unreadable.rmdir()
     assert pve.call("pve1", REMOVE_STORAGE)[0] == 0 and (pve.pve / "storage.cfg").read_text() == ""
+
+
+def test_the_script_refuses_to_run_with_the_date_of_a_bundle(tmp_path: Path) -> None:
+    """Every certificate is newer, so the node would seem to be replaced already."""
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3)
+    os.utime(tmp_path / "change.sh", (MADE, MADE))
+    status, output = pve.call("pve1")
+    assert status == 78 and "START-HERE.txt" in output
+
+
+@pytest.mark.not_quick
+def test_one_of_two_nodes_is_not_powered_off_while_ha_would_fence_the_other(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2), describe_cluster(1))
+    (pve.pve / "ha/resources.cfg").write_text("vm: 100\n")
+    (pve.pve / "nodes/pve1/lrm_status").write_text('{"mode":"active"}')
+    status, output = pve.call("pve2", "3")
+    assert status == 78 and "On pve1: systemctl stop pve-ha-lrm;" in output
+    (pve.pve / "nodes/pve1/lrm_status").write_text('{"mode":"restart"}')
+    assert pve.call("pve2", "3")[0] == 0
+
+
+@pytest.mark.not_quick
+def test_an_ha_guest_with_a_raw_disk_is_ignored_by_ha_and_then_saved(tmp_path: Path) -> None:
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3)
+    (pve.pve / "nodes/pve2/qemu-server/100.conf").write_text("scsi0: /dev/sdb\n")
+    (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate stopped\n\nvm: 1100\n")
+    assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0
+    ignore, move = pve.call("pve1", "5")[1].splitlines()[2:]
+    assert ignore.startswith("  ha-manager set vm:100 --state ignored ") and ignore.endswith("--state stopped")
+    assert f"100.conf {pve.pve}/nodes/pve2-saved/qemu-server/ " in move

@@ -119,14 +119,16 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
     assert pve.call("pve1", "4", "anyway")[0] == 0 and pve.calls == ["expected 1", "delnode pve2"]
     status, out = pve.call("pve1", "5")
     machines = f"{pve.pve}/nodes/pve2/qemu-server"
-    assert status == 78 and [line.strip() for line in out.splitlines()[2:]] == [
-        f"mv {pve.pve}/nodes/pve2/lxc/200.conf {pve.pve}/nodes/pve1/lxc/",
-        f"rm {machines}/100.conf    # then restore its backup: its disks were local to pve2 (local-lvm)",
-        f"mv {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/    # with its disks as of the last replication",
+    saved = f"{pve.pve}/nodes/pve2-saved/qemu-server"
+    assert status == 78 and [line.partition("#")[0].strip() for line in out.splitlines()[2:]] == [
+        f"mv -n {pve.pve}/nodes/pve2/lxc/200.conf {pve.pve}/nodes/pve1/lxc/",
+        f"mkdir -p {saved} && mv -n {machines}/100.conf {saved}/",
+        f"mv -n {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/",
     ]
     for line in out.splitlines()[2:]:
         subprocess.run(["sh", "-c", line], check=True)
     assert pve.call("pve1", "5")[0] == 0 and pve.get_due_step() == ""
+    assert Path(saved, "100.conf").read_text() == disks
 
 
 def test_replacing_a_node_under_the_same_name_does_not_remove_the_new_node(tmp_path: Path) -> None:

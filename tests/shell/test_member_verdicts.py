@@ -191,3 +191,16 @@ def test_an_ha_resource_in_error_fails_verify_if_it_is_described(member: Member)
     member.write({"pve/ha/manager_status": json.dumps({"service_status": services})})
     output = member.verify("described=' ha/resources.cfg/100 ha/resources.cfg/101 '; expect_ha_resources")
     assert re.findall("# id: (.*)", output) == ["ha.error|sid=vm:100"] and "also: HA resource ct:102" in output
+
+
+def test_the_only_described_node_is_not_told_to_leave_its_cluster(member: Member) -> None:
+    output = member.verify("phase=need step=services other_nodes=''; need_own_cluster")
+    assert "# id: cluster.more_members" in output and "delnode" not in output and "config.db" not in output
+
+
+def test_a_cluster_of_one_needs_quorum(member: Member) -> None:
+    (member.folder / "pve/local").symlink_to("nodes/pve1")
+    member.write({"pve/corosync.conf": "node {\nname: pve1\n}\ntotem {\ncluster_name: small\n}\n"})
+    assert member.list_failures("expect_pmxcfs") == []
+    member.write({"pve/.members": '{"nodename": "pve1", "version": 0}'})
+    assert member.list_failures("expect_pmxcfs") == ["cluster.own_quorum"]

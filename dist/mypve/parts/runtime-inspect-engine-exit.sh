@@ -14,6 +14,7 @@ finish() {
         check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
         *) end 0 'The node is as described and healthy.' ;;
     esac
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b5b838e29193537fc7872b765839936744acb41a82997e681c0c6d4aa3ec91b1'
+digest='39ccea1917bffe54cb9054455eaf9ff3180d79ce97e227c8565a996a0bbe36e2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8cdf47dcd94d24d641b17979cb1d6c647801c81d44348805f7cf2a21eddebd10'
+digest='006b7a2a9a824799a218ea00ab1187029e6c66915b5d186ae33cc026884bef83'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

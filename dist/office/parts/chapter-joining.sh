@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 67daa1ca259a85a82e85af786ceb15e8c5f65bef2040251b929156af65f6aa66
+# CHAPTER joining 7a0b26bea5aab29e47b2835104110dd1e1cfb9e03dfa9652048ba4ad5f74671d
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -156,9 +156,9 @@ judge_member() {
     elif is_word listed-online "$member_facts"; then
         wrong="the cluster already lists $node as online, but this node is not a member" wrong_do="Another machine may have this name. To see its address, run on $join_member: cat /etc/pve/.members. In that case rename one of the two, and remove nothing from the cluster. If $node has only just been powered off, wait until the cluster shows it as offline, then run apply here again."
     elif is_word listed "$member_facts"; then
-        wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, save that node's guests first: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
+        wrong="the cluster already lists $node, but this node is not a member" wrong_do="If this machine replaces a dead node, pvegen apply shows the steps that keep its guests; without ssh access, use: pvegen diff --runbook DIR --replaced $node. If an earlier join was interrupted, run on $join_member: pvecm delnode $node; then run apply here again. (Ignore \"Could not kill node\": the node is removed anyway.)"
     elif member_state_matches "/etc/pve/nodes/$node/.*conf"; then
-        wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node: pvegen diff --runbook DIR --replaced $node"
+        wrong="$join_member still has guests of an earlier $node" wrong_do="This node would take them over without their disks. On $join_member, move their configuration files to a node that has the disks, or out of /etc/pve: /etc/pve/nodes/$node/*/*.conf. If this machine replaces a dead node, pvegen apply shows the steps that keep them; without ssh access, use: pvegen diff --runbook DIR --replaced $node"
     elif [ -n "$own_address" ] && member_state_matches "$own_address"; then
         wrong="a node of the cluster already has the address $own_address" wrong_do="Two nodes with the same address break the cluster. See on $join_member: cat /etc/pve/.members. If this node is a clone, give it its own address. If it replaces that node, first remove the old one from the cluster (pvecm delnode)."
     # pvecm detects this only after the member may already have added the node.

@@ -216,6 +216,7 @@ step_manager() {
     expect_own_certificate 192.168.10.12 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests # reports each such guest, with the command that gives it to a node
 }
 
 # ===========================================================================

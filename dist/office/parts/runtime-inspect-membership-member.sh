@@ -5,10 +5,13 @@ pmxcfs_is_up() {
     [ -L /etc/pve/local ]
 }
 
-# expect_pmxcfs: tests that /etc/pve is mounted.
+# expect_pmxcfs: tests that /etc/pve is mounted on a single node. The last member of a cluster also needs quorum.
 expect_pmxcfs() {
     expect --fault 'cluster.pmxcfs' '/etc/pve is not mounted' \
         '/etc/pve is mounted' "$limit_unit" 'To find the cause: systemctl status pve-cluster; journalctl -b -u pve-cluster' pmxcfs_is_up
+    if ! is_member || [ "$member_nodes" != "$node" ]; then return 0; fi
+    expect --fault 'cluster.own_quorum' 'this node, the only member of its cluster, has no quorum, so /etc/pve is read-only' \
+        'this node, the only member of its cluster, has quorum' "$limit_quorum" 'A cluster of one still needs corosync. See: systemctl status corosync; pvecm status' has_quorum
 }
 
 # need_bare_mountpoint: requires that /etc/pve is empty while it is unmounted. pmxcfs does not mount over existing
@@ -51,15 +54,16 @@ need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
-    elif [ "$member_cluster" = "$cluster" ] && is_word "$node" "$member_nodes" &&
-        { [ -n "$other_nodes" ] || [ "$member_nodes" = "$node" ]; }; then
+    elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
+        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+    elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
+        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
+    else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
             test "${1:-$known_as}" = "$known_as"
-    else
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     fi
 }
 

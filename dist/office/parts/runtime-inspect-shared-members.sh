@@ -43,6 +43,23 @@ read_members() {
     [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
 }
 
+# has_quorum [CLUSTER]: returns whether this node is in a cluster, or in that one, and has quorum.
+has_quorum() {
+    is_quorate_view "$(read_members)" "${1:-}"
+}
+
+# is_quorate_view RECORDS [CLUSTER]: does the same for the records of parse_members from any node. It uses no
+# here-document, which bash cannot create on a full disk.
+is_quorate_view() {
+    view_newline='
+'
+    view_rest=$view_newline$1
+    case $view_rest in *"${view_newline}cluster "*) ;; *) return 1 ;; esac
+    view_rest=${view_rest#*"${view_newline}cluster "}
+    view_rest=${view_rest%%"$view_newline"*}
+    [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
+}
+
 # get_member_address NODE: prints the address that the member has announced, or nothing.
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'

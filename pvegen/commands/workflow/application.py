@@ -11,6 +11,7 @@ from pvegen.commands.secret_input import ask_for_secrets, choose_script_output
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.commands.workflow.manual_steps import find_blocking_change, print_manual_steps
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
 from pvegen.commands.workflow.records import ClusterRecords, warn_on_failure
 from pvegen.commands.workflow.verification import verify_nodes
@@ -120,11 +121,23 @@ class Application:
         return receipts
 
     def _plan(self) -> Session:
-        """Plan the selected nodes. Raises _Stop if one of them returns no plan."""
+        """Plan the selected nodes. Raises _Stop if one of them returns no plan, or manual steps must come first."""
         session = self._deployment.run("plan", needs_all=True)
+        if not self._has_started:
+            self._announce_manual_steps(session)
         if session.plans.keys() != set(self._deployment.names):
             raise _Stop(describe_failure(self._deployment, session, "replan" if self._has_started else "plan"))
         return session
+
+    def _announce_manual_steps(self, planned: Session) -> None:
+        """Name the manual steps before the question. Raises _Stop if the scripts can do nothing before them."""
+        change = find_blocking_change(self._deployment, planned)
+        if change is None:
+            return
+        if change.network_steps:
+            print_wrapped(workflow_message("addresses_first"), "")
+        elif steps := planned.deliver_manual_change(change):
+            raise _Stop(print_manual_steps(self._deployment, steps))
 
     def _confirm(self, plans: Mapping[str, SavedPlan]) -> None:
         """Ask whether to apply the plans, unless they are approved or empty. Raises _Stop if the user declines."""
@@ -181,13 +194,11 @@ class Application:
 
     def _report_manual_steps(self, session: Session) -> None:
         """Print the manual steps that the cluster needs, if any. Raises _Stop if the scripts must wait for them."""
-        if not session.manual_steps:
-            return
-        print_wrapped(run_message("manual_steps_needed" if session.is_blocked else "left_behind"))
-        print(session.manual_steps, "", sep="\n")
         if session.is_blocked:
-            command = self._deployment.request.format_command("apply")
-            raise _Stop(Outcome(workflow_message("after_manual_steps", command=command), errors.EXIT_CHANGES))
+            raise _Stop(print_manual_steps(self._deployment, session.manual_steps))
+        if session.manual_steps:
+            print_wrapped(run_message("left_behind"))
+            print(session.manual_steps, "", sep="\n")
 
     def _set_missing_secrets(self, receipts: Mapping[str, Receipt]) -> bool:
         """Ask once for each secret that the receipts report as missing, and return whether any was set."""

@@ -8,6 +8,7 @@ from pathlib import Path
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.commands.workflow.manual_steps import find_blocking_change
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.reports import format_plans_as_text
@@ -17,7 +18,7 @@ from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
-from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.remote.session import CHANGES_PENDING
 from pvegen.support.wrapping import print_wrapped
 
 
@@ -25,6 +26,9 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
     """Do the work of `pvegen plan`: plan the nodes, save the plans in the folder and show their summary."""
     session = deployment.run("plan")
     if set(deployment.names) - session.plans.keys() - session.unreachable:
+        if find_blocking_change(deployment, session):
+            command = deployment.request.format_command("apply")
+            return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
         return describe_failure(deployment, session, "plan")
     plan_files.save_plans(session.plans, folder)
     print_summary(deployment, session.plans)
@@ -37,7 +41,7 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
         return Outcome("\n".join(lines), errors.EXIT_FAILURE)
     command = deployment.request.format_command("apply", "--plan", str(folder))
     step = deployment.request.step
-    if step is None and needs_manual_steps(session):
+    if find_blocking_change(deployment, session):
         return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
     if any(plan.changes for plan in session.plans.values()):
         return Outcome(workflow_message("plan_saved", command=command), errors.EXIT_CHANGES)
@@ -45,12 +49,6 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
         return Outcome(workflow_message("plan_tasks"), errors.EXIT_CHANGES)
     key = "plan_empty_step" if step else "plan_empty"
     return Outcome(workflow_message(key, step=step, nodes=", ".join(deployment.names)), 0)
-
-
-def needs_manual_steps(session: Session) -> bool:
-    """Return whether the scripts must wait for manual steps in the running cluster, as when a node leaves."""
-    change = session.find_manual_change()
-    return change is not None and change.blocks_apply
 
 
 def print_summary(deployment: Deployment, plans: Mapping[str, SavedPlan]) -> None:

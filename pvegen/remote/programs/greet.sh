@@ -1,5 +1,6 @@
 # Prints the UID of the login and the node's state. A machine that has never been in a cluster has no corosync key.
 state=''
+[ ! -L /etc/pve/local ] || state=standalone
 [ -e /etc/corosync/authkey ] || state=new
 [ ! -e /etc/pve/corosync.conf ] || state=member
 printf 'pvegen-node %s %s\n' "$(id -u)" "$state"

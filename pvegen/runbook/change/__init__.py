@@ -13,6 +13,7 @@ from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
+from pvegen.output.manifest import hash_description
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
 from pvegen.runbook.renderer import PageRenderer
@@ -21,6 +22,8 @@ from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "CHANGE.md", "change.html"
+CHECKSUM_LENGTH = 12
+"""The runbook names the new description by this many digits of its checksum."""
 _TEMPLATE = "change.j2"
 # The steps that may configure a node's addresses.
 _NETWORK_STEPS = ("bridge", "address")
@@ -57,6 +60,8 @@ def render_change_runbook(
         "what": "Change runbook",
         "cluster": cluster,
         "version": __version__,
+        "checksum": hash_description(new)[:CHECKSUM_LENGTH],
+        "first_joins": next((part.facts for part in found if part.kind == "first_joins"), None),
         "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
         "describes_qdevice": any(view.description.qdevice.address is not None for view in (old, new)),
         "run": run,

@@ -66,6 +66,8 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     stay = [node.name for node in old.nodes if node.name not in {*gone, *rejoining}]
     if not stay:
         return [*found, Part("none_stays", {})] if old.is_cluster else found
+    if old.is_cluster and new.nodes[0].name not in stay:
+        return [Part("first_joins", {"node": new.nodes[0].name, "member": stay[0]})]
     found += plan_node_removals(
         stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved
     )

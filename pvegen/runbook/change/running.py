@@ -11,13 +11,23 @@ from pvegen.probe.corosync import parse_corosync_conf
 from pvegen.runbook.change.parts import Part, plan_link_changes, plan_node_removals, plan_qdevice_change
 from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
 
+# `shell/clean.sh` keeps the guests of a dead node in a folder with this suffix.
+_SAVED_SUFFIX = "-saved"
 
-def find_removed_node_leftovers(configuration: str, folders: Collection[str], new: View) -> list[Part]:
-    """Return a manual cleanup operation for each former cluster member that still has a directory in /etc/pve/nodes."""
+
+def find_removed_node_leftovers(
+    configuration: str, folders: Collection[str], new: View, returning: Collection[str]
+) -> list[Part]:
+    """Return a manual cleanup operation for each former cluster member that still has a directory in /etc/pve/nodes.
+
+    `returning` are the described nodes that would join, and find the files of an earlier machine there.
+    """
     current = {member.name for member in parse_corosync_conf([*map(str.strip, configuration.splitlines())]).members}
     stay = [node.name for node in new.nodes if node.name in current]
-    gone = [name for name in folders if name not in current and new.node(name) is None]
-    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), [], [])) if stay else []
+    former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
+    rejoining = [name for name in former if name in returning]
+    gone = rejoining or [name for name in former if new.node(name) is None]
+    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, [])) if stay else []
 
 
 def compare_with_running_cluster(configuration: str, members: str, new: View, fresh: Collection[str]) -> list[Part]:
@@ -53,6 +63,8 @@ def compare_with_running_cluster(configuration: str, members: str, new: View, fr
         )
     # The same holds for a QDevice. A new one needs no manual step, because the scripts set it up.
     qdevice_host = re.search(r"^\s*host:\s*(\S+)", configuration, re.MULTILINE)
-    if qdevice_host and described_device(new):
+    if qdevice_host and (joining := sorted({*fresh, *rejoining})):
+        found.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
+    elif qdevice_host and described_device(new):
         found += plan_qdevice_change(qdevice_host[1], new, stay, found)
     return found

@@ -27,7 +27,7 @@ _HEAD = """\
 # ShellCheck cannot see that the step functions are called indirectly, by the name of their kind.
 _SHELLCHECK_DIRECTIVE = "# shellcheck disable=SC2034,SC2317,SC2329\n"
 # Parts for which change.sh has no steps.
-_NO_STEPS = ("upgrade", "none_stays")
+_NO_STEPS = ("upgrade", "none_stays", "first_joins")
 _LEAVING_USAGE = "#   sh change.sh leaving NODE    lists what must still be moved off a node\n"
 
 
@@ -157,6 +157,10 @@ def _list_qdevice_steps(facts: dict[str, Any], _: int) -> StepRows:
     )
 
 
+def _list_admission_steps(facts: dict[str, Any], _: int) -> StepRows:
+    yield facts["by"], _change_message("admits", nodes=facts["nodes"]), "device", ("",)
+
+
 def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     for thing in facts["things"]:
         what = _change_message("gone", table=thing.table, name=thing.name)
@@ -168,6 +172,7 @@ _STEP_BUILDERS: dict[str, Callable[[dict[str, Any], int], StepRows]] = {
     "comes": _list_node_join_steps,
     "links": _list_link_change_steps,
     "qdevice": _list_qdevice_steps,
+    "admits": _list_admission_steps,
     "things": _list_object_removal_steps,
     **dict.fromkeys(_NO_STEPS, lambda *_: iter(())),
 }

@@ -4,18 +4,28 @@ is_done_clean() {
 list_blockers_clean() {
     [ -z "$(list_guest_configs "$1")" ] ||
         echo "$1 still has guests. Recover them as follows, but only if it is certainly powered off; otherwise two machines write to their disks."
-    list_guest_configs "$1" | while read -r file; do
-        kind=${file%/*} kind=${kind##*/} id=${file##*/} id=${id%.conf}
-        own=$(list_migration_obstacles "$file" "$host" | sed -n 's/^local [^ ]* \([^:]*\).*/\1/p' | sort -u | paste -s -d ' ' -)
-        copy=$(list_replication_targets "$id" | sed -n 1p)
-        if [ -z "$own" ]; then
-            echo "mv $file /etc/pve/nodes/$host/$kind/"
-        elif [ -n "$copy" ] && is_up "$copy"; then
-            echo "mv $file /etc/pve/nodes/$copy/$kind/    # with its disks as of the last replication"
-        else
-            echo "rm $file    # then restore its backup: its disks were local to $1 ($own)"
-        fi
-    done
+    list_guest_configs "$1" | while read -r file; do print_recovery "$file" "$1"; done
+}
+
+# print_recovery FILE NODE: prints the commands that move a guest of the dead node to a member that has its disks. If
+# there is none, the guest waits in NODE-saved, where pmxcfs keeps its number taken (path_contain_vm_config in memdb.c).
+print_recovery() {
+    kind=${1%/*} kind=${kind##*/} id=${1##*/} id=${id%.conf}
+    own=$(list_migration_obstacles "$1" "$host" | sed -n -E 's/^(local|disk|bind) [^ ]* ([^:]*).*/\2/p' |
+        sort -u | paste -s -d ' ' -)
+    copy=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done | sed -n 1p)
+    # HA remembers a guest's node until the guest is ignored (manage in PVE::HA::Manager).
+    read_ha_resources | awk -v id="$id" '$1 ~ ":" id "$" && $2 != "ignored" {
+        command = "ha-manager set " $1 " --state "
+        print command "ignored    # a minute after it has reached a running node: " command $2 }'
+    if [ -z "$own" ]; then
+        echo "mv -n $1 /etc/pve/nodes/$host/$kind/"
+    elif [ -n "$copy" ]; then
+        echo "mv -n $1 /etc/pve/nodes/$copy/$kind/    # with its disks as of the last replication"
+    else
+        saved=/etc/pve/nodes/$2-saved/$kind
+        echo "mkdir -p $saved && mv -n $1 $saved/    # its disks are on $2 ($own); verify later shows how to get it back"
+    fi
 }
 
 do_clean() {

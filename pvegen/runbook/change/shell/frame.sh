@@ -196,6 +196,9 @@ case $asked in
     *) sed -n 's/^#   //p' "$0" >&2; exit 64 ;;
 esac
 [ "$(id -u)" = 0 ] || refuse 'This script must run as root.'
+# All files of a bundle are dated 1980, so has_left would take every member for a new machine.
+[ "$(date -u -r "$0" +%Y)" -gt 1980 ] ||
+    refuse 'This is the file of the bundle. Run its copy in /root, which START-HERE.txt tells you to make once.'
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
     refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi
@@ -218,10 +221,14 @@ steps
 [ -z "$asked" ] || refuse "There is no step $asked. See: sh $0"
 [ -z "$open" ] || printf '\n%s\n' "Open steps are optional, and can be run at any time: $open"
 if [ -z "$due" ]; then
-    printf '\n%s\n' "All${open:+ required} steps are done. Now apply the new node scripts, as CHANGE.md describes."
+    printf '\n%s\n' "All${open:+ required} steps are done. Now run pvegen apply, or continue with CHANGE.md."
     echo "This script covers only this change: $subject. A later change needs its own change.sh."
     exit 0
 fi
-[ -z "$blockers" ] || printf '\n%s\n%s\n' "Step $due, on $due_on, needs this first:" "$blockers" | sed '3,$s/^/  /'
-[ -n "$blockers" ] || printf '\n%s\n' "Next, on $due_on: sh $0 $due"
+if [ -n "$blockers" ]; then
+    printf '\n%s\n%s\n' "Step $due, on $due_on, needs this first:" "$blockers" | sed '3,$s/^/  /'
+    echo "To see the next step afterwards: sh $0"
+else
+    printf '\n%s\n' "Next, on $due_on: sh $0 $due"
+fi
 exit 2

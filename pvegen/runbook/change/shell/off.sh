@@ -13,7 +13,17 @@ list_blockers_off() {
         echo "$1 is isolated from the cluster, but still running. On its console: poweroff"
     elif [ -n "$asked" ] && [ "$host" != "$1" ]; then
         echo "This is $host; step $number must be run on $1."
+    else
+        explain_fencing "$1"
     fi
+}
+# explain_fencing NODE: prints how to suspend HA if the other of two nodes would be fenced when it loses quorum.
+explain_fencing() {
+    [ "$(list_members | wc -l)" -eq 2 ] && has_ha && ! is_ha_disarmed || return 0
+    survivor=$(list_members | grep -v -x -e "$1")
+    [ "$(get_lrm_mode "$survivor")" = restart ] || printf '%s\n' \
+        "Without $1, $survivor has no quorum, and HA would reset it. Stop HA there until the next apply; guests keep running." \
+        "On $survivor: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm"
 }
 do_off() {
     echo 'Continue on another node: sh change.sh'

@@ -12,6 +12,7 @@ list_blockers_out() {
     [ -n "$anyway" ] || [ -z "$(list_guest_configs "$1")" ] || {
         echo "$1 is offline, and still has these guests: $(list_guest_configs "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
         echo "If possible, start it and migrate them first. If it is permanently dead: sh $0 $number anyway"
+        echo "That also applies if $1 is reinstalled. The next step keeps the configurations of its guests."
     }
 }
 do_out() {

@@ -1,0 +1,65 @@
+# ---------------------------------------------------------------------------
+# Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
+# up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
+# CHAPTER orphaned-guests fe163b043a5cdb944a4218f37930928951a49d3b5263ddf527e73c061cb0bab0
+
+# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+report_orphaned_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    look_member
+    for orphan_file in /etc/pve/nodes/*/qemu-server/[1-9]*.conf /etc/pve/nodes/*/lxc/[1-9]*.conf; do
+        orphan_folder=${orphan_file%/*/*}
+        orphan_folder=${orphan_folder##*/}
+        if is_word "$orphan_folder" "$node $member_nodes" || [ ! -e "$orphan_file" ]; then continue; fi
+        orphan_id=${orphan_file##*/}
+        orphan_id=${orphan_id%.conf}
+        # pmxcfs takes only a number for a guest (name_is_vm_config in memdb.c).
+        case $orphan_id in *[!0-9]*) continue ;; esac
+        advise_on_orphan "$orphan_file" "${orphan_folder%-saved}" \
+            --fault "guest.orphaned|guest=$orphan_id|folder=$orphan_folder" "guest $orphan_id belongs to no existing node ($orphan_folder)"
+    done
+}
+
+# advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
+# member again, only it reports the guest, because it knows the state of its storages.
+advise_on_orphan() {
+    if [ "$2" = "$node" ]; then
+        if [ -z "${has_storage_status:-}" ]; then
+            # shellcheck disable=SC2046 # IDs have no blanks
+            storages_are_active $(read_storages | cut -d ' ' -f 1)
+        fi
+        orphan_task=$(print_orphan_return "$1")
+    elif is_word "$2" "$member_nodes"; then
+        return 0
+    else
+        case " $other_nodes" in
+            *" $2="*) orphan_task="let $2 join the cluster; verify then shows how to move the guest back" ;;
+            *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
+        esac
+    fi
+    if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
+        failed "$3" "$4" "$5" help "$orphan_task"
+    else
+        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+    fi
+}
+
+# print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
+print_orphan_return() {
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
+        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+        if has_storage_state "$orphan_storage" 'inactive|0'; then
+            printf '%s\n' "make storage $orphan_storage active on $node, for example by importing its pool, and then verify again. See there: pvesm status"
+            return 0
+        fi
+    done
+    print_orphan_move "$1" "$node"
+}
+
+# print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
+print_orphan_move() {
+    set -- "$1" "${2:-$node}" "${1%/*}"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
+    printf '%s\n' "make sure that no other machine still runs it. If its disks are lost, restore a backup over it after the move. To move it, run on $1: $2"
+}
+

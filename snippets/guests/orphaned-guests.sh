@@ -1,0 +1,64 @@
+# ---------------------------------------------------------------------------
+# Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
+# up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
+# CHAPTER orphaned-guests {{ digest }}
+
+# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+report_orphaned_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    look_member
+    for orphan_file in /etc/pve/nodes/*/qemu-server/[1-9]*.conf /etc/pve/nodes/*/lxc/[1-9]*.conf; do
+        orphan_folder=${orphan_file%/*/*}
+        orphan_folder=${orphan_folder##*/}
+        if is_word "$orphan_folder" "$node $member_nodes" || [ ! -e "$orphan_file" ]; then continue; fi
+        orphan_id=${orphan_file##*/}
+        orphan_id=${orphan_id%.conf}
+        # pmxcfs takes only a number for a guest (name_is_vm_config in memdb.c).
+        case $orphan_id in *[!0-9]*) continue ;; esac
+        advise_on_orphan "$orphan_file" "${orphan_folder%-saved}" \
+            {{ fault("guest.orphaned", guest=v("$orphan_id"), folder=v("$orphan_folder")) }}
+    done
+}
+
+# advise_on_orphan FILE OWNER --fault ID TEXT: reports the next task for the guest of a former node. If that node is a
+# member again, only it reports the guest, because it knows the state of its storages.
+advise_on_orphan() {
+    if [ "$2" = "$node" ]; then
+        if [ -z "${has_storage_status:-}" ]; then
+            # shellcheck disable=SC2046 # IDs have no blanks
+            storages_are_active $(read_storages | cut -d ' ' -f 1)
+        fi
+        orphan_task=$(print_orphan_return "$1")
+    elif is_word "$2" "$member_nodes"; then
+        return 0
+    else
+        case " $other_nodes" in
+            *" $2="*) orphan_task={{ m("guest.orphan_waits", node=v("$2")) }} ;;
+            *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
+        esac
+    fi
+    if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
+        failed "$3" "$4" "$5" help "$orphan_task"
+    else
+        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+    fi
+}
+
+# print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
+print_orphan_return() {
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
+        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+        if has_storage_state "$orphan_storage" 'inactive|0'; then
+            printf '%s\n' {{ m("guest.orphan_storage", id=v("$orphan_storage"), node=v("$node")) }}
+            return 0
+        fi
+    done
+    print_orphan_move "$1" "$node"
+}
+
+# print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
+print_orphan_move() {
+    set -- "$1" "${2:-$node}" "${1%/*}"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
+    printf '%s\n' {{ m("guest.orphan_move", node=v("$1"), command=v("$2")) }}
+}

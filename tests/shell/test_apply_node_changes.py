@@ -1,0 +1,107 @@
+"""`pvegen apply` leads through adding, removing and replacing a node."""
+
+from __future__ import annotations
+
+import tomllib
+from pathlib import Path
+
+import pytest
+import tomli_w
+from helpers.change_steps_support import MockCluster
+from helpers.change_support import describe_cluster
+from helpers.library_support import write_files
+from helpers.run_support import NODES
+from helpers.workflow_support import User, make_user
+
+pytestmark = pytest.mark.not_quick
+
+
+@pytest.fixture
+def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> User:
+    made = make_user(tmp_path, monkeypatch, capsys)
+    manifest = tmp_path / "dist/mypve/manifest.toml"
+    stated = tomllib.loads(describe_cluster(1, 2, 3))
+    manifest.write_text(tomli_w.dumps({**tomllib.loads(manifest.read_text()), "stated": stated}))
+    return made
+
+
+def run_cluster(user: User, count: int, *, fresh: str = "", more: str = "") -> None:
+    """Gives the nodes a cluster with this many members. `fresh` is a new machine, and `more` ends corosync.conf."""
+    cluster = MockCluster(user.host.folder / "real", "", count)
+    files = {"corosync.conf": cluster.conf.read_text() + more, ".members": (cluster.pve / ".members").read_text()}
+    for name in NODES:
+        write_files(user.host.get_node_folder(name) / "etc/pve", files)
+    if fresh:
+        (user.host.get_node_folder(fresh) / "etc/pve/corosync.conf").unlink()
+
+
+def refuse_plan(user: User, fault: str) -> None:
+    user.set_result("pve1", "check", 78, f"id {fault}\npoint not ok - a requirement")
+    behaviour = user.host.get_node_folder("pve1") / "behave"
+    behaviour.write_text(behaviour.read_text().replace("exit 2", "exit 78"))
+
+
+def get_change_script(user: User) -> Path:
+    return user.host.get_node_folder("pve1") / "root/change.sh"
+
+
+def expect_manual_steps(user: User, command: str = "apply") -> str:
+    """Returns change.sh, after an apply that has stopped before its question."""
+    result = user.type(command, "yes")
+    assert (result.status, result.questions) == (4, 0), result.lines
+    assert not any(map(user.list_applies, NODES))
+    return get_change_script(user).read_text()
+
+
+def test_a_reinstalled_first_node_runs_no_script_without_new_cluster(user: User) -> None:
+    run_cluster(user, 3, fresh="pve1")
+    for command in ("apply --yes", "apply --yes --node pve1", "plan", "run apply --old-build"):
+        result = user.type(command)
+        assert result.status == 1 and "move the [[node]] table of pve2 to the top" in result.lines[-1]
+    assert not any(user.host.list_calls().values())
+    user.type("apply --yes --new-cluster")
+    calls = user.host.list_calls()
+    assert user.list_applies("pve1") and "--new-cluster" in calls["pve1"][0] and "--new-cluster" not in calls["pve2"][0]
+
+
+def test_a_removal_is_shown_before_the_question_even_if_a_plan_is_refused(user: User) -> None:
+    run_cluster(user, 4)
+    refuse_plan(user, "cluster.more_members")
+    assert " out pve4\n" in expect_manual_steps(user)
+
+
+def test_a_replacement_is_shown_before_the_question_if_only_the_new_node_is_selected(user: User) -> None:
+    run_cluster(user, 3, fresh="pve3")
+    assert " out pve3\n" in expect_manual_steps(user, "apply --node pve3")
+
+
+def test_a_replacement_waits_until_the_files_of_the_old_machine_are_removed(user: User) -> None:
+    run_cluster(user, 2, fresh="pve3")
+    write_files(user.host.get_node_folder("pve1"), {"etc/pve/nodes/pve3/pve-ssl.pem": ""})
+    assert " clean pve3\n" in expect_manual_steps(user)
+
+
+def test_a_join_waits_for_the_removal_of_the_qdevice(user: User) -> None:
+    run_cluster(user, 2, fresh="pve3", more="net {\n  host: 10.0.0.9\n}\n")
+    assert " device ''\n" in expect_manual_steps(user)
+
+
+def test_saved_guests_are_not_taken_for_a_former_member(user: User) -> None:
+    run_cluster(user, 3)
+    write_files(user.host.get_node_folder("pve1"), {"etc/pve/nodes/pve3-saved/lxc/100.conf": ""})
+    assert user.type("apply --yes").status == 0 and not get_change_script(user).exists()
+
+
+def test_an_unreachable_node_is_not_told_to_leave(user: User) -> None:
+    run_cluster(user, 3)
+    user.host.get_node_folder("pve3").rename(user.host.folder / "off")
+    result = user.type("apply --yes")
+    assert result.status == 1 and not get_change_script(user).exists()
+    assert any('"Replace a dead boot disk" in docs/cluster.md' in line for line in result.lines)
+
+
+def test_an_outdated_description_tells_no_node_to_leave(user: User) -> None:
+    run_cluster(user, 4)
+    refuse_plan(user, "need.newest")
+    result = user.type("apply --yes")
+    assert result.status == 1 and "--take-back" in result.lines[-1] and not get_change_script(user).exists()

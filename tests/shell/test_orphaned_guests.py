@@ -1,0 +1,73 @@
+"""A node script reports the guests that belong to no existing node."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.library_support import write_files
+
+from pvegen.shell.runtime import END
+
+pytestmark = pytest.mark.not_quick
+
+SETUP = """
+line_break='
+' call=verify phase=want log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0 changes_left=0
+timeout() { cat "$T/status"; }
+subtest manager
+"""
+GUEST = "scsi0: tank:vm-100-disk-0,size=8G\nide2: nas:iso/a.iso,media=cdrom\n"
+
+
+@pytest.fixture(scope="module")
+def functions(tmp_path_factory: pytest.TempPathFactory) -> str:
+    """The functions of pve1, whose description also has pve2 and pve3."""
+    text = workstation.describe_small_cluster(target="pve-9")
+    view = workstation.load_view_from_text(text, tmp_path_factory.mktemp("orphans"))
+    return workstation.render_scripts(view)[0].text.partition("\nset -u\n")[2].removesuffix(END)
+
+
+def verify(functions: str, folder: Path, *members: str, code: str = "report_orphaned_guests") -> str:
+    if members:
+        nodes = "".join(f"node {{\nname: {name}\n}}\n" for name in members)
+        write_files(folder, {"pve/corosync.conf": f"{nodes}totem {{\ncluster_name: small\n}}\n"})
+    functions = re.sub(r"/etc/(?=pve|corosync)", f"{folder}/", functions)
+    script = f"set -u; T={folder}\n{functions}{SETUP}{code}\n"
+    done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False)
+    assert done.stderr == ""
+    return done.stdout.replace(str(folder), "/etc")
+
+
+@pytest.mark.parametrize("kind", ["qemu-server", "lxc"])
+def test_an_orphan_fails_a_single_node_and_is_a_task_in_a_cluster(functions: str, tmp_path: Path, kind: str) -> None:
+    write_files(tmp_path, {f"pve/nodes/old/{kind}/100.conf": GUEST})
+    alone, member = verify(functions, tmp_path), verify(functions, tmp_path, "pve1", "pve2")
+    for output in (alone, member):
+        assert "# id: guest.orphaned" in output and "no other machine" in output
+        assert f"mv -n /etc/pve/nodes/old/{kind}/100.conf /etc/pve/nodes/pve1/{kind}/\n" in output
+    assert "TODO" not in alone and "# TODO by hand" in member
+
+
+def test_guests_of_members_and_other_files_are_not_reported(functions: str, tmp_path: Path) -> None:
+    paths = ("pve1/lxc/100.conf", "undescribed/lxc/101.conf", "old/lxc/102-copy.conf", "old/pve-ssl.pem")
+    write_files(tmp_path / "pve/nodes", dict.fromkeys(paths, GUEST))
+    assert "not ok" not in verify(functions, tmp_path, "pve1", "undescribed")
+
+
+def test_a_saved_guest_moves_back_once_its_storage_is_active(functions: str, tmp_path: Path) -> None:
+    write_files(tmp_path, {"pve/nodes/pve1-saved/qemu-server/100.conf": GUEST, "status": "tank zfspool inactive 0\n"})
+    output = verify(functions, tmp_path, "pve2", "pve1")
+    assert "make storage tank active on pve1" in output and "mv " not in output
+    write_files(tmp_path, {"status": "tank zfspool active 1\nnas nfs inactive 0\n"})
+    assert "100.conf /etc/pve/nodes/pve1/qemu-server/\n" in verify(functions, tmp_path, "pve2", "pve1")
+
+
+def test_the_saved_guest_of_another_node_is_left_to_that_node(functions: str, tmp_path: Path) -> None:
+    write_files(tmp_path, {"pve/nodes/pve2-saved/qemu-server/100.conf": GUEST})
+    output = verify(functions, tmp_path, "pve1")
+    assert "let pve2 join" in output and "mv " not in output
+    assert "not ok" not in verify(functions, tmp_path, "pve1", "pve2")
