@@ -183,7 +183,7 @@ def check_changed_keys_are_reported(
     return seen
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.slow
 def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path: Path) -> None:
     seen = check_changed_keys_are_reported(rich, once=True) | check_changed_keys_are_reported(

@@ -123,7 +123,6 @@ def test_there_is_exactly_one_golden_folder_per_target() -> None:
 
 
 @pytest.mark.core("alt-p8")
-@pytest.mark.core("pve-6")
 @pytest.mark.core("pve-9")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TARGET_NAMES)
@@ -276,7 +275,7 @@ FUTURE_TARGETS = {
 }  # fmt: skip
 
 
-@pytest.mark.core("alt-p12")
+@pytest.mark.weekly
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FUTURE_TARGETS)
 def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None:

@@ -77,7 +77,7 @@ def check_scripts(scripts: Iterable[RenderedScript]) -> list[str]:
     return findings
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_the_script_of_a_node_that_only_joins_passes_shellcheck(tmp_path: Path) -> None:
     assert (
         check_scripts(workstation.render_scripts(workstation.load_view_from_text(ROLES["chain-alt-p8"], tmp_path))[2:])

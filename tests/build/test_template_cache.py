@@ -216,6 +216,7 @@ def test_nothing_is_cached_without_a_home_directory(tmp_path: Path) -> None:
     assert done.stdout == "None []\n", done.stderr
 
 
+@pytest.mark.weekly
 @pytest.mark.slow
 def test_concurrent_builds_share_the_cache_safely(tmp_path: Path, cache_folder: Path) -> None:
     path = tmp_path / "small.toml"

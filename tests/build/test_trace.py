@@ -74,7 +74,7 @@ def test_a_line_with_an_address_is_traced_to_the_key_that_holds_it(example: str,
     assert seen > 5
 
 
-@pytest.mark.core("company")
+@pytest.mark.weekly
 @pytest.mark.slow
 @pytest.mark.parametrize(("example", "index"), SCRIPTS)
 def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: int) -> None:
@@ -267,6 +267,7 @@ def test_a_missing_line_step_or_script_is_reported(project: Path, where: str, st
     assert message in done.stderr
 
 
+@pytest.mark.weekly
 @pytest.mark.slow
 def test_a_shellcheck_finding_names_the_key(project: Path) -> None:
     """Uses a custom snippet with a ShellCheck finding on a line that contains the time zone."""

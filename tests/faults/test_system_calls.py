@@ -79,7 +79,7 @@ def mentions_path(done: Run, path: str) -> bool:
     )
 
 
-@pytest.mark.ci("ifupdown2")
+@pytest.mark.weekly
 @pytest.mark.parametrize(("row", "column", "part"), list_cell_params(CALLS))
 def test_failed_system_call_is_reported_and_leaves_no_partial_file(
     row: str, column: str, part: int, request: pytest.FixtureRequest
@@ -142,6 +142,7 @@ def test_full_disk_is_reported_and_leaves_no_partial_file(
     report_points(request, row, column, len(mine), part)
 
 
+@pytest.mark.weekly
 def test_fault_points_include_the_main_kinds_of_call_and_etc_hosts() -> None:
     """The list has the script's own paths, including the important ones."""
     found = {(kind, path) for kind, path, _ in list_call_faults("alone", "alt-p8")}

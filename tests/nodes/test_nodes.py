@@ -1,6 +1,6 @@
 """Tests a fixed set of nodes, which covers every part. `make nodes` generates others.
 
-Every ninth node runs before each commit, and the others weekly.
+Every 18th node runs before each commit, and the others weekly.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ NODES = {words: named.split(", ") if named else [] for words, _, named in (line.
 
 @pytest.mark.sandbox
 @pytest.mark.parametrize(
-    "text", [pytest.param(text, marks=[] if number % 9 else [pytest.mark.core]) for number, text in enumerate(NODES)]
+    "text", [pytest.param(text, marks=[] if number % 18 else [pytest.mark.core]) for number, text in enumerate(NODES)]
 )
 def test_node_is_set_up_without_loss_or_refused_as_expected(text: str) -> None:
     result = run_trial(parse_spec(text))

@@ -116,6 +116,7 @@ def test_users_and_permissions_are_created_and_their_drift_is_corrected(make: Ma
     assert "also    access" in support.run(box, "verify", "--text", tap=False).stdout
 
 
+@pytest.mark.weekly
 def test_the_next_run_completes_a_run_that_was_killed_halfway(make: Make) -> None:
     box = make(ONE)
     box.run(

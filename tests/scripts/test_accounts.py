@@ -59,6 +59,7 @@ def test_the_last_entries_are_undone_and_can_be_described_again(box: Sandbox) ->
     assert read_expiry(box, "anna") == "" and ANNA in box.read("/home/anna/.ssh/authorized_keys")
 
 
+@pytest.mark.weekly
 def test_a_rollback_restores_an_account_that_existed(box: Sandbox) -> None:
     box.run("useradd -m -s /bin/sh -G adm ben").check()
     box.run(f"mkdir /home/ben/.ssh && echo '{OWN}' >/home/ben/.ssh/authorized_keys", user="ben").check()

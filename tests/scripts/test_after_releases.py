@@ -76,6 +76,7 @@ def test_rollback_reverts_a_released_script_without_a_new_apply(commit: str, tar
         run_rollback(box).expect(0)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", TARGETS)
 def test_rollback_reverts_all_releases_and_a_later_network_change(target: str) -> None:
     moved = support.replace_each(describe(target), ("10.0.0.251", "10.0.0.61"), ("Europe/Moscow", "Asia/Omsk"))

@@ -58,6 +58,7 @@ def test_check_names_an_entry_with_another_key(fresh: Node) -> None:
     assert "Signed-By" in refused.stdout and " /etc/apt/keyrings/copy.gpg" in refused.stdout
 
 
+@pytest.mark.weekly
 def test_verify_names_an_earlier_release_and_an_entry_that_apt_ignores(fresh: Node) -> None:
     box, entry = fresh.box, "deb file:///media/pve bookworm pve-no-subscription\n"
     box.put(OTHER, entry + entry.replace("bookworm", "trixie"))

@@ -71,6 +71,7 @@ def test_harmful_files_are_refused_before_any_change() -> None:
         assert read_boot_files(box) == before
 
 
+@pytest.mark.weekly
 def test_harmful_lines_links_and_removals_are_refused_before_any_change() -> None:
     zfs_file = "/etc/default/grub.d/zfs.cfg"
     harmful = [

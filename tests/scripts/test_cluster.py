@@ -184,7 +184,7 @@ def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_clust
     assert "compare their pve-cluster versions" in run.tap.failures()[0].yaml["help"]
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
     """For the first node, the other nodes are in no cluster until their own scripts have run."""
     with restore_first_member(plain_description("alt-p11", 2)) as nodes:
@@ -256,7 +256,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
             assert not [words for words in box.calls() if "StrictHostKeyChecking" in str(words)]
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.trap("K7")
 def test_ids_and_votes_are_those_of_the_description() -> None:
     own = ["nodeid = 7", "nodeid = 3\nvotes = 2"]

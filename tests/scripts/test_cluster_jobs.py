@@ -54,6 +54,7 @@ def test_options_and_named_backup_jobs_are_changed_only_when_they_differ(make: M
     assert "\texclude 101,102\n" in box.read("/etc/pve/jobs.cfg")
 
 
+@pytest.mark.weekly
 def test_a_backup_job_without_an_id_is_not_duplicated(make: Make) -> None:
     """Before PVE 7.1, jobs have no ID, and PVE would silently create a second job."""
     box = make(support.ONE.format(target="alt-p9") + JOBS)

@@ -101,6 +101,7 @@ def test_no_write_is_attempted_without_quorum(pair: Nodes) -> None:
         pair["pve2"].boot()
 
 
+@pytest.mark.weekly
 def test_all_nodes_skip_an_ha_resource_whose_guest_does_not_exist_yet() -> None:
     with Nodes(plain_description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()

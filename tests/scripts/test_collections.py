@@ -80,7 +80,7 @@ def normalize(data: Any) -> Any:
 ABSENT = "  node {\n    name: pve2\n    nodeid: 2\n    quorum_votes: 0\n    ring0_addr: 10.0.0.252\n  }\n"
 
 
-@pytest.fixture(scope="module", params=["pve-7", "pve-9"])
+@pytest.fixture(scope="module", params=[pytest.param("pve-7", marks=pytest.mark.weekly), "pve-9"])
 def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
     """Yields a node that has created its cluster and has two guests."""
     with Nodes(plain_description(request.param, 2), ["pve1"]) as nodes:

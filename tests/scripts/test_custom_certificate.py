@@ -263,6 +263,7 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
         assert "already in a cluster: pve2" in get_bail_reason(nodes.apply("pve1").expect(1))
 
 
+@pytest.mark.weekly
 def test_backups_of_every_member_leave_out_the_described_keys(authority: Authority) -> None:
     """pve1 backs up a /etc/pve in which pve2 has a described certificate, and pve1 one that is not described."""
     described, other = authority.issue("pve2.example.org"), authority.issue()

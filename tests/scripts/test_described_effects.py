@@ -48,6 +48,7 @@ def box(node: Sandbox) -> Sandbox:
     return node
 
 
+@pytest.mark.weekly
 def test_forwarding_follows_the_description_whatever_the_order_and_the_undo(box: Sandbox) -> None:
     """The sandbox has a network namespace of its own, so these are settings of the real kernel."""
 
@@ -114,6 +115,7 @@ def test_services_that_lack_their_secret_file_do_not_stop_apply(box: Sandbox) ->
     run(box, "apply", step="units").expect(1)
 
 
+@pytest.mark.weekly
 def test_a_user_cannot_block_apply_from_their_home(box: Sandbox) -> None:
     box.run("install -d -o daemon /home/ben").check()
     names = ("edited", "hard", "link", "pipe")
@@ -133,6 +135,7 @@ def test_a_user_cannot_block_apply_from_their_home(box: Sandbox) -> None:
     assert run(box, "apply", "--overwrite").expect(0).changes == 2
 
 
+@pytest.mark.weekly
 def test_the_banner_of_pvebanner_is_reported_and_is_no_manual_edit(box: Sandbox) -> None:
     box.put("/usr/lib/systemd/system/pvebanner.service", UNIT.format("/bin/true"))
     box.run("systemctl enable pvebanner").check()

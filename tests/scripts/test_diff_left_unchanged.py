@@ -103,7 +103,7 @@ def left_edits() -> list[Edit]:
     return [edit for edit in list_edits(OLD) if is_reported_as_left([edit])]
 
 
-@pytest.mark.ci("seed0")
+@pytest.mark.weekly
 @pytest.mark.parametrize("depth", [1, 2, 3, 4])
 @pytest.mark.parametrize("seed", range(5), ids="seed{}".format)
 def test_the_scripts_leave_unchanged_what_diff_says(

@@ -56,6 +56,7 @@ def test_a_revert_restores_an_ipv6_route_with_a_source_address() -> None:
         assert f"{ROUTE6} dev eth0 src fd00::251" in read_route6(nodes["pve1"])
 
 
+@pytest.mark.weekly
 def test_a_gateway_with_a_comment_and_the_default_sysctls_of_the_nic_survive_a_reboot() -> None:
     with Nodes(describe_single_node("alt-p10"), key=False) as nodes:
         box = nodes["pve1"]

@@ -185,6 +185,7 @@ def test_an_enabled_firewall_gets_only_changes_that_cannot_block_an_undescribed_
     assert "OUT ACCEPT -dest 10.0.6.0/24 -p tcp -dport 6789" in support.run(box, "check", *STEP).expect(2).stdout
 
 
+@pytest.mark.weekly
 def test_the_firewall_is_not_enabled_while_pve_firewall_is_stopped_on_a_member() -> None:
     """That node would activate untested rules at its next boot, and could lock everyone out."""
     with restore_pair("alt-p11", tables='[firewall]\nmanagement = ["10.0.0.0/24"]\n') as nodes:

@@ -101,8 +101,8 @@ def formed_cluster() -> Iterator[Nodes]:
         yield nodes
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B26")
-@pytest.mark.core
 def test_a_join_keeps_all_authorized_keys(formed_cluster: Nodes) -> None:
     """A join discards the node's /etc/pve, including the file to which its authorized_keys links."""
     for box in formed_cluster.node.values():
@@ -138,6 +138,7 @@ def test_the_key_of_a_newly_described_node_is_added_to_the_members(formed_cluste
         formed_cluster.apply(name, "--take-back").expect(0)
 
 
+@pytest.mark.weekly
 def test_verify_waits_for_quorum_right_after_a_boot(formed_cluster: Nodes) -> None:
     """pmxcfs retries its corosync connection after 5 s. Until then it reports no cluster."""
     box = formed_cluster["pve2"]
@@ -158,6 +159,7 @@ def test_verify_fails_if_the_web_interface_presents_an_old_certificate(formed_cl
     formed_cluster.verify("pve2").expect(0)
 
 
+@pytest.mark.weekly
 def test_a_certificate_from_before_the_join_is_detected_and_replaced(formed_cluster: Nodes) -> None:
     box = formed_cluster["pve2"]
     file = "/etc/pve/local/pve-ssl.pem"

@@ -152,6 +152,7 @@ def test_commands_run_only_for_a_change_and_stay_due_after_a_kill(box: Sandbox) 
     assert take_calls(box) == [] and not box.exists(path)
 
 
+@pytest.mark.weekly
 def test_a_new_or_corrected_command_is_planned_and_runs_once(box: Sandbox) -> None:
     entry = format_file("/etc/agent/main", content=ORIGINAL, reload="cron")
     waiting = format_file("/etc/agent/password", secret=True) + 'run = ["/usr/local/bin/tool", "secret", "/dev/null"]\n'

@@ -128,6 +128,7 @@ def test_the_undo_follows_the_last_description_of_an_unchanged_file(box: Sandbox
     assert support.list_unit_changes(box) == [["systemctl", "daemon-reload"], ["systemctl", "try-restart", "relay"]]
 
 
+@pytest.mark.weekly
 def test_a_path_changes_between_file_and_directory_once_its_entries_are_undone(box: Sandbox) -> None:
     as_directory, as_file = format_file("/etc/site/deep/a", content="a\n"), format_file("/etc/site", content="b\n")
     for present, wanted, fault in (

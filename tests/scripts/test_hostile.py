@@ -199,7 +199,7 @@ def test_a_hostile_environment_does_not_affect_apply(make: Make, shell: str) -> 
     support.verify(box).expect(0)
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.trap("B17")
 def test_symlinks_in_temporary_directories_are_not_followed(make: Make) -> None:
     """Links are planted at the names that a script might use in a world-writable directory."""

@@ -135,6 +135,7 @@ def test_a_join_uses_the_fingerprint_of_a_custom_certificate() -> None:
         nodes.agree()
 
 
+@pytest.mark.weekly
 def test_the_fingerprint_is_read_from_the_file_if_pveproxy_is_stopped(unjoined_pair: Nodes) -> None:
     known = read_fingerprint(unjoined_pair)
     unjoined_pair["pve1"].run("systemctl stop pveproxy").check()

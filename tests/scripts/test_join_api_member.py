@@ -119,6 +119,7 @@ def test_a_certificate_renewed_just_before_pvecm_stops_the_join_cleanly() -> Non
         nodes.agree()
 
 
+@pytest.mark.weekly
 def test_proxy_environment_variables_are_ignored(unjoined_pair: Nodes) -> None:
     """The members are on the local network, and a proxy would receive the request in the member's place."""
     names = ("https_proxy", "HTTPS_PROXY", "all_proxy", "PERL_LWP_ENV_PROXY")

@@ -87,7 +87,7 @@ def test_etcnet_with_nothing_to_keep_is_refused() -> None:
         assert "has no address to keep, on either the bridge or its port" in str(refused.failures)
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_ifupdown2_takes_over_the_stanza_of_the_nic() -> None:
     with create_node("alt-p11", files={"/etc/network/interfaces": INTERFACES}) as nodes:
         box = nodes["pve1"]
@@ -135,6 +135,7 @@ def test_ifupdown2_with_nothing_to_keep_is_refused() -> None:
 DNS = 'names = "dns"'
 
 
+@pytest.mark.weekly
 def test_dns_names_are_verified_and_leave_etc_hosts_unchanged() -> None:
     with Nodes(description("alt-p8", 2, cluster=DNS), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]

@@ -64,6 +64,7 @@ def test_secrets_are_stored_intact_and_the_realm_sync_job_is_created(make: Make)
     support.verify(box).expect(0)
 
 
+@pytest.mark.weekly
 def test_the_old_version_of_a_changed_backup_job_is_reported(make: Make) -> None:
     """Before PVE 7.1, the old job stays and runs alongside the new one."""
     job = '\n[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "{}"\nkeep_last = 7\n'

@@ -71,6 +71,7 @@ def test_rollback_restores_the_mtu_of_a_bridge_that_a_later_port_has_lowered() -
         assert read_links(box)["vmbr0"] == (None, 1500)
 
 
+@pytest.mark.weekly
 def test_the_automatic_revert_removes_the_link_file_and_its_directory() -> None:
     with Nodes(support.replace_each(WIKI, UNREACHABLE_GATEWAY), ["pve1"], key=False) as nodes:
         run_until_reverted(nodes, "10.0.0.9")

@@ -245,6 +245,7 @@ def test_an_early_interruption_is_reported_with_a_working_repair(
     run_step(box, table, "apply").expect(0)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(
     ("table", "stage", "command"),
     [

@@ -40,6 +40,7 @@ def test_a_manual_edit_of_a_managed_file_is_refused_without_overwrite(make: Make
     assert support.apply(box, *words).expect(0).changes == 0
 
 
+@pytest.mark.weekly
 def test_only_the_described_settings_in_etcnet_files_are_managed(make: Make) -> None:
     """Manually added lines stay. A changed managed value is reported and not overwritten."""
     box = make(ALONE["alt-p8"], held=HELD)
@@ -163,6 +164,7 @@ def test_later_runs_do_not_overwrite_the_backups_of_the_original_files(make: Mak
 # Root's key -----------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.weekly
 def test_root_gets_a_key_once(make: Make) -> None:
     box = make(BY_KEYS, held=HELD, key=False)
     support.apply(box, "--only", "trust").expect(0)

@@ -26,7 +26,7 @@ def member() -> Iterator[Nodes]:
         yield nodes
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_a_member_need_not_resolve_the_other_nodes(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     assert "also: pve2 does not resolve" in member.verify("pve1").expect(0).stdout
@@ -47,6 +47,7 @@ def test_a_name_that_corosync_uses_must_resolve(member: Nodes, name: str) -> Non
     )
 
 
+@pytest.mark.weekly
 def test_a_member_must_resolve_its_own_name(member: Nodes) -> None:
     member.rebuild(UNMANAGED)
     member["pve1"].put("/etc/hosts", "127.0.0.1 localhost\n")

@@ -119,6 +119,7 @@ def test_a_bridge_with_guests_on_it_is_not_taken_down(target: str, port: str) ->
         assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"] and read_links(box)[port][0] == "vmbr0"
 
 
+@pytest.mark.weekly
 def test_a_link_local_gateway_is_pinged_on_the_bridge() -> None:
     """IPv6 routers use such addresses. On another interface, the same address would belong to another machine."""
     text = describe_single_node("alt-p11", COMPLEX_NETWORK.replace("[[", 'gateway6 = "fe80::1"\n[[', 1))
@@ -131,6 +132,7 @@ def test_a_link_local_gateway_is_pinged_on_the_bridge() -> None:
         assert "gateway fe80::1 does not respond" in run_only_bridge(nodes, "verify").expect(1).failures
 
 
+@pytest.mark.weekly
 def test_apply_restores_a_bridge_address_that_was_removed_manually() -> None:
     with open_node("alt-p11", describe_single_node("alt-p11")) as nodes:
         box = nodes["pve1"]
@@ -142,6 +144,7 @@ def test_apply_restores_a_bridge_address_that_was_removed_manually() -> None:
         assert read_addresses(box)["vmbr0"] == ["10.0.0.251/24"]
 
 
+@pytest.mark.weekly
 def test_apply_removes_an_address_left_on_the_bridge_port() -> None:
     """Otherwise the port and the bridge would both serve the same network, and the node could reach no other host."""
     with open_node("alt-p8", describe_single_node("alt-p8")) as nodes:

@@ -97,6 +97,7 @@ def test_a_new_network_that_fails_its_test_is_reverted(manner: str) -> None:
         assert has_new_network(box, manner)
 
 
+@pytest.mark.weekly
 def test_the_output_of_the_network_commands_is_shown() -> None:
     with boot_node_for_change("reload", silent=True) as nodes:
         box = nodes["pve1"]
@@ -127,7 +128,7 @@ router advertisements (routes that expire).
 """
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.parametrize("manner", ["etcnet", "reload"])
 def test_a_revert_does_not_restore_a_keepalived_address(manner: str) -> None:
     """Another node may hold the address by then. An address that was added manually is restored."""
@@ -355,7 +356,7 @@ def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot
         assert has_new_network(box, "etcnet")
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_the_previous_description_verifies_after_a_boot_has_reverted_the_change() -> None:
     """The files and the running state have the old network. Nothing needs a restart, and no change is in progress."""
     with boot_node_for_change("reload") as nodes:
@@ -434,7 +435,7 @@ def test_an_interrupt_restores_the_old_network() -> None:
         assert "bridge" not in box.read(f"{support.STATE}/mypve/paths")
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_an_old_file_that_cannot_be_restored_is_reported_and_saved() -> None:
     """The next boot would bring up the network that has just failed."""
     path, kept = "/etc/network/interfaces", f"{support.STATE}/mypve/old-network"
@@ -449,7 +450,7 @@ def test_an_old_file_that_cannot_be_restored_is_reported_and_saved() -> None:
         assert box.read(kept + path) == old != box.read(path)
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_dns_servers_are_restored_after_a_reboot_during_the_network_test() -> None:
     with boot_node_for_change("restart", silent=True) as nodes:
         box = nodes["pve1"]
@@ -461,7 +462,7 @@ def test_dns_servers_are_restored_after_a_reboot_during_the_network_test() -> No
         assert box.read("/etc/resolv.conf") == "nameserver 10.0.0.53\n"
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_a_revert_removes_a_partly_created_bridge() -> None:
     """etcnet is interrupted between creating the bridge and bringing it up, so stopping etcnet does not remove it."""
     with boot_node_for_change("etcnet") as nodes:
@@ -479,7 +480,7 @@ def test_a_revert_removes_a_partly_created_bridge() -> None:
         assert read_network_state(box) == before
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_a_kill_while_a_new_file_is_copied_leaves_the_old_network() -> None:
     """Neither the copy nor the interface's new directory remains."""
     with boot_node_for_change("etcnet") as nodes:
@@ -512,6 +513,7 @@ def test_a_hung_network_command_does_not_block_the_timed_revert(manner: str) -> 
         assert read_network_state(box) == before
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("shell", ["busybox"])
 def test_a_network_change_is_reverted_and_kept_in_another_shell(shell: str) -> None:
     """The parts that /bin/sh runs use that shell too."""
@@ -549,6 +551,7 @@ def test_a_network_change_left_unfinished_by_a_released_script_is_cleaned_up(tmp
 # Killed before each command, with and without a power cut ---------------------------------------------------------------
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("N6", "B16")
 @pytest.mark.parametrize("manner", NETWORK_METHODS)
 def test_a_kill_at_any_point_leaves_either_the_old_or_the_new_network(manner: str) -> None:

@@ -127,6 +127,7 @@ def test_apply_and_rollback_are_refused_if_the_backup_index_is_damaged() -> None
         nodes.call("pve1", "rollback", tap=False).expect(0)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("manner", "silent"), [("etcnet", False), ("reload", True)])
 def test_a_dhcp_client_outlives_the_network_change(manner: str, silent: bool) -> None:
     """The network commands leave a daemon running. It must not end with the process that started it."""
@@ -196,6 +197,7 @@ def test_the_network_is_restored_if_the_disk_fills_up_during_the_change() -> Non
         assert [str(c) for c in diff_trees(disk, snapshot_etc(box))] == []
 
 
+@pytest.mark.weekly
 def test_an_unreachable_file_server_does_not_block_restoring_the_network() -> None:
     """A sync of all file systems would wait for a server that only the old network can reach."""
     with boot_node_for_change("reload", silent=True) as nodes:
@@ -209,6 +211,7 @@ def test_an_unreachable_file_server_does_not_block_restoring_the_network() -> No
         assert [str(c) for c in diff_trees(disk, snapshot_etc(box))] == []
 
 
+@pytest.mark.weekly
 def test_apply_succeeds_after_a_rollback_was_killed_during_its_network_change() -> None:
     """The old network was kept. Its stored files are released, and do not count as manual edits."""
     with boot_node_for_change("restart") as nodes:
@@ -292,6 +295,7 @@ iface eth0 inet6 static
 """
 
 
+@pytest.mark.weekly
 def test_reverting_a_network_change_restores_ipv6_on_a_former_bridge_port() -> None:
     """ifupdown2 disables IPv6 on bridge ports.
 

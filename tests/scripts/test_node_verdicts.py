@@ -38,6 +38,7 @@ def verify_step(nodes: Nodes, step: str) -> support.Run:
     return nodes.call("pve1", "verify", "--only", step)
 
 
+@pytest.mark.weekly
 def test_a_frozen_pvedaemon_fails_verify(nodes: Nodes) -> None:
     pid = nodes["pve1"].read("/run/standin/pids/pvedaemon.service").strip()
     with inject_drift(nodes["pve1"], f"kill -STOP {pid}", f"kill -CONT {pid}"):

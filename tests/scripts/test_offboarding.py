@@ -106,6 +106,7 @@ def describe_key(box: Sandbox, line: str) -> None:
     describe(box, format_table("[ssh]", root_keys=[line]) + declare_account("anna", keys=[line]))
 
 
+@pytest.mark.weekly
 def test_the_options_of_a_key_are_set_changed_and_lifted_and_it_is_still_revoked(box: Sandbox, key: str) -> None:
     part = ("--from", "accounts")
     describe_key(box, f"{ALL_KEY_OPTIONS} {key}")
@@ -260,6 +261,7 @@ def test_a_renamed_cluster_is_refused_until_its_records_are_moved(box: Sandbox, 
     assert not can_log_in(box, "anna") and box.read("/etc/ssh/sshd_config") == box.read("/root/sshd_config")
 
 
+@pytest.mark.weekly
 def test_a_rollback_restores_expiry_dates_and_takes_nothing_that_it_found(box: Sandbox, key: str) -> None:
     box.run("useradd -m -e 2099-01-01 carl").check()
     add_account(box, "dora", key, "-e 1 -G sudo")
@@ -285,6 +287,7 @@ def test_a_rollback_restores_the_shell_and_comment_of_an_account_that_was_closed
     assert box.run("getent passwd carl").stdout == before
 
 
+@pytest.mark.weekly
 def test_a_created_account_does_not_age_out_of_key_logins(box: Sandbox, key: str) -> None:
     box.run("sed -i 's/^PASS_MAX_DAYS.*/PASS_MAX_DAYS 60/' /etc/login.defs").check()
     describe(box, declare_account("anna", keys=[key]))

@@ -63,7 +63,7 @@ def find_unnamed(text: str, node: str, plan: str) -> tuple[set[str], set[str]]:
     return required, {one for one in required if not re.search(rf"(?<![\w/.-]){re.escape(one)}(?![\w-])", own_part)}
 
 
-@pytest.mark.ci
+@pytest.mark.weekly
 @pytest.mark.parametrize(
     ("node", "expected"),
     [

@@ -181,6 +181,7 @@ def test_a_failed_installation_names_the_repair_and_survives_a_rollback(node: No
     assert node.is_installed("extra")
 
 
+@pytest.mark.weekly
 def test_components_follow_the_mirror_and_dropped_ones_are_named(node: Node) -> None:
     box = node.box
     suites = [f"trixie{part}" for part in ("", "-updates", "-backports")]

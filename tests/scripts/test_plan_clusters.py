@@ -36,6 +36,7 @@ def apply_all(nodes: Nodes) -> None:
         assert apply_plan(box, path=f"/root/{name}.sh").expect(0).changes == 0
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-9", "pve-6", "alt-p11", "alt-p10", "alt-p8"])
 def test_two_fresh_nodes_form_a_cluster_as_planned(target: str) -> None:
     require_system(target)

@@ -658,7 +658,7 @@ def test_a_managed_path_that_is_not_a_regular_file_is_refused(make: Make, path: 
 # Where nothing can be written -------------------------------------------------------------------------------------
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.trap("B3")
 @pytest.mark.parametrize("system", support.TEXTS)
 def test_a_read_only_root_file_system_is_refused(make: Make, system: str) -> None:

@@ -81,6 +81,7 @@ def test_the_rrdcached_configuration_is_written_only_on_p8(first: FirstNode) -> 
         assert first.box.run("ls -d /var/lib/rrdcached/db /var/lib/rrdcached/journal").status == 0
 
 
+@pytest.mark.weekly
 def test_corosync_3_is_given_its_address_as_a_link(first: FirstNode) -> None:
     """Corosync 2, in PVE 4 and 5, takes the address from the node's name."""
     links = [] if first.target in ("alt-p8", "alt-p8-pve5") else ["--link0", "10.0.0.251"]

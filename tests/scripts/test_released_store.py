@@ -57,6 +57,7 @@ def test_rollback_restores_the_node_from_the_store_of_a_released_script(target: 
         assert list_leftover_files(box) == [] and not box.exists(support.STATE)
 
 
+@pytest.mark.weekly
 def test_a_released_script_refuses_the_store_of_a_later_one_and_changes_nothing(tmp_path: Path) -> None:
     with make_fresh_sandbox("alt-p8") as box:
         install_released_and_current_scripts(box, "alt-p8", tmp_path / "site")

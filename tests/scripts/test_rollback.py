@@ -61,6 +61,7 @@ def test_rollback_restores_the_original_state_and_apply_works_again(target: str)
         support.verify(box).expect(0)
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize(("target", "shell"), [("alt-p11", "busybox")])
 def test_rollback_restores_the_original_state_in_another_shell(target: str, shell: str) -> None:
     with make_fresh_sandbox(target) as box:
@@ -89,6 +90,7 @@ def test_rollback_keeps_the_authorized_keys_of_root() -> None:
         assert not box.exists("/etc/pve/priv") and key in box.read("/root/.ssh/authorized_keys")
 
 
+@pytest.mark.weekly
 def test_rollback_removes_a_key_pair_left_by_a_killed_run() -> None:
     """ssh-keygen is slow. A run that is killed meanwhile leaves a key pair that is not recorded in the store."""
     with make_fresh_sandbox("pve-9") as box:
@@ -102,6 +104,7 @@ def test_rollback_removes_a_key_pair_left_by_a_killed_run() -> None:
         assert_same_files(before, box)
 
 
+@pytest.mark.weekly
 def test_rollback_keeps_a_created_directory_that_a_daemon_has_written_to() -> None:
     """rrdcached writes its journal there. The directory and its contents stay, and everything else is restored."""
     with make_fresh_sandbox("alt-p8") as box:
@@ -159,6 +162,7 @@ def test_rollback_keeps_and_reports_manually_edited_files() -> None:
         assert not box.exists(support.STATE)
 
 
+@pytest.mark.weekly
 @pytest.mark.trap("B19")
 def test_rollback_keeps_a_manual_edit_made_between_two_applies() -> None:
     """The second apply writes the managed block again, into a file that was edited in the meantime."""
@@ -205,6 +209,7 @@ def test_rollback_does_not_duplicate_a_line_that_was_restored_manually() -> None
         assert box.read("/etc/hosts") == first + "10.0.0.7 printer\n"
 
 
+@pytest.mark.weekly
 def test_rollback_does_not_attribute_an_existing_permit_root_login_line_to_pvecm() -> None:
     """pvecm changes nothing if the file already contains "PermitRootLogin yes", even in a Match block."""
     original = "Port 22\nPermitRootLogin prohibit-password\nMatch Address 10.0.0.0/24\nPermitRootLogin yes\n"
@@ -234,6 +239,7 @@ def test_rollback_reloads_a_service_that_a_killed_run_had_not_restarted() -> Non
         assert ["reload-or-try-restart", "chrony"] in [list(words[-2:]) for words in support.list_unit_changes(box)]
 
 
+@pytest.mark.weekly
 def test_a_service_is_reloaded_when_only_a_second_rollback_restores_its_file() -> None:
     with make_fresh_sandbox("pve-9") as box:
         box.run("systemctl start chrony").check()
@@ -292,6 +298,7 @@ def build_script_for_address(address: str) -> str:
     ]
 
 
+@pytest.mark.weekly
 def test_a_manual_line_in_a_managed_stanza_survives_a_second_change_and_rollback() -> None:
     with make_fresh_sandbox("pve-9") as box:
         box.put(support.PLACE, build_script_for_address("10.0.0.77"))
@@ -309,6 +316,7 @@ def test_a_manual_line_in_a_managed_stanza_survives_a_second_change_and_rollback
         assert "\tmtu 1400" in box.read("/etc/network/interfaces").splitlines()
 
 
+@pytest.mark.weekly
 def test_rollback_keeps_a_line_added_after_a_network_change_at_boot() -> None:
     with make_fresh_sandbox("pve-9") as box:
         first = box.read("/etc/network/interfaces")

@@ -26,6 +26,7 @@ def test_rollback_removes_the_address_of_an_interface_without_auto() -> None:
         assert "10.1.0.251" not in box.run("ip -o addr show dev eth1").stdout
 
 
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["pve-6"])
 def test_an_interface_that_was_down_is_down_again_after_rollback(target: str) -> None:
     """The original files do not record this: the installer's `manual` interface is down until something uses it."""
@@ -42,6 +43,7 @@ def test_an_interface_that_was_down_is_down_again_after_rollback(target: str) ->
         assert list_up_interfaces(box) == before
 
 
+@pytest.mark.weekly
 def test_an_interface_that_was_down_is_down_again_after_a_failed_network_change() -> None:
     own = '[[node.interface]]\nname = "eth1"\naddress = "10.1.0.251/24"\n'
     text = (

@@ -101,7 +101,7 @@ def assert_converged(box: Sandbox) -> None:
     assert read_state(box) == before
 
 
-@pytest.mark.ci("seed-04")
+@pytest.mark.weekly
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_sequence_of_descriptions_obeys_the_laws(first_state: Saved, seed: int) -> None:
     sequence = generate_sequence(seed)

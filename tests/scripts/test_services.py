@@ -82,6 +82,7 @@ def test_an_older_script_does_not_undo_the_entries_of_a_newer_one(box: Sandbox) 
     assert failure.startswith("need.newest") and read_states(box) == DESCRIBED
 
 
+@pytest.mark.weekly
 def test_rollback_undoes_the_units_on_a_member_from_a_script_without_the_step(box: Sandbox) -> None:
     describe(box, {})
     # A rollback treats a node with this key as a member.
@@ -91,6 +92,7 @@ def test_rollback_undoes_the_units_on_a_member_from_a_script_without_the_step(bo
     assert read_states(box) == BEFORE and not box.exists(support.STATE)
 
 
+@pytest.mark.weekly
 def test_a_plan_stops_a_unit_that_a_package_of_the_same_run_will_start(box: Sandbox) -> None:
     describe(box, {**STATES, "postfix2": "stopped"})
     assert support.run(box, "check", *ONLY).expect(0).changes == 0

@@ -66,7 +66,7 @@ def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str
         assert nodes.apply("pve1").expect(0).changes == 0
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.parametrize("target", ["alt-p11"])
 def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(target: str) -> None:
     """The node leaves with the commands that rollback prints. The edit by pvecm is then reverted with the rest."""

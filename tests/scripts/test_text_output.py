@@ -76,6 +76,7 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         assert done.status == 0 and "\n  kept    names         /etc/hosts: the cluster needs it" in done.stdout
 
 
+@pytest.mark.weekly
 def test_ctrl_c_reports_that_the_old_network_is_being_restored() -> None:
     with Nodes(description("pve-8", nodes=1, network="vlan_aware = true"), ["pve1"]) as nodes:
         box = nodes["pve1"]

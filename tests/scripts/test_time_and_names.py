@@ -53,6 +53,7 @@ def test_the_other_time_servers_are_disabled_and_enabled_again(box: Sandbox) -> 
     assert box.read(CHRONY).partition("# BEGIN pvegen")[0] == before
 
 
+@pytest.mark.weekly
 def test_described_source_files_and_the_options_of_described_servers_are_kept(box: Sandbox) -> None:
     before, directory = box.read(CHRONY), "/etc/chrony/sources.d"
     box.put(f"{directory}/own.sources", "server 10.0.0.5 key 1\nserver 10.0.0.9\n")

@@ -97,6 +97,7 @@ def test_one_plan_removes_nested_directories(box: Sandbox) -> None:
     assert not box.exists("/opt/a")
 
 
+@pytest.mark.weekly
 def test_one_plan_creates_an_account_and_replaces_a_file_of_its_new_home(box: Sandbox) -> None:
     box.put("/etc/skel/.profile", "skeleton\n")
     apply_entries(box, '[[account]]\nname = "anna"\n[[file]]\npath = "/home/anna/.profile"\ncontent = "mine\\n"\n')

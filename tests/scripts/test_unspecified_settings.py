@@ -53,7 +53,7 @@ def format_corosync_conf(*names: str) -> str:
     return f"nodelist {{\n{nodes}}}\ntotem {{\n  cluster_name: mypve\n}}\n"
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 def test_a_member_removed_from_the_description_resolves_until_it_leaves_the_cluster(make: Make) -> None:
     box = make(description("alt-p11", 3), held=HELD)
     box.put("/etc/corosync/authkey", "key")

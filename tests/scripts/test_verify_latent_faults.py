@@ -46,6 +46,7 @@ def test_verify_fails_if_the_authkey_on_disk_differs(cluster: Nodes) -> None:
             assert cluster.call(name, "verify", "--only", "manager").expect(1).failure_ids == ["peers.authkey"]
 
 
+@pytest.mark.weekly
 def test_access_rules_of_a_member_need_to_admit_only_the_other_members(cluster: Nodes) -> None:
     box, settings = cluster["pve1"], "/etc/default/pveproxy"
     restart = "systemctl reset-failed pveproxy; systemctl restart pveproxy"
@@ -69,6 +70,7 @@ def test_verify_fails_if_quorum_depends_on_lowered_expected_votes(cluster: Nodes
     assert "corosync expects fewer votes than the cluster has" not in cluster.verify("pve1").failures
 
 
+@pytest.mark.weekly
 def test_a_gateway_that_drops_ping_passes_after_an_idle_period(make: Make) -> None:
     """The kernel confirms a stale neighbour only five seconds after it was used (delay_first_probe_time)."""
     box = make(support.ONE.format(target="pve-9"))

@@ -143,7 +143,7 @@ def test_no_shellcheck_directive_covers_more_than_one_command() -> None:
 # Findings in node-specific code.
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.slow
 def test_a_fault_in_one_node_of_sixteen_is_found(tmp_path: Path) -> None:
     ours = snippets.read_builtin_file("node/services.step.sh").decode()

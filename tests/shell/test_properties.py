@@ -89,6 +89,7 @@ def test_every_script_parses_in_every_shell(
             assert (done.returncode, errors) == (0, []), name
 
 
+@pytest.mark.weekly
 @pytest.mark.slow
 @limit_examples(3, 8)
 @given(data=descriptions())

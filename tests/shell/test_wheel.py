@@ -139,6 +139,7 @@ def packages(source: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str
     return {"archive": str(archive), "repository": f"git+file://{folder}"}
 
 
+@pytest.mark.weekly
 @pytest.mark.needs("a package index")
 @pytest.mark.parametrize(("program", "package"), [("uv", "repository"), ("pipx", "archive")])
 def test_uv_and_pipx_install_a_working_pvegen(

@@ -38,7 +38,7 @@ def python(tmp_path: Path) -> Path:
     return command
 
 
-@pytest.mark.core
+@pytest.mark.weekly
 @pytest.mark.slow
 @pytest.mark.needs("ssh-keygen")
 def test_workstation_tests_pass_without_the_features_that_windows_lacks(python: Path) -> None:
