@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from pvegen.remote import run_message
-from pvegen.remote.nodes import Cluster, Node
+from pvegen.remote.nodes import HOME, Cluster, Node
 from pvegen.remote.ssh import is_root_destination
 
 _CREATE_KEY = ("apply", "--only", "trust", "--quiet")
@@ -21,6 +22,7 @@ def list_manual_commands(
     They assume that no node has joined the cluster yet, and they do not survive a lost connection. `get_local_path`
     maps a node's name to the local file for its receipt or new plan.
     """
+    nodes = [replace(node, action=call) for node in nodes]
     known = {node.name: node for node in cluster.nodes}
     yield run_message("by_hand", call=call, cluster=cluster.name)
     yield f"mkdir -p {shlex.quote(get_local_path(nodes[0].name).parent.as_posix())}"
@@ -66,6 +68,8 @@ def _format_ssh_command(node: Node, text: str) -> str:
 def _list_upload_commands(node: Node) -> Iterator[str]:
     """Yield the commands that copy the script to the node, and its plan if it has one."""
     files = {node.script_path: node.source} | ({node.plan_path: Path(node.plan.source)} if node.plan else {})
+    if node.folder != HOME:
+        yield _format_ssh_command(node, f"mkdir -p {node.folder}")
     for path, source in files.items():
         yield f"{_format_ssh_command(node, f'cat >{path}')} <{shlex.quote(source.as_posix())}"
 

@@ -16,6 +16,7 @@ from pvegen.remote import run_error
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import CommandResult, Ssh
 
+HOME = "/root"
 # ssh would take a leading hyphen for an option, and accepts no spaces or control characters.
 _DESTINATION = re.compile(r"[^\s\x00-\x1f\x7f-][^\s\x00-\x1f\x7f]*")
 
@@ -33,6 +34,7 @@ class Node:
     - `source`: the local file that the script was read from.
     - `joins`: the cluster member through which the node joins.
     - `plan`: the reviewed list of changes that the script may make, if any.
+    - `action`: what the script is used for, which decides where its files are on the node.
     """
 
     name: str
@@ -42,21 +44,31 @@ class Node:
     address: str
     ssh: Ssh
     plan: SavedPlan | None = None
+    action: str = "apply"
+
+    @property
+    def folder(self) -> str:
+        """The folder on the node for the script and its plan.
+
+        Updates and the administrator rely on the script in /root, so all actions but apply use a folder for each build.
+        It outlasts the run, because the script's advice may name it.
+        """
+        return HOME if self.action == "apply" else f"{HOME}/.pvegen/{hashlib.sha256(self.script).hexdigest()[:12]}"
 
     @property
     def script_path(self) -> str:
         """The path of the script on the node."""
-        return f"/root/{self.name}.sh"
+        return f"{self.folder}/{self.name}.sh"
 
     @property
     def receipt_path(self) -> str:
-        """The path on the node to which the script writes its result file (receipt)."""
-        return f"/root/{self.name}.receipt"
+        """The path on the node to which the script writes its receipt. `pvegen status` reads the one in /root."""
+        return f"{HOME if self.action == 'verify' else self.folder}/{self.name}.receipt"
 
     @property
     def plan_path(self) -> str:
         """The path on the node of the plan file, which lists the changes that the script intends to make."""
-        return f"/root/{self.name}.plan"
+        return f"{self.folder}/{self.name}.plan"
 
     @property
     def plan_options(self) -> list[str]:
@@ -81,11 +93,12 @@ class Node:
         return result
 
     def upload(self, path: str, content: bytes, source: Path | str = "") -> None:
-        """Atomically write a file on the node. Raises UserError if that fails.
+        """Atomically write a file in `folder`. Raises UserError if that fails.
 
         `source` is the name of the local file, which is used only in the output of `--dry-run`.
         """
-        command = build_remote_command("runs", "put", file=path, sum=hashlib.sha256(content).hexdigest())
+        programs = ["runs", "put"] if self.folder == HOME else ["build_folder", "runs", "put"]
+        command = build_remote_command(*programs, file=path, sum=hashlib.sha256(content).hexdigest())
         result = self.ssh.run(command, content, source=source)
         if result.status == OTHER_RUN:
             raise run_error("other_run", node=self.name)

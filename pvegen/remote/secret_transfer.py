@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
@@ -56,6 +57,7 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
     requested: dict[str, list[str]] = {}
 
     def check(node: Node) -> bool:
+        node = replace(node, action="check")
         node.upload_script()
         result = node.run_with_uploads("check")
         if result.status not in (0, CHANGES_PENDING):
@@ -102,6 +104,7 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], ou
     Unlike other commands it is not detached from the login, because that would need a file for a token's value.
     """
     form = get_secret_kind(name).form
+    node = replace(node, action="secret")
     node.upload_script()
     lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
     arguments = [node.script_path, "secret", name, *_OPTIONS[form], *output.options]

@@ -271,6 +271,7 @@ class Session:
             self.receipts[node.name] = fetch_last_receipt(node.ssh, self._cluster.name, node.name)
             self.statuses[node.name] = 0
             return True
+        node = replace(node, action=self._action)
         print_line = self._make_node_printer(node)
         try:
             with self._create_interruptible_script_run(node, print_line) as run:

@@ -12,7 +12,7 @@ from helpers.saved_plan_support import HOSTS, JOIN, build_plan
 PLANNING = """
 [ "$call" != plan ] || { cp "$box/pending" "$2"; case $* in *--receipt*) cp "$box/check.receipt" "$last" ;; esac; exit 2; }
 case $* in *--plan*)
-    cmp -s "$box/pending" "$box"/root/*.plan || { echo 'not ok 1 - /etc/hosts was modified'; exit 78; }
+    cmp -s "$box/pending" "${0%.sh}.plan" || { echo 'not ok 1 - /etc/hosts was modified'; exit 78; }
     [ "$call" = check ] || echo 'ssh-rsa NEW root@node' >"$box/root/.ssh/id_rsa.pub"
     case $* in *--receipt*) ;; *) exit 0 ;; esac
 esac

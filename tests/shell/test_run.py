@@ -114,7 +114,7 @@ def test_stale_files_of_an_aborted_run_are_removed_from_the_node(admin_host: Moc
 def test_a_full_disk_leaves_no_partial_script_on_the_node(admin_host: MockSshWorkstation) -> None:
     admin_host.install_program("full", '#!/bin/sh\nulimit -f 0\nexec sh "$@"\n')
     admin_host.set_login_shell("full")
-    done = admin_host.run("check", "--node", "pve1")
+    done = admin_host.run("apply", "--node", "pve1")
     assert done.returncode == 1 and "pve1  cannot copy /root/pve1.sh to the node" in done.stdout, done
     assert list((admin_host.get_node_folder("pve1") / "root").iterdir()) == [
         admin_host.get_node_folder("pve1") / "root" / ".ssh"

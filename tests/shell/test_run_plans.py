@@ -33,14 +33,14 @@ def host_with_plans(admin_host: MockSshWorkstation) -> MockSshWorkstation:
 
 
 def list_calls(admin_host: MockSshWorkstation, node: str) -> list[str]:
-    return [re.sub(r"\S+/root/", "/root/", call) for call in admin_host.list_calls()[node]]
+    return [re.sub(r"\S+/root/(\.pvegen/)?(\w+/)?", r"/root/\1", call) for call in admin_host.list_calls()[node]]
 
 
 def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> None:
     result = admin_host.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
     assert (result.returncode, result.stderr) == (4, ""), result
     assert workstation.read_tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
-    assert list_calls(admin_host, "pve2") == ["plan /root/pve2.plan --quiet --overwrite --take-back"]
+    assert list_calls(admin_host, "pve2") == ["plan /root/.pvegen/pve2.plan --quiet --overwrite --take-back"]
     assert "\npve1, pve2, pve3: names\n  edit /etc/hosts\n" in result.stdout
     assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} --take-back -- --overwrite\n")
     assert (
@@ -51,7 +51,9 @@ def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> N
 
 
 def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: MockSshWorkstation) -> None:
-    (host_with_plans.get_node_folder("pve2") / "root/pve2.plan").write_bytes(build_plan("pve2"))
+    assert host_with_plans.run("plan", "--node", "pve2").returncode == 4
+    (older,) = host_with_plans.get_node_folder("pve2").glob("root/.pvegen/*/pve2.plan")
+    older.write_bytes(build_plan("pve2"))
     (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
     (host_with_plans.get_node_folder("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
     result = host_with_plans.run("plan")
@@ -113,13 +115,13 @@ def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: MockSshWo
         calls = admin_host.list_calls()
         verbose, plain = admin_host.run(*arguments, "--dry-run", "--verbose"), admin_host.run(*arguments, "--dry-run")
         assert (verbose.returncode, plain.returncode, admin_host.list_calls()) == (0, 0, calls)
-        assert "/root/pve2.plan" in verbose.stdout
+        assert "/pve2.plan" in verbose.stdout
         subprocess.run(
             ["sh", "-c", plain.stdout], cwd=admin_host.folder, env=admin_host.env, capture_output=True, check=True
         )
     assert (admin_host.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
     assert list_calls(admin_host, "pve2") == [
-        "plan /root/pve2.plan --quiet",
+        "plan /root/.pvegen/pve2.plan --quiet",
         *(f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")),
     ]
 

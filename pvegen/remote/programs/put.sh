@@ -12,5 +12,5 @@ fi
 lock_runs
 # An unchanged file keeps its modification time.
 if cmp -s "$new" "$file"; then exit 0; fi
-if [ -e "$file" ] && is_any_run_active; then exit 253; fi
+if [ -e "$file" ] && is_folder_in_use "$file"; then exit 253; fi
 mv -f "$new" "$file"

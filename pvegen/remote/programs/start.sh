@@ -5,12 +5,13 @@ mkdir -p /run/pvegen/desk && cd /run/pvegen/desk || exit
 lock_runs
 require_own_uploads
 # A running script may still read or write the plan.
-case "$* " in *'.plan '*) if is_any_run_active; then exit 253; fi ;; esac
+case "$* " in *'.plan '*) if is_folder_in_use "$1"; then exit 253; fi ;; esac
 [ -z "$receipt" ] || rm -f "$receipt"
 # Remove the files of old runs that the workstation never collected.
 find . -type f -name '*.status' -mmin +15 | while read -r ended; do rm -f "${ended%.status}".*; done
 find . -type f -mmin +1440 -exec rm -f '{}' +
 true >"$id.lines"
+echo "${1%/*}" >"$id.folder"
 # The script asks for new logins only if this file exists.
 [ -z "$answers" ] || true >"$id.answers"
 # The script then leaves line wrapping and the access for a join to pvegen.
@@ -20,12 +21,15 @@ export PVEGEN_RUN=yes
 head -n "$input_lines" | {
     # shellcheck disable=SC2016
     setsid sh -c '
-        id=$1
-        shift
+        id=$1 receipt=$2
+        shift 2
         trap : TERM
         sh "$@"
-        echo "$?" >"$id.new" && mv -f "$id.new" "$id.status"
-    ' run "$id" "$@" <&3 3<&- 8<&- >>"$id.lines" 2>&1 &
+        status=$?
+        # Another run may replace the receipt before the workstation fetches it.
+        [ -z "$receipt" ] || cp "$receipt" "$id.receipt" 2>/dev/null || rm -f "$id.receipt"
+        echo "$status" >"$id.new" && mv -f "$id.new" "$id.status"
+    ' run "$id" "$receipt" "$@" <&3 3<&- 8<&- >>"$id.lines" 2>&1 &
     echo "$!" >"$id.pid"
 } 3<&0
 exec 8<&-

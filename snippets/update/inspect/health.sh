@@ -65,8 +65,10 @@ require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run.
     job_failure='[[:blank:]](backup: backup[.]last_run|replication: replication[.]last_runs)[|]'
-    say "$failures" | grep -E -e "$job_failure" | cut -f 1 | sed 's/^/Warning: /'
-    failures=$(say "$failures" | grep -v -E -e "$job_failure" | drop_noted_failures)
+    # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
+    other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
+    say "$failures" | grep -E -e "$job_failure" -e "$other_build" | cut -f 1 | sed 's/^/Warning: /'
+    failures=$(say "$failures" | grep -v -E -e "$job_failure" -e "$other_build" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
