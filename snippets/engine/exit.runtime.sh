@@ -15,8 +15,9 @@ finish() {
         apply-*-0-*) end 0 {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }} ;;
         apply-*) end 0 {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }} ;;
         verify-*-[!0]*-*) end 0 {{ m("end.verify_left", count=v("$changes_left")) }} ;;
-        *) end 0 {{ m("end.verify") }} ;;
     esac
+    if [ -n "${has_failed_jobs:-}" ]; then end 0 {{ m("end.verify_jobs") }}; fi
+    end 0 {{ m("end.verify") }}
 }
 
 # end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.

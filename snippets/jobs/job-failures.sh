@@ -7,6 +7,8 @@ report_job_failure() {
     if [ "$call" = verify ] && [ -z "$job_warnings" ]; then
         failed "$1" "$2" "$3" found "$4" help "$5"
     else
+        # shellcheck disable=SC2034 # read by finish and receipt_lines
+        has_failed_jobs=yes
         note_warning "$3. $5"
     fi
 }

@@ -76,6 +76,13 @@ def test_a_description_that_is_edited_during_the_question_is_not_called_complete
     assert user.type(f"apply {options}", edit_and_agree('# A comment.\n[[group]]\nname = "admins"\n')).status == 0
 
 
+@pytest.mark.parametrize("nodes", ["", "--node pve1"])
+def test_the_last_line_names_failed_jobs_instead_of_calling_the_nodes_healthy(user: User, nodes: str) -> None:
+    user.set_result("pve1", "verify", 0, "jobs failed")
+    result = user.type(f"apply --yes {nodes}")
+    assert result.status == 0 and "jobs have failed on: pve1." in result.lines[-1] and "healthy" not in result.lines[-1]
+
+
 def test_verify_shows_a_warning_once_and_no_other_notes(user: User) -> None:
     output = "# Subtest: backup\n    # warning\n    # also: job nightly is disabled\n    # also: not described: job/old"
     for node in NODES:

@@ -106,6 +106,14 @@ def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
     assert [line.split()[0] for line in judge(tmp_path, f"{run}; {BACKUP}", ["all 1"])] == ["warning"]
 
 
+@pytest.mark.parametrize("task", [FAILED, Task(100, "OK")], ids=["failed", "succeeded"])
+def test_the_last_line_and_the_receipt_report_a_job_warning(task: Task, tmp_path: Path) -> None:
+    write_history(tmp_path, make_stopped_state(task), [task])
+    start = """set +u; job_warnings=yes bad=0 deferred_changes=0; end() { receipt_lines 128; echo "$2"; exit; }"""
+    lines = judge(tmp_path, f"{start}; {BACKUP}; finish", ["all 1"])
+    assert ("jobs failed" in lines, "healthy" in lines[-1]) == (task == FAILED, task != FAILED)
+
+
 def test_a_missing_guest_is_a_warning_with_its_number(tmp_path: Path) -> None:
     (warning,) = judge(tmp_path, BACKUP, ["vmid 100,101"])
     assert warning.startswith("warning") and " 101" in warning

@@ -84,7 +84,9 @@ def _print_unreported_tasks(deployment: Deployment, summary: Summary) -> None:
 def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome:
     """Return the outcome if the verified nodes have passed, but the cluster cannot be called complete."""
     if others := [name for name in summary.nodes if name not in deployment.names]:
-        return Outcome(workflow_message("healthy_part", nodes=", ".join(deployment.names), others=", ".join(others)), 0)
+        failed = ", ".join(name for name, receipt in summary.latest.items() if receipt.has_failed_jobs)
+        key, nodes = "part_failed_jobs" if failed else "healthy_part", ", ".join(deployment.names)
+        return Outcome(workflow_message(key, nodes=nodes, failed=failed, others=", ".join(others)), 0)
     for remark in format_remarks([one for one in summary.next_actions if one.code != ACCESS_REMOVAL], summary):
         print_wrapped(f"  {deployment.advice.convert(remark)}")
     return Outcome(format_verdict(summary), errors.EXIT_CHANGES)

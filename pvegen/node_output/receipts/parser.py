@@ -51,6 +51,7 @@ class Receipt:
     - `deleted_access`: the users, tokens and permissions that an earlier script described, and that still give access.
     - `leftovers`: the other objects that only the previous script described, and that stay.
     - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
+    - `has_failed_jobs`: whether the run has only warned about failed backup or replication jobs.
     - `changed_steps`: the steps in which the run has changed something.
     - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
     - `names`: the address to which each other node's name resolves.
@@ -92,6 +93,7 @@ class Receipt:
     members: dict[str, bool] | None = None
     member_of: str = ""
     quorate: bool = False
+    has_failed_jobs: bool = False
 
     @property
     def has_failed(self) -> bool:
@@ -158,6 +160,7 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
         began=_parse_seconds(first.get("began", "")),
         ended=_parse_seconds(first.get("ended", "")),
         every=_parse_seconds(first.get("watch", "")),
+        has_failed_jobs=first.get("jobs") == "failed",
         planned=[step for step in first.get("steps", "").split() if _WORD.fullmatch(step)],
     )
     for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):

@@ -94,7 +94,9 @@ def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
 
 def format_verdict(summary: Summary) -> str:
     """Return the last line of the status report, which says whether the cluster is completely set up."""
-    return load_receipt_messages()["complete" if summary.complete else "not_complete"].format(cluster=summary.cluster)
+    nodes = ", ".join(name for name, receipt in summary.latest.items() if receipt.has_failed_jobs)
+    key = "not_complete" if not summary.complete else "complete_failed_jobs" if nodes else "complete"
+    return load_receipt_messages()[key].format(cluster=summary.cluster, nodes=nodes)
 
 
 def _format_list_item(line: str) -> list[str]:
