@@ -104,6 +104,8 @@ node_script=$(dirname "$0")/$here.sh
 
 {% include 'update/inspect/status.sh' %}
 
+{% include 'update/inspect/report.sh' %}
+
 {% include 'update/main.sh' %}
 
 main "$@"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='006b7a2a9a824799a218ea00ab1187029e6c66915b5d186ae33cc026884bef83'
+digest='5750f725c9d14900ec78633fbe6b7d167b9496f3e451b3384c8fdb4e124ecfba'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1684,7 +1684,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet ab9fba319b550068aa45c6ee3b49cb89c1fe4b985473bbf5fe21e02ec38d3537
+# RUNTIME 0.8.0 etcnet 20b9e81d3907ac439e0514434287ccd80e012761f91715188b23339927a888a4
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3289,8 +3289,9 @@ finish() {
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
         verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
-        *) end 0 'The node is as described and healthy.' ;;
     esac
+    if [ -n "${has_failed_jobs:-}" ]; then end 0 'The node is as described, but backup or replication jobs have failed.'; fi
+    end 0 'The node is as described and healthy.'
 }
 
 # end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.
@@ -3724,6 +3725,7 @@ receipt_lines() {
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
         'pvegen 0.8.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
+    if [ -n "${has_failed_jobs:-}" ]; then echo 'jobs failed'; fi
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }

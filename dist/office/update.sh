@@ -71,6 +71,8 @@ run_guests() {
     rm -f "$upgrade_paused"
     download_packages
     evacuate_guests "$plan"
+    report_noted_guests get_evacuated_state
+    print_marker 'done' guests
 }
 
 # run_packages: installs the updates. A small update is a complete run: it takes the lock and releases it.
@@ -81,7 +83,7 @@ run_packages() {
         if [ "${kind%-first}" != small ]; then
             require_healthy_ceph
         elif ! holds_update_lock; then
-            say "$here: ${state#* }."
+            say_as routine "$here: ${state#* }."
             earlier_failures=$(list_verify_failures)
             take_update_lock
             add_notes failure "$earlier_failures"
@@ -92,6 +94,7 @@ run_packages() {
     run_installation
     read_package_state
     require_complete_installation
+    print_marker 'done' packages
     if holds_update_lock && ! is_evacuated; then
         run_back
     fi
@@ -113,7 +116,7 @@ run_reboot() {
         run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
     fi
     run systemctl reboot || exit 1
-    say "When this node is up again, run here: $(format_command back)"
+    say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
 }
 
@@ -136,7 +139,8 @@ run_back() {
         say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
     elif [ -z "$force" ] && is_evacuated; then
         wait_for 3600 'Ceph to recover' is_ceph_healthy ||
-            fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
+            fail "$(describe_ceph_problem). See: ceph -s" '' \
+                "To return the guests anyway: $(format_command 'back force')"
     fi
     renew_node_setup
     [ -n "$force" ] || require_no_new_failures
@@ -144,7 +148,9 @@ run_back() {
     return_guests
     finish_staged_sources
     unmark_finished_upgrade
+    report_noted_guests get_returned_state
     run rm -r "$lock_dir" || exit 1
+    print_marker 'done' back
 }
 
 # run COMMAND...: prints the command and runs it, without access to the standard input.
@@ -152,8 +158,13 @@ run() {
     if [ "$1 ${2:-}" = "on_node $here" ]; then
         shift 2
     fi
+    print_marker begin
     printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /' | hide_credentials
     "$@" </dev/null
+    set -- "$?"
+    print_marker end
+    [ "$1" -eq 0 ] || print_marker failed
+    return "$1"
 }
 
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
@@ -438,9 +449,9 @@ call_apt() {
 
 # download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.
 download_packages() {
-    say 'Downloading the packages ...'
+    say_as progress 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5 | hide_credentials)" \
+        fail "$(say "$output" | tail -n 5 | hide_credentials)" '' \
             'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"
@@ -471,10 +482,11 @@ require_complete_installation() {
     else
         return 0
     fi
-    say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
-    holds_update_lock || exit 1
+    print_marker failed
+    set -- "$problem" "Fix the cause, then run: $(format_command packages)"
+    holds_update_lock || fail "$@"
     : >"$installation_failed"
-    fail "To return the guests and release the update lock instead: $(format_command back)"
+    fail "$@" "To return the guests and release the update lock instead: $(format_command back)"
 }
 
 # try_next_release: runs the upgrade checks, stages the new sources, and simulates the upgrade with them.
@@ -614,13 +626,28 @@ say() {
     printf '%s\n' "$@"
 }
 
+# say_as LABEL LINE...: prints the lines, with a label for `pvegen update`. That command shows all lines without one.
+#   routine    only the console needs it
+#   progress   it is shown while it lasts
+#   advice     how to go on; it ends with a command that `pvegen update` can replace
+#   refusal    why nothing was changed
+say_as() {
+    (shift && say "$@") | sed "s/^/${PVEGEN_MARKERS:+pvegen-$1 }/"
+}
+
 refuse() {
-    say "Nothing was changed: $1" >&2
+    say_as refusal "Nothing was changed: $1" >&2
     exit 78
 }
 
+# fail CAUSE [ADVICE [ALTERNATIVE...]]: `pvegen update` shows the cause and the advice, or its own if that is empty.
 fail() {
-    say "$@" >&2
+    say "$1" >&2
+    [ -z "${2:-}" ] || say_as advice "$2" >&2
+    if [ $# -gt 2 ]; then
+        shift 2
+        say_as routine "$@" >&2
+    fi
     exit 1
 }
 
@@ -640,6 +667,15 @@ join_lines() {
 }
 
 # print_marker WORD...: prints a line for `pvegen update`, which reads no other text. Other callers get none.
+#   question                     the script waits for an answer
+#   state NODE TEXT              the reason for the node's next action
+#   node NODE ACTION KIND TEXT   a row of the survey
+#   next NODE ACTION             the action that is due
+#   begin, end                   enclose the output of a command, of which only warnings are shown
+#   failed                       that command has failed, so its last lines are shown too
+#   guest STATE NODE NAME        where a guest is, or how it would leave
+#   package NAME                 the update changes this package
+#   done ACTION                  the action has succeeded
 print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
@@ -659,7 +695,7 @@ wait_for() {
     shift 2
     until "$@" >/dev/null; do
         [ "$(read_uptime)" -lt "$wait_deadline" ] || return 1
-        [ -z "$wait_notice" ] || say "$wait_notice" >&2
+        [ -z "$wait_notice" ] || say_as progress "$wait_notice" >&2
         wait_notice=''
         sleep 1
     done
@@ -673,11 +709,13 @@ read_uptime() {
 # follow_log: shows the output of the installation until it ends.
 follow_log() {
     process=$(systemctl show -p MainPID --value "$unit")
+    print_marker begin
     if [ "${process:-0}" -gt 0 ]; then
         tail -n +1 -f --pid="$process" "$log"
     else
         cat "$log"
     fi | hide_credentials
+    print_marker end
 }
 
 is_clustered() {
@@ -1102,10 +1140,13 @@ confirm_plan() {
             'A QDevice prevents that. See: pvegen explain qdevice'
     fi
     if [ -z "$1" ]; then
-        say 'No guests are running on this node.'
+        say_as routine 'No guests are running on this node.'
     else
-        say "$1" | while read -r tool id _ _ text; do
-            say "$(format_guest "$tool" "$id"): $text"
+        say "$1" | while read -r tool id method _ text; do
+            case $tool:$method in
+                qm:*migrate | qm:ha-request) say_as routine "$(format_guest "$tool" "$id"): $text" ;;
+                *) say "$(format_guest "$tool" "$id"): $text" ;;
+            esac
         done
     fi
     if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
@@ -1219,7 +1260,7 @@ wait_for_ha() {
 }
 
 fail_on_silent_ha() {
-    fail 'The HA manager does not respond. See: ha-manager status' 'When it works again, repeat this command.'
+    fail 'The HA manager does not respond. See: ha-manager status' '' 'When it works again, repeat this command.'
 }
 
 is_ha_queue_empty() {
@@ -1352,7 +1393,7 @@ list_verify_failures() {
         say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
         return 0
     fi
-    say "Running: sh $node_script verify" >&2
+    say_as progress "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk "$awk_tap"'
         TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
@@ -1411,14 +1452,17 @@ require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run.
     job_failure='[[:blank:]](backup: backup[.]last_run|replication: replication[.]last_runs)[|]'
-    say "$failures" | grep -E -e "$job_failure" | cut -f 1 | sed 's/^/Warning: /'
-    failures=$(say "$failures" | grep -v -E -e "$job_failure" | drop_noted_failures)
+    # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
+    other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
+    say "$failures" | grep -E -e "$job_failure" -e "$other_build" | cut -f 1 | sed 's/^/Warning: /'
+    failures=$(say "$failures" | grep -v -E -e "$job_failure" -e "$other_build" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
-    [ -z "$failures" ] || fail "These checks passed before the update of $here, and fail now:" \
-        "$(say "$failures" | cut -f 1 | sed 's/^/  /')" "For details and fixes: sh $node_script verify" \
-        "Then run: $(format_command back)" \
+    [ -n "$failures" ] || return 0
+    say "These checks passed before the update of $here, and fail now:" >&2
+    say "$failures" | cut -f 1 | sed 's/^/  /' >&2
+    fail "For details and fixes: sh $node_script verify" '' "Then run: $(format_command back)" \
         "To finish the update of this node anyway: $(format_command 'back force')"
 }
 
@@ -1547,7 +1591,7 @@ refresh_package_lists() {
     [ "$refresh_status" -eq 0 ] && ! say "$refresh_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
 }
 
-# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and the fix for a 401.
+# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and a fix if it is known.
 describe_apt_error() {
     error=$(say "$1" | grep -m 1 -e '^E:' -e '^W: Failed to fetch' || say "$1" | tail -n 1)
     url=$(say "$error" | sed -n 's|.*Failed to fetch [a-z+]*:/*\([^ ]*\)/dists/.*|\1|p')
@@ -1556,6 +1600,9 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice='' ;;
     esac
+    if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
+        advice=' The node has no subscription. Set proxmox = "no-subscription" in [packages], and run: pvegen apply'
+    fi
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 
@@ -2091,6 +2138,7 @@ survey_nodes() {
     )
     while read -r node node_action node_kind text; do
         print_node_state "$node" "$text"
+        print_marker node "$node" "$node_action" "$node_kind" "$text"
         case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
@@ -2116,21 +2164,21 @@ rank_node() {
 
 # print_node_state NODE TEXT: prints the node's row of the survey.
 print_node_state() {
-    printf '  %-12s %s\n' "$1" "$2"
+    say_as routine "$(printf '  %-12s %s' "$1" "$2")"
     print_marker state "$1" "$2"
 }
 
 print_next_command() {
     case $next in
-        '') say '' 'Nothing is left to do.' ;;
+        '') say_as routine '' 'Nothing is left to do.' ;;
         *' !' | *' ?')
-            say '' "Next is ${next% *}. Fix its problem first, see above."
+            say_as routine '' "Next is ${next% *}. Fix its problem first, see above."
             if [ -e "$lock_dir/${next% *}" ]; then
-                say 'To cancel its update, run there: sh update.sh back'
+                say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
         *)
-            say '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"
             print_marker next "$next"
             ;;
     esac
@@ -2148,6 +2196,61 @@ report_progress() {
     print_next_command
 }
 
+# These functions print only markers, from which `pvegen update` composes its summary.
+
+# report_preview: reports the packages that the last survey has found, and what "guests" would do at present.
+report_preview() {
+    call_apt get -s dist-upgrade 2>/dev/null | list_changed_packages | while read -r previewed_package; do
+        print_marker package "$previewed_package"
+    done
+    # Without the other nodes' figures, the plan would shut every guest down.
+    has_memory_reports || return 1
+    plan_guests | while read -r tool id method _; do
+        case $tool:$method in
+            *:unknown) fate=unchecked ;;
+            *shutdown) fate=shutdown ;;
+            qm:*) fate=live ;;
+            *) fate=restart ;;
+        esac
+        print_marker guest "$fate" "$here" "$(format_guest "$tool" "$id")"
+    done
+}
+
+# report_noted_guests FUNCTION: reports the node of each noted guest, and the state that "FUNCTION NODE TOOL ID" prints.
+report_noted_guests() {
+    list_noted_guests | while read -r tool id; do
+        location=$(find_guest_node "$id")
+        [ -z "$location" ] ||
+            print_marker guest "$("$1" "$location" "$tool" "$id")" "$location" "$(format_guest "$tool" "$id")"
+    done
+}
+
+# get_evacuated_state NODE: after evacuate_guests, no guest runs on this node.
+get_evacuated_state() {
+    if [ "$1" = "$here" ]; then say stopped; else say migrated; fi
+}
+
+# get_returned_state: return_guests has required that all guests run, except with "back off".
+get_returned_state() {
+    if [ -z "$off" ]; then say running; else say unknown; fi
+}
+
+# query_guest_state NODE TOOL ID: a paused guest counts as running.
+query_guest_state() {
+    case $(is_node_online "$1" && get_guest_status "$@") in
+        '') say unknown ;;
+        stopped) say stopped ;;
+        *) say running ;;
+    esac
+}
+
+# report_guest_locations: reports the guests of the node that is being updated, which may be another one that is down.
+report_guest_locations() (
+    list_nodes >/dev/null || exit 1
+    lock=$lock_dir/$(get_other_lock_holder || say "$here")
+    report_noted_guests query_guest_state
+)
+
 # read_arguments ARGUMENT...: sets $action, $off, $force and $source_dir.
 read_arguments() {
     action=status off='' force='' source_dir=''
@@ -2158,6 +2261,8 @@ read_arguments() {
             force) force=yes ;;
             # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
             guests | packages | reboot | back | due | major | install) action=$argument ;;
+            # These are for `pvegen update`.
+            preview | locate) action=$argument ;;
             *) exit_with_usage "Unknown argument: $argument" ;;
         esac
     done
@@ -2212,16 +2317,18 @@ require_due_action() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
-    require_source_files
+    [ "$action" = locate ] || require_source_files
     if [ "$action" = install ]; then
         install_packages
         exit
     fi
     require_own_cluster
-    if [ "$action" = major ]; then
-        get_major_version
-        exit
-    fi
+    case $action in
+        major) get_major_version; exit ;;
+        preview) report_preview; exit ;;
+        locate) report_guest_locations; exit ;;
+        *) ;;
+    esac
     read_package_state
     if [ "$kind" != repair ]; then
         wait_for 60 'pve-cluster to start' list_nodes ||

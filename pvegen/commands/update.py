@@ -9,14 +9,15 @@ import click
 from pvegen.commands import options
 from pvegen.commands.workflow.command_line import build_description, deployment_options
 from pvegen.commands.workflow.request import Request
+from pvegen.commands.workflow.updating.sequence import update_cluster
 from pvegen.describe.load import DEFAULT
-from pvegen.remote.update import run_rolling_update
 
 
 @click.command("update")
 @click.argument("file", type=options.FILE, default=DEFAULT, metavar="[FILE]")
 @click.option("--medium", metavar="DIR", help="For air-gapped nodes: their folder with the APT sources of a medium.")
 @deployment_options
+@click.option("--verbose", "-v", is_flag=True, help="Show the complete output of update.sh, APT and the migrations.")
 def command(medium: str | None, **given: Any) -> int:
     """Install updates and reboot, one node at a time.
 
@@ -27,4 +28,5 @@ def command(medium: str | None, **given: Any) -> int:
     """
     if medium is not None and not medium.startswith("/"):
         raise click.UsageError("--medium takes an absolute path on the nodes, such as /mnt/medium.")
-    return run_rolling_update(build_description(Request(**given)).cluster, [medium] if medium else [])
+    deployment = build_description(Request(**given))
+    return update_cluster(deployment.cluster, deployment.advice, medium)

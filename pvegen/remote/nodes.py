@@ -34,7 +34,7 @@ class Node:
     - `source`: the local file that the script was read from.
     - `joins`: the cluster member through which the node joins.
     - `plan`: the reviewed list of changes that the script may make, if any.
-    - `action`: what the script is used for, which decides where its files are on the node.
+    - `action`: the script's action, which selects the folder of its files on the node.
     """
 
     name: str

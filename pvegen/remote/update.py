@@ -13,13 +13,12 @@ from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_error, run_message
 from pvegen.remote.login import log_in_to_nodes
-from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
+from pvegen.remote.update_printer import UpdatePrinter
 from pvegen.remote.update_protocol import Step
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, UpdateRun, run_update_script
-from pvegen.support.wrapping import print_wrapped
 
 _PENDING, _REFUSED = 2, 78
 BOOT_TIMEOUT = 900.0
@@ -40,10 +39,14 @@ class Boot(NamedTuple):
 
 
 def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
-    """Start or continue the rolling update of a cluster or a single node, and return the exit status.
+    """Update a cluster or a single node with the complete output of update.sh, and return the exit status."""
+    return run_due_actions(cluster.nodes, prepare_update(cluster, arguments), UpdatePrinter())
 
-    The status is 0 if the update is finished, 4 if the user must act, and 1 on failure. `arguments` are passed to each
-    run of update.sh, such as the folder of an update medium. Raises UserError if a node cannot be reached.
+
+def prepare_update(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
+    """Copy update.sh and the node scripts to the nodes. Raises UserError if a node cannot be reached.
+
+    `arguments` are passed to each run of update.sh, such as the folder of an update medium.
     """
     script = cluster.folder / UPDATE
     if not script.is_file():
@@ -53,24 +56,36 @@ def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
     for node in cluster.nodes:
         node.upload(SCRIPT_PATH, run.script)
         node.upload_script()
-    nodes = {node.name: node for node in cluster.nodes}
+    return run
+
+
+def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinter) -> int:
+    """Start or continue the rolling update. Raises UserError if a node no longer answers.
+
+    Return 0 if the update is finished, 4 if the user must act, and 1 on failure.
+    """
+    nodes_by_name = {node.name: node for node in nodes}
     history: list[Step] = []
     step = None
     while True:
         if step is None:
-            survey = _query_update_status(cluster.nodes, run)
+            survey = _query_update_status(nodes, run)
+            printer.add_survey(survey.lines)
             if survey.status != _PENDING:
                 return _translate_update_exit_status(survey.status)
             step = survey.next_step
-        if step is None or step.node not in nodes:
+        if step is None:
+            return errors.EXIT_CHANGES
+        if step.node not in nodes_by_name:
+            printer.report_undescribed_node(step.node)
             return errors.EXIT_CHANGES
         if _is_update_stuck(history, step):
-            print_wrapped(run_message("update_loops", node=step.node, call=step.action))
+            printer.report_loop(step)
             return errors.EXIT_CHANGES
         history.append(step)
-        outcome = _run_update_action(nodes[step.node], run, step.action)
+        outcome = _run_update_action(nodes_by_name[step.node], run, step, printer)
         if outcome.status != 0:
-            print_wrapped(run_message("update_stops", node=step.node, call=step.action))
+            printer.report_failure(step)
             return _translate_update_exit_status(outcome.status)
         step = outcome.next_step
 
@@ -94,32 +109,30 @@ def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
 
 
 def _query_update_status(nodes: Sequence[Node], run: UpdateRun) -> Outcome:
-    """Print the state of the update, as the first reachable node reports it."""
+    """Return the state of the update, as the first reachable node reports it."""
     for node in nodes:
-        lines: list[str] = []
-        outcome = run_update_script(node, run, "", lines.append)
+        outcome = run_update_script(node, run, "")
         if outcome.status != LOST:
-            print_wrapped(*map(escape_unprintable, "\n".join(lines).rstrip().splitlines()))
             return outcome
     raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
 
-def _run_update_action(node: Node, run: UpdateRun, action: str) -> Outcome:
+def _run_update_action(node: Node, run: UpdateRun, step: Step, printer: UpdatePrinter) -> Outcome:
     """Run one action of update.sh on a node, and wait for any reboot that it causes.
 
     The action is run again if the connection is lost.
     """
-
-    def show(line: str) -> None:
-        print_node_line(node.name, escape_unprintable(line))
-
+    action = step.action
     boot_before = _wait_for_node(node).id if action == "reboot" else ""
     for attempt in range(_ATTEMPTS):
-        outcome = run_update_script(node, run, action, show)
+        printer.begin_action(step)
+        outcome = run_update_script(node, run, action, printer)
         # A shutdown may also kill the script before it exits.
         lost = outcome.status == LOST or (action == "reboot" and outcome.status > 128)
         if action == "reboot" and (lost or outcome.status == 0) and not outcome.next_step:
+            printer.begin_reboot(node.name)
             if _wait_for_reboot(node, boot_before, is_certain=not lost):
+                printer.finish_reboot(node.name)
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
                 return Outcome(0, Step(node.name, "back", ""))
         elif attempt and outcome.status == _REFUSED and not outcome.asked:
@@ -128,7 +141,7 @@ def _run_update_action(node: Node, run: UpdateRun, action: str) -> Outcome:
         elif not lost:
             return outcome
         why = escape_unprintable(outcome.ssh_error or "ssh")
-        print_wrapped(run_message("update_reconnects", node=node.name, why=why))
+        printer.print_message(run_message("update_reconnects", node=node.name, why=why))
         time.sleep(PAUSE)
         _wait_for_node(node)
     return outcome
@@ -160,7 +173,6 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
     `is_certain` means that the reboot was definitely requested. Otherwise the connection may have been lost before the
     request, and False is returned if the node keeps running normally.
     """
-    print_wrapped(run_message("update_boots", node=node.name))
     deadline = time.monotonic() + BOOT_TIMEOUT
     normal_answers = 0
     while (boot := _query_boot_state(node)) is None or boot.id == boot_before:

@@ -1,4 +1,7 @@
-"""Reads the marker lines that update.sh prints for pvegen (print_marker), and the text of its released versions."""
+"""Reads the marker lines that update.sh prints for pvegen, and the text of its released versions.
+
+snippets/update/inspect/dialog.sh lists the markers.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +9,10 @@ import re
 from typing import NamedTuple
 
 _QUESTION = "pvegen-question"
-_MARKERS = (_QUESTION, "pvegen-state ", "pvegen-next ")
+_LABELS = ("routine", "progress", "advice", "refusal")
+_EVENTS = ("question", "state", "node", "next", "begin", "end", "failed", "done", "guest", "package")
+_MARKER = re.compile(rf"pvegen-({'|'.join(_LABELS + _EVENTS)})(?: |$)")
+_COMMAND_END = "pvegen-end"
 _NEXT = re.compile(r"^pvegen-next (\S+) ([a-z]+)$", re.MULTILINE)
 _STATE = re.compile(r"^pvegen-state (\S+) (.*)$", re.MULTILINE)
 
@@ -22,6 +28,54 @@ class Step(NamedTuple):
     node: str
     action: str
     reason: str
+
+
+class NodeState(NamedTuple):
+    """A node's row of the survey. select_next_action and describe_packages in update.sh define `action` and `kind`."""
+
+    node: str
+    action: str
+    kind: str
+    text: str
+
+    @property
+    def is_blocked(self) -> bool:
+        """Whether the node has a fault that the administrator must fix, or does not answer."""
+        return self.action in ("!", "?")
+
+    @property
+    def is_pending(self) -> bool:
+        """Whether an action is due."""
+        return self.action != "-" and not self.is_blocked
+
+    @property
+    def may_reboot(self) -> bool:
+        """Whether the guests have to leave the node."""
+        return self.is_pending and self.kind not in ("-", "small")
+
+    @property
+    def notices(self) -> str:
+        """The remarks after the state, such as held packages or a missing repository."""
+        return self.text.partition("; ")[2]
+
+
+def split_marker(line: str) -> tuple[str, str]:
+    """Return the name of a line's marker, or "" if it has none, and the rest of the line."""
+    found = _MARKER.match(line)
+    return (found[1], line[found.end() :]) if found else ("", line)
+
+
+def separate_end_marker(line: str) -> list[str]:
+    """Return the line, or two lines if the end marker follows a command's output that lacks its line break."""
+    output = line.removesuffix(_COMMAND_END)
+    return [line] if output in ("", line) else [output, _COMMAND_END]
+
+
+def parse_node_state(line: str) -> NodeState | None:
+    """Return the row of the survey that a marker line has, if any."""
+    marker, text = split_marker(line)
+    fields = text.split(" ", 3)
+    return NodeState(*fields) if marker == "node" and len(fields) == len(NodeState._fields) else None
 
 
 def parse_next_step(output: str) -> Step | None:
@@ -42,6 +96,7 @@ def is_question(line: str) -> bool:
 
 def get_visible_text(line: str) -> str | None:
     """Return the part of a line that the user sees, or None if there is none. pvegen asks a question itself."""
-    if line.startswith(_MARKERS):
-        return None
+    marker, text = split_marker(line)
+    if marker:
+        return text if marker in _LABELS else None
     return (line.rstrip().removesuffix(_RELEASED_QUESTION).rstrip() or None) if is_question(line) else line

@@ -6,17 +6,15 @@ import contextlib
 import os
 import subprocess
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import IO, NamedTuple
 
 from pvegen.compose.update import UPDATE
-from pvegen.messages import errors
 from pvegen.remote import run_error, run_message
-from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node, format_checksums
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
-from pvegen.remote.update_protocol import Step, get_visible_text, is_question, parse_next_step
-from pvegen.support.wrapping import print_wrapped
+from pvegen.remote.update_printer import UpdatePrinter
+from pvegen.remote.update_protocol import Step, is_question, parse_next_step, separate_end_marker
 
 SCRIPT_PATH = f"/root/{UPDATE}"
 _OUTPUT_BEGINS = "pvegen-update"
@@ -41,16 +39,18 @@ class Outcome(NamedTuple):
     - `next_step`: the action that the script has named as the next one.
     - `ssh_error`: the last line of ssh's standard error.
     - `asked`: whether the script prompted for confirmation.
+    - `lines`: its output.
     """
 
     status: int
     next_step: Step | None = None
     ssh_error: str = ""
     asked: bool = False
+    lines: Sequence[str] = ()
 
 
-def run_update_script(node: Node, run: UpdateRun, action: str, show: Callable[[str], None]) -> Outcome:
-    """Run an action of update.sh on a node, or with "" its survey, and pass each line of its output to `show`.
+def run_update_script(node: Node, run: UpdateRun, action: str, printer: UpdatePrinter | None = None) -> Outcome:
+    """Run an action of update.sh on a node, or with "" its survey, and pass its lines and question to `printer`.
 
     If an earlier run with the same ID is still active after a lost connection, it is stopped first. Standard
     input stays open until the script has ended, because the node treats end of input as a request to stop.
@@ -70,17 +70,18 @@ def run_update_script(node: Node, run: UpdateRun, action: str, show: Callable[[s
                 begun = line == _OUTPUT_BEGINS
                 continue
             lines.append(line)
-            if (text := get_visible_text(line)) is not None:
-                show(text)
+            if printer:
+                printer.add_line(node.name, line)
             if not asked and is_question(line):
                 asked = True
-                _send_confirmation_reply(process.stdin, _prompt_confirmation(node))
+                _send_confirmation_reply(process.stdin, "yes" if printer and printer.confirm(node.name) else "no")
         ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
         if process.wait() == OTHER_RUN and not begun:
             raise run_error("other_run", node=node.name)
-        return Outcome(process.wait(), parse_next_step("\n".join(lines)), ssh_error, asked)
+        return Outcome(process.wait(), parse_next_step("\n".join(lines)), ssh_error, asked, lines)
     except KeyboardInterrupt:
-        print_wrapped(run_message("update_interrupted", node=node.name), stream=sys.stderr)
+        if printer:
+            printer.print_message(run_message("update_interrupted", node=node.name), sys.stderr)
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.communicate(timeout=_STOP_TIMEOUT)  # closes standard input
         raise
@@ -95,20 +96,10 @@ def _read_lines(stream: IO[bytes]) -> Iterator[str]:
         *complete, pending = (pending + chunk).split(b"\n")
         if is_question(pending.decode("utf-8", "replace")):
             complete, pending = [*complete, pending], b""
-        yield from (line.decode("utf-8", "replace") for line in complete)
+        for line in complete:
+            yield from separate_end_marker(line.decode("utf-8", "replace"))
     if pending:
         yield pending.decode("utf-8", "replace")
-
-
-def _prompt_confirmation(node: Node) -> str:
-    """Return the answer for update.sh: "yes" only if the user types it on a terminal."""
-    if not sys.stdin.isatty():
-        print_node_line(node.name, run_message("update_no_terminal"))
-        return "no"
-    try:
-        return "yes" if input(run_message("update_yes", node=node.name)).strip() == "yes" else "no"
-    except (KeyboardInterrupt, EOFError):
-        raise errors.abort_prompt() from None
 
 
 def _send_confirmation_reply(stream: IO[bytes], answer: str) -> None:

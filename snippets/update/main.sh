@@ -8,6 +8,8 @@ read_arguments() {
             force) force=yes ;;
             # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
             guests | packages | reboot | back | due | major | install) action=$argument ;;
+            # These are for `pvegen update`.
+            preview | locate) action=$argument ;;
             *) exit_with_usage "Unknown argument: $argument" ;;
         esac
     done
@@ -62,16 +64,18 @@ require_due_action() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
-    require_source_files
+    [ "$action" = locate ] || require_source_files
     if [ "$action" = install ]; then
         install_packages
         exit
     fi
     require_own_cluster
-    if [ "$action" = major ]; then
-        get_major_version
-        exit
-    fi
+    case $action in
+        major) get_major_version; exit ;;
+        preview) report_preview; exit ;;
+        locate) report_guest_locations; exit ;;
+        *) ;;
+    esac
     read_package_state
     if [ "$kind" != repair ]; then
         wait_for 60 'pve-cluster to start' list_nodes ||

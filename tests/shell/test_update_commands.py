@@ -351,6 +351,14 @@ def test_a_job_that_has_failed_during_the_update_is_only_a_warning(node: Scripte
     assert (done.returncode, done.stdout) == (0, f"Warning: {step}: job one has failed\n")
 
 
+def test_a_build_that_another_run_has_recorded_during_the_update_is_only_a_warning(node: ScriptedNode) -> None:
+    node.write(LOCK, EVACUATED)
+    report = "# Subtest: requirements\n    # id: build.other\n    not ok 1 - host: another build"
+    (node.folder / "pve1.sh").write_text(f"echo '{report}'\nexit 1\n")
+    done = node.call("require_no_new_failures")
+    assert (done.returncode, done.stdout) == (0, "Warning: requirements: host: another build\n")
+
+
 def test_a_member_that_was_offline_only_during_verify_is_no_new_failure(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     report = "# Subtest: join\n    # id: watch.up|name=pve3\n    not ok 1 - pve3 is offline"

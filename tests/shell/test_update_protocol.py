@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import random
 from pathlib import Path
 
 import pytest
 from helpers.update_support import ScriptedNode
 
-from pvegen.remote.update_protocol import Step, get_visible_text, is_question, parse_next_step
+from pvegen.commands.workflow.updating.transcript import UpdateTranscript
+from pvegen.remote.update_protocol import Step, get_visible_text, is_question, parse_next_step, separate_end_marker
 
 
 def run_for_pvegen(node: ScriptedNode, command: str, answer: str = "") -> list[str]:
@@ -32,7 +34,7 @@ def test_markers_name_the_next_action_and_its_reason(tmp_path: Path) -> None:
     first, second = steps
     assert first and second and first[:2] == second[:2] == ("pve1", "packages")
     assert first.reason != second.reason, "loop detection needs the node's status line"
-    assert [line for line in lines if get_visible_text(line) is not None] == node.call("main").stdout.splitlines()
+    assert [text for text in map(get_visible_text, lines) if text is not None] == node.call("main").stdout.splitlines()
 
 
 def test_a_marker_announces_the_confirmation_prompt(tmp_path: Path) -> None:
@@ -47,3 +49,13 @@ def test_the_output_of_released_scripts_is_recognized(medium: str) -> None:
     assert parse_next_step(output) == Step("pve2", "guests", "4 packages are new")
     question = "Some of them stop. Type yes to go on: "
     assert (is_question(question), get_visible_text(question)) == (True, "Some of them stop.")
+
+
+def test_no_output_of_a_command_hides_the_line_after_it() -> None:
+    chance = random.Random(1)
+    for _ in range(200):
+        output = "".join(chance.choices(["pvegen-", "update", "W: ", " ", "\n", "\r", "done.", "x"], k=12))
+        lines = [part for line in f"pvegen-begin\n{output}pvegen-end".split("\n") for part in separate_end_marker(line)]
+        visible = "\n".join(text for text in map(get_visible_text, lines) if text is not None)
+        assert visible == output.removesuffix("\n")
+        assert UpdateTranscript(lines).read_line("Some guests will be stopped.") == ["Some guests will be stopped."]

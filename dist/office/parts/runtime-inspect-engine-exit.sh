@@ -15,8 +15,9 @@ finish() {
         apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
         apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
         verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
-        *) end 0 'The node is as described and healthy.' ;;
     esac
+    if [ -n "${has_failed_jobs:-}" ]; then end 0 'The node is as described, but backup or replication jobs have failed.'; fi
+    end 0 'The node is as described and healthy.'
 }
 
 # end STATUS REMARK [MARK]: prints the last line, writes the receipt and exits.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1dab9c8428657d73fe5c4d30d8bac65cfd3544a786e0acd8b3546c9b27b065ad'
+digest='b033e3430233e1c077b5e13ffc94832b874adf5f10056277ddcf14a76b83cd8d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a100511e4f9ae1674522d6979d423afa31351a842a75da70ca107f29054b400'
+digest='f8315bac2388fad898008af5d25dca19f57bea7dcb9d0be0fd0caa6d627edbc6'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -7,6 +7,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterator
+from typing import TextIO
 
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.support.wrapping import get_terminal_width, print_wrapped
@@ -20,11 +21,12 @@ class StatusLine:
     """One line on a terminal that is rewritten, and erased before other output. Any thread may call its methods.
 
     `get_status` returns its text, or "" if there is nothing to show. With `is_logged`, other output than a terminal
-    gets the status as an ordinary line after each LOG_INTERVAL of silence.
+    gets the status as an ordinary line after each `log_interval` of silence, by default LOG_INTERVAL.
     """
 
-    def __init__(self, get_status: Callable[[], str], *, is_logged: bool) -> None:
+    def __init__(self, get_status: Callable[[], str], *, is_logged: bool, log_interval: float | None = None) -> None:
         self._get_status, self._is_logged = get_status, is_logged
+        self._log_interval = log_interval or LOG_INTERVAL
         self._lock = threading.RLock()
         self._shown = ""
         self._last_output = time.monotonic()
@@ -49,11 +51,11 @@ class StatusLine:
             thread.join()
             self._draw("")
 
-    def print(self, text: str) -> None:
+    def print(self, text: str, stream: TextIO | None = None) -> None:
         """Print a permanent line."""
         with self._lock:
             self._draw("")
-            print_wrapped(text)
+            print_wrapped(text, stream=stream)
             self._last_output = time.monotonic()
 
     def refresh(self) -> None:
@@ -62,7 +64,7 @@ class StatusLine:
             status, width = escape_unprintable(self._get_status()), get_terminal_width()
             if width and os.environ.get("TERM") != "dumb":
                 self._draw(status[:width])
-            elif status and self._is_logged and time.monotonic() - self._last_output >= LOG_INTERVAL:
+            elif status and self._is_logged and time.monotonic() - self._last_output >= self._log_interval:
                 self.print(status)
 
     def _draw(self, text: str) -> None:

@@ -27,6 +27,8 @@ run_guests() {
     rm -f "$upgrade_paused"
     download_packages
     evacuate_guests "$plan"
+    report_noted_guests get_evacuated_state
+    print_marker 'done' guests
 }
 
 # run_packages: installs the updates. A small update is a complete run: it takes the lock and releases it.
@@ -37,7 +39,7 @@ run_packages() {
         if [ "${kind%-first}" != small ]; then
             require_healthy_ceph
         elif ! holds_update_lock; then
-            say "$here: ${state#* }."
+            say_as routine "$here: ${state#* }."
             earlier_failures=$(list_verify_failures)
             take_update_lock
             add_notes failure "$earlier_failures"
@@ -48,6 +50,7 @@ run_packages() {
     run_installation
     read_package_state
     require_complete_installation
+    print_marker 'done' packages
     if holds_update_lock && ! is_evacuated; then
         run_back
     fi
@@ -74,7 +77,7 @@ run_reboot() {
         run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
     fi
     run systemctl reboot || exit 1
-    say "When this node is up again, run here: $(format_command back)"
+    say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
 }
 
@@ -97,7 +100,8 @@ run_back() {
         say "Offline nodes: $(list_offline_nodes). The update of the next node must wait for them."
     elif [ -z "$force" ] && is_evacuated; then
         wait_for 3600 'Ceph to recover' is_ceph_healthy ||
-            fail "$(describe_ceph_problem). See: ceph -s" "To return the guests anyway: $(format_command 'back force')"
+            fail "$(describe_ceph_problem). See: ceph -s" '' \
+                "To return the guests anyway: $(format_command 'back force')"
     fi
     renew_node_setup
     [ -n "$force" ] || require_no_new_failures
@@ -105,7 +109,9 @@ run_back() {
     return_guests
     finish_staged_sources
     unmark_finished_upgrade
+    report_noted_guests get_returned_state
     run rm -r "$lock_dir" || exit 1
+    print_marker 'done' back
 }
 
 # run COMMAND...: prints the command and runs it, without access to the standard input.
@@ -113,8 +119,13 @@ run() {
     if [ "$1 ${2:-}" = "on_node $here" ]; then
         shift 2
     fi
+    print_marker begin
     printf '+ %s\n' "$*" | sed 's/^+ on_node /+ ssh /; s/^+ call_ceph /+ ceph /' | hide_credentials
     "$@" </dev/null
+    set -- "$?"
+    print_marker end
+    [ "$1" -eq 0 ] || print_marker failed
+    return "$1"
 }
 
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.

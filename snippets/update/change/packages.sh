@@ -22,9 +22,9 @@ call_apt() {
 
 # download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.
 download_packages() {
-    say 'Downloading the packages ...'
+    say_as progress 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5 | hide_credentials)" \
+        fail "$(say "$output" | tail -n 5 | hide_credentials)" '' \
             'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"
@@ -55,10 +55,11 @@ require_complete_installation() {
     else
         return 0
     fi
-    say "$problem" "Fix the cause, then run: $(format_command packages)" >&2
-    holds_update_lock || exit 1
+    print_marker failed
+    set -- "$problem" "Fix the cause, then run: $(format_command packages)"
+    holds_update_lock || fail "$@"
     : >"$installation_failed"
-    fail "To return the guests and release the update lock instead: $(format_command back)"
+    fail "$@" "To return the guests and release the update lock instead: $(format_command back)"
 }
 
 # try_next_release: runs the upgrade checks, stages the new sources, and simulates the upgrade with them.

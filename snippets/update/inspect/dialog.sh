@@ -2,13 +2,28 @@ say() {
     printf '%s\n' "$@"
 }
 
+# say_as LABEL LINE...: prints the lines, with a label for `pvegen update`. That command shows all lines without one.
+#   routine    only the console needs it
+#   progress   it is shown while it lasts
+#   advice     how to go on; it ends with a command that `pvegen update` can replace
+#   refusal    why nothing was changed
+say_as() {
+    (shift && say "$@") | sed "s/^/${PVEGEN_MARKERS:+pvegen-$1 }/"
+}
+
 refuse() {
-    say "Nothing was changed: $1" >&2
+    say_as refusal "Nothing was changed: $1" >&2
     exit 78
 }
 
+# fail CAUSE [ADVICE [ALTERNATIVE...]]: `pvegen update` shows the cause and the advice, or its own if that is empty.
 fail() {
-    say "$@" >&2
+    say "$1" >&2
+    [ -z "${2:-}" ] || say_as advice "$2" >&2
+    if [ $# -gt 2 ]; then
+        shift 2
+        say_as routine "$@" >&2
+    fi
     exit 1
 }
 
@@ -28,6 +43,15 @@ join_lines() {
 }
 
 # print_marker WORD...: prints a line for `pvegen update`, which reads no other text. Other callers get none.
+#   question                     the script waits for an answer
+#   state NODE TEXT              the reason for the node's next action
+#   node NODE ACTION KIND TEXT   a row of the survey
+#   next NODE ACTION             the action that is due
+#   begin, end                   enclose the output of a command, of which only warnings are shown
+#   failed                       that command has failed, so its last lines are shown too
+#   guest STATE NODE NAME        where a guest is, or how it would leave
+#   package NAME                 the update changes this package
+#   done ACTION                  the action has succeeded
 print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
@@ -47,7 +71,7 @@ wait_for() {
     shift 2
     until "$@" >/dev/null; do
         [ "$(read_uptime)" -lt "$wait_deadline" ] || return 1
-        [ -z "$wait_notice" ] || say "$wait_notice" >&2
+        [ -z "$wait_notice" ] || say_as progress "$wait_notice" >&2
         wait_notice=''
         sleep 1
     done
@@ -61,9 +85,11 @@ read_uptime() {
 # follow_log: shows the output of the installation until it ends.
 follow_log() {
     process=$(systemctl show -p MainPID --value "$unit")
+    print_marker begin
     if [ "${process:-0}" -gt 0 ]; then
         tail -n +1 -f --pid="$process" "$log"
     else
         cat "$log"
     fi | hide_credentials
+    print_marker end
 }

@@ -99,7 +99,7 @@ wait_for_ha() {
 }
 
 fail_on_silent_ha() {
-    fail 'The HA manager does not respond. See: ha-manager status' 'When it works again, repeat this command.'
+    fail 'The HA manager does not respond. See: ha-manager status' '' 'When it works again, repeat this command.'
 }
 
 is_ha_queue_empty() {

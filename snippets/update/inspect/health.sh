@@ -6,7 +6,7 @@ list_verify_failures() {
         say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
         return 0
     fi
-    say "Running: sh $node_script verify" >&2
+    say_as progress "Running: sh $node_script verify" >&2
     report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk "$awk_tap"'
         TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
@@ -72,9 +72,10 @@ require_no_new_failures() {
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
-    [ -z "$failures" ] || fail "These checks passed before the update of $here, and fail now:" \
-        "$(say "$failures" | cut -f 1 | sed 's/^/  /')" "For details and fixes: sh $node_script verify" \
-        "Then run: $(format_command back)" \
+    [ -n "$failures" ] || return 0
+    say "These checks passed before the update of $here, and fail now:" >&2
+    say "$failures" | cut -f 1 | sed 's/^/  /' >&2
+    fail "For details and fixes: sh $node_script verify" '' "Then run: $(format_command back)" \
         "To finish the update of this node anyway: $(format_command 'back force')"
 }
 

@@ -88,7 +88,7 @@ refresh_package_lists() {
     [ "$refresh_status" -eq 0 ] && ! say "$refresh_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
 }
 
-# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and the fix for a 401.
+# describe_apt_error OUTPUT: prints APT's first error, the file of a repository that failed, and a fix if it is known.
 describe_apt_error() {
     error=$(say "$1" | grep -m 1 -e '^E:' -e '^W: Failed to fetch' || say "$1" | tail -n 1)
     url=$(say "$error" | sed -n 's|.*Failed to fetch [a-z+]*:/*\([^ ]*\)/dists/.*|\1|p')
@@ -97,6 +97,11 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice='' ;;
     esac
+{% if not by_rpm %}
+    if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
+        advice=' The node has no subscription. Set proxmox = "no-subscription" in [packages], and run: pvegen apply'
+    fi
+{% endif %}
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }
 

@@ -118,10 +118,13 @@ confirm_plan() {
             'A QDevice prevents that. See: pvegen explain qdevice'
     fi
     if [ -z "$1" ]; then
-        say 'No guests are running on this node.'
+        say_as routine 'No guests are running on this node.'
     else
-        say "$1" | while read -r tool id _ _ text; do
-            say "$(format_guest "$tool" "$id"): $text"
+        say "$1" | while read -r tool id method _ text; do
+            case $tool:$method in
+                qm:*migrate | qm:ha-request) say_as routine "$(format_guest "$tool" "$id"): $text" ;;
+                *) say "$(format_guest "$tool" "$id"): $text" ;;
+            esac
         done
     fi
     if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then

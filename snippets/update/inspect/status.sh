@@ -50,6 +50,7 @@ survey_nodes() {
     )
     while read -r node node_action node_kind text; do
         print_node_state "$node" "$text"
+        print_marker node "$node" "$node_action" "$node_kind" "$text"
         case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
@@ -75,21 +76,21 @@ rank_node() {
 
 # print_node_state NODE TEXT: prints the node's row of the survey.
 print_node_state() {
-    printf '  %-12s %s\n' "$1" "$2"
+    say_as routine "$(printf '  %-12s %s' "$1" "$2")"
     print_marker state "$1" "$2"
 }
 
 print_next_command() {
     case $next in
-        '') say '' 'Nothing is left to do.' ;;
+        '') say_as routine '' 'Nothing is left to do.' ;;
         *' !' | *' ?')
-            say '' "Next is ${next% *}. Fix its problem first, see above."
+            say_as routine '' "Next is ${next% *}. Fix its problem first, see above."
             if [ -e "$lock_dir/${next% *}" ]; then
-                say 'To cancel its update, run there: sh update.sh back'
+                say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
         *)
-            say '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"
             print_marker next "$next"
             ;;
     esac
