@@ -16,6 +16,7 @@ from pvegen.node_output.secret_kinds import format_secret_command, get_secret_ki
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.login import log_in_to_nodes
+from pvegen.remote.login_trial import NewLoginError
 from pvegen.remote.nodes import Node
 from pvegen.remote.secret_transfer import (
     ScriptOutput,
@@ -115,6 +116,8 @@ def ask_for_secrets(tasks: Sequence[SecretTask], output: ScriptOutput) -> tuple[
                 _print_message("secret_set", name=task.name, nodes=_join_node_names(task))
             else:
                 failed.append(task)
+        except NewLoginError:
+            raise
         except errors.UserError as error:
             errors.print_error(str(error))
             failed.append(task)

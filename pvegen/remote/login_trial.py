@@ -1,4 +1,4 @@
-"""Proves by a new login that a node is still accessible, when its script asks for that after a host step."""
+"""Proves by a new login that a node is still accessible, when its script asks for that, and after other changes."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ import subprocess
 import time
 
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError
 from pvegen.remote import run_message
 from pvegen.remote.login import LOGIN_TIMEOUT
-from pvegen.remote.ssh import CommandResult, Ssh
+from pvegen.remote.ssh import CommandResult, DryRunSsh, Ssh
 
 LOGIN_TRIAL_MARKER = "pvegen-login-trial "
 """Starts the line with which a script asks for a new login (try_workstation_login). The trial's number follows."""
@@ -22,24 +23,38 @@ _CONNECTION_ERROR = re.compile(
 _PROOF = "pvegen-login"
 
 
+class NewLoginError(UserError):
+    """A new login has failed after a change, so nothing else may be changed."""
+
+
 class LoginTrials:
     """Answers the requests of one script for a new login.
 
     - `first_error`: ssh's error in the first trial that has failed, or "".
     - `is_locked_out`: whether the latest trial has failed.
+    - `count`: the number of trials.
     """
 
     def __init__(self, ssh: Ssh) -> None:
         self._ssh = ssh
         self.first_error = ""
         self.is_locked_out = False
+        self.count = 0
 
     def answer(self, request: str) -> str:
         """Log in, and return the answer to the script's line: "NUMBER ok" or "NUMBER failed ERROR"."""
         error = prove_login(self._ssh)
         self.first_error, self.is_locked_out = self.first_error or error, bool(error)
+        self.count += 1
         number = request.removeprefix(LOGIN_TRIAL_MARKER)
         return f"{number} failed {error}" if error else f"{number} ok"
+
+    def confirm_success(self, node: str, *, needs_new_login: bool) -> None:
+        """Raise NewLoginError if a script has succeeded, but one of its trials or a further login has not."""
+        if self.first_error:  # the answer has not reached the script in time
+            raise NewLoginError(run_message("new_login_unheard", node=node, why=self.first_error))
+        if needs_new_login and not isinstance(self._ssh, DryRunSsh) and (error := prove_login(self._ssh)):
+            raise NewLoginError(run_message("new_login_failed", node=node, why=error))
 
 
 def prove_login(ssh: Ssh) -> str:

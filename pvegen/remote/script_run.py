@@ -57,7 +57,7 @@ class ScriptRun:
     def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"", *, answers: bool = False) -> int:
         """Run a script on the node and return its exit status. Raises RunLostError if contact with the run is lost.
 
-        - `arguments`: the script's path, followed by its arguments.
+        - `arguments`: those of sh, usually the script's path and its arguments.
         - `receipt`: the path to which the script writes its result. An older file there is removed first.
         - `stdin`: complete lines for the script's standard input.
         - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.

@@ -10,14 +10,18 @@ from functools import partial
 from typing import NamedTuple
 
 from pvegen.messages.catalogue import escape_unprintable
+from pvegen.messages.errors import UserError
 from pvegen.node_output.secret_kinds import get_secret_kind, list_requested_secrets, list_secret_names
 from pvegen.remote import run_error, run_message
 from pvegen.remote.advice import Advice
+from pvegen.remote.login_trial import LOGIN_TRIAL_MARKER, LoginTrials, NewLoginError
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
+from pvegen.remote.script_run import RunLostError, ScriptRun
 from pvegen.remote.session import CHANGES_PENDING
-from pvegen.remote.ssh import LOST
+from pvegen.remote.shell import build_remote_command, list_sh_arguments
+from pvegen.remote.ssh import LOST, CommandResult
 from pvegen.support.wrapping import print_wrapped
 
 # The pipes that programs/secret.sh provides.
@@ -86,7 +90,8 @@ def group_secret_requests(nodes: Sequence[Node], requested: Mapping[str, Sequenc
 def set_secret(task: SecretTask, values: Sequence[SecretValue], output: ScriptOutput) -> bool:
     """Set the secret on one node after another, and return whether that succeeded. It stops at the first failure.
 
-    A new token is printed to standard output, and everything else to standard error.
+    A new token is printed to standard output, and everything else to standard error. Raises NewLoginError if a node
+    rejects a new login afterwards.
     """
     for number, node in enumerate(task.nodes, 1):
         if status := _run_secret_command(node, task.name, values, output):
@@ -99,16 +104,17 @@ def set_secret(task: SecretTask, values: Sequence[SecretValue], output: ScriptOu
 
 
 def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], output: ScriptOutput) -> int:
-    """Run the command on one node, print its output, and return its exit status.
-
-    Unlike other commands it is not detached from the login, because that would need a file for a token's value.
-    """
-    form = get_secret_kind(name).form
+    """Run the command on one node, print its output, and return its exit status."""
+    kind, trials = get_secret_kind(name), LoginTrials(node.ssh)
     node = replace(node, action="secret")
     node.upload_script()
     lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
-    arguments = [node.script_path, "secret", name, *_OPTIONS[form], *output.options]
-    result = node.run_with_uploads("secret", b"".join(lines), arguments)
+    arguments = [node.script_path, "secret", name, *_OPTIONS[kind.form], *output.options]
+    # The secrets of host steps need trials. The others stay in the login, so that a token's value is in no file.
+    if kind.scope == "nodes":
+        result = _run_with_login_trials(node, b"".join(lines), arguments, trials)
+    else:
+        result = node.run_with_uploads("secret", b"".join(lines), arguments)
     # The value is shown even after a failure, because Proxmox VE never shows it again.
     if token := result.out.partition(_OUTPUT_MARKER)[2].strip():
         print(escape_unprintable(token), flush=True)
@@ -116,7 +122,37 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], ou
     for pipe, value in zip(_VALUE_PIPES, values, strict=False):
         text = text.replace(pipe, value.origin)
     output.show(node, text)
+    if result.status == 0:
+        trials.confirm_success(node.name, needs_new_login=not trials.count)
+    elif trials.first_error:
+        raise NewLoginError(run_message("secret_locks_out", node=node.name, name=name))
     return result.status if result.status >= 0 else LOST
+
+
+def _run_with_login_trials(node: Node, stdin: bytes, arguments: Sequence[str], trials: LoginTrials) -> CommandResult:
+    """Run programs/secret.sh detached, like an apply, and answer the script's requests for a new login."""
+    lines: list[str] = []
+    status = LOST
+
+    def handle_line(line: str) -> None:
+        if line.startswith(LOGIN_TRIAL_MARKER):
+            run.send_answer(trials.answer(line))
+        elif line != _OUTPUT_MARKER.strip():
+            lines.append(line)
+
+    def follow(program: str) -> bool:
+        nonlocal status
+        status = run.run(list_sh_arguments(program, arguments), stdin=stdin, answers=True)
+        if not trials.is_locked_out:
+            run.finish()
+        return True
+
+    run = ScriptRun(node.ssh, node.name, node.checksums, handle_line)
+    try:
+        run_parallel(follow, [build_remote_command("uploads", "secret", checksums=node.checksums)], 1, run.stop)
+    except RunLostError as error:
+        raise UserError(str(error)) from error
+    return CommandResult(status, "", "\n".join(lines).strip("\n"))
 
 
 def print_node_output(node: Node, text: str, advice: Advice) -> None:

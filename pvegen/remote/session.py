@@ -316,14 +316,13 @@ class Session:
         trials = self._login_trials[node.name]
         # Another rejected login could get the workstation banned.
         self.receipts[node.name] = b"" if trials.is_locked_out else run.finish(node.receipt_path)
+        if self._action != "apply" or self.statuses[node.name] not in _CHECK_STATUSES:
+            return
+        receipt = self.parse_receipts().get(node.name)
         # Access that remains on one node must not keep the others from revoking theirs. The receipt names it.
-        if self._action == "apply" and self.statuses[node.name] == CHANGES_PENDING:
-            with contextlib.suppress(BrokenReceipt):
-                if not parse_receipt(node.name, self.receipts[node.name]).has_failed:
-                    self.statuses[node.name] = 0
-        # The script has gone on, so the answer has not reached it in time.
-        if trials.first_error and self.statuses[node.name] in _CHECK_STATUSES:
-            raise run_error("new_login_unheard", node=node.name, why=trials.first_error)
+        if receipt and not receipt.has_failed:
+            self.statuses[node.name] = 0
+        trials.confirm_success(node.name, needs_new_login=receipt is None or receipt.needs_new_login)
 
     def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:
         """Run the script's `plan` action on a node, and download the plan file and the receipt, which has message IDs.

@@ -26,11 +26,20 @@ _UNPRIVILEGED_LAUNCHER = 'exec sh -c "$(printf %b "$1")"'
 
 def wrap_for_login_shell(program: str, *, as_root: bool = True) -> str:
     """Return the command with which any login shell runs a program under sh. It reads no standard input."""
+    return f"sh -c '{_LAUNCHER if as_root else _UNPRIVILEGED_LAUNCHER}' sh '{_encode_for_printf(program)}'"
+
+
+def list_sh_arguments(program: str, arguments: Sequence[str]) -> list[str]:
+    """Return the arguments, each on one line, with which sh runs a program that is in no file."""
+    return ["-c", 'eval "shift; $(printf %b "$1")"', "sh", _encode_for_printf(program), *arguments]
+
+
+def _encode_for_printf(program: str) -> str:
     encoded = _UNSAFE_IN_QUOTES.sub(
         lambda found: rb"\n" if found[0] == b"\n" else rb"\0%03o" % found[0][0],
         program.encode("utf-8", "surrogateescape"),
     )
-    return f"sh -c '{_LAUNCHER if as_root else _UNPRIVILEGED_LAUNCHER}' sh '{encoded.decode()}'"
+    return encoded.decode()
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:

@@ -23,7 +23,11 @@ test_sshd_files() {
 need_root_logins_kept() {
     new_blockers=$(list_new_blockers pubkey)
     if [ -n "$new_blockers" ]; then
-        need_failed {{ fault("files.locks_out") }} {{ m("files.locks_out_do") }} '' "$new_blockers"
+        case $new_blockers in
+            *'port lack '*':22 '*) set -- "$line_break"{{ m("login.member_port_do") }} ;;
+            *) set -- '' ;;
+        esac
+        need_failed {{ fault("files.locks_out") }} {{ m("files.locks_out_do") }}"$1" '' "$new_blockers"
     fi
     if has_administrator_key || will_provide key; then return 0; fi
     new_blockers=$(list_new_blockers password | grep -v -e '^listenaddress ')

@@ -18,7 +18,7 @@ open_guard() {
     open_journal "$verdicts"
     record_disproved_causes "$disproved_causes"
     begin_foreign_code
-    guarded_step=$step lasting_changes='' latest_change=''
+    guarded_step=$step lasting_changes='' latest_change='' changes_before_step=$changes
 }
 
 # guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.

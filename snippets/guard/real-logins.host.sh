@@ -10,13 +10,17 @@ guard_real_logins() {
     else
         return 0
     fi
-    try_workstation_login
+    # After this marker, pvegen needs no further login for the changes so far.
+    if try_workstation_login && [ -z "$workstation_error" ]; then note 'guard: login'; fi
     if [ -n "$workstation_error" ]; then
         lost_login="logins|"{{ m("login.subject_workstation") }}": $workstation_error"
     else
         find_lost_node_login "$guarded_logins"
     fi
-    if [ -n "$lost_login" ]; then revert_guarded_step "$lost_login" "$(list_changed_access_files)"; fi
+    if [ -z "$lost_login" ]; then return 0; fi
+    set -- "$(list_changed_access_files)"
+    sudo_blockers=${workstation_error:+$(list_files_blocking_sudo "$1")}
+    revert_guarded_step "$lost_login" "$(printf '%s\n' "$1" | grep -v -x -F -e "$sudo_blockers")"
 }
 
 # list_changed_access_files: prints the step's changed files that hold accounts, groups, sudo rules or keys. A failed

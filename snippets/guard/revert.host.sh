@@ -8,7 +8,7 @@ revert_guarded_step() {
     port_advice='' new_ports=${workstation_error:+$(print_sshd_ports)}
     with_commands_allowed revert_journal "$(printf '%s\n' "$1" | cut -d '|' -f 1 | uniq)" "${2:-}"
     if [ -n "$new_ports" ] && [ "$new_ports" != "$(print_sshd_ports)" ]; then
-        port_advice=$line_break{{ m("login.port_do", ports=v("$new_ports")) }}
+        port_advice=$line_break$(print_port_advice "$new_ports")
     fi
     put_back_summary=$(print_put_back_summary "${2:-}")
     find_lost_subjects "$state_dir/journal"
@@ -23,10 +23,24 @@ revert_guarded_step() {
         failed {{ fault("condition.reverted") }} found "$(print_without_names "$1")" \
             help "$put_back_summary$line_break"{{ m("condition.reverted_do") }}"$port_advice"
     fi
+    if [ -z "$lost_subjects${lasting_changes:-}${latest_change:-}$(list_changed_journal_files)" ]; then
+        # With this marker, the step no longer counts as one that has made changes.
+        note 'guard: reverted'
+        changes=${changes_before_step:-$changes}
+    fi
     close_journal
     subtest_end
     lost_subjects=$(print_without_names "${lost_subjects:-$1}" | head -n 1)
     abort_run 1 {{ m("end.stopped", step=v("$step"), why=v("$lost_subjects")) }}
+}
+
+# print_port_advice PORTS: prints how to let the workstation use other SSH ports.
+print_port_advice() {
+    if [ -n "$other_nodes" ]; then
+        say {{ m("login.member_port_do") }}
+    else
+        say {{ m("login.port_do", ports=v("$1")) }}
+    fi
 }
 
 # find_lost_subjects FOLDER: sets $lost_subjects to the verdicts and the logins between nodes that are worse than in
@@ -49,6 +63,8 @@ print_put_back_summary() {
         "$(printf '%s\n' "$reverted_paths" | print_as_list)"
     if [ -n "$2" ]; then say {{ m("condition.put_back_list", paths=v("$2")) }}; else say {{ m("condition.put_back_none") }}; fi
     if [ -n "$1" ]; then say {{ m("condition.not_put_back", changes=v("$1")) }}; fi
+    set -- "$(printf '%s\n' "${sudo_blockers:-}" | print_as_list)"
+    if [ -n "$1" ]; then say {{ m("login.sudo_removed", paths=v("$1")) }}; fi
 }
 
 # print_as_list <LINES: prints the first ten lines that are not empty as one, and the number of the others.

@@ -149,6 +149,11 @@ class MockSshWorkstation:
         """Sets root's login shell on every node."""
         self.install_program("ssh", SSH.replace("LOGIN", shell))
 
+    def reject_login_trials(self) -> None:
+        """Makes the logins fail that follow a change. Other commands work, as they do in a shared connection."""
+        refusal = 'case $* in *"echo pvegen-login"?) echo "Permission denied" >&2; exit 255 ;; esac\n'
+        self.install_program("ssh", (self.folder / "bin/ssh").read_text().replace("\n", f"\n{refusal}", 1))
+
     def install_program(self, name: str, text: str) -> None:
         (self.folder / "bin" / name).write_text(text)
         (self.folder / "bin" / name).chmod(0o755)

@@ -111,6 +111,14 @@ def test_a_move_of_the_port_is_put_back_and_explained(site: Site) -> None:
 
 
 @pytest.mark.weekly
+def test_a_member_can_add_a_port_but_must_keep_port_22(box: Sandbox) -> None:
+    install(box, OTHER_NODE, format_file(DROP_IN, content="Port 2222\n"))
+    assert "members must keep port 22" in support.apply(box, *FILES).expect(78).stdout
+    install(box, OTHER_NODE, format_file(DROP_IN, content="Port 22\nPort 2222\n"))
+    support.apply(box, *FILES).expect(0)
+
+
+@pytest.mark.weekly
 def test_a_login_that_fails_on_the_workstation_restores_no_access(site: Site) -> None:
     rule, keys = "/etc/sudoers.d/bob", "/home/bob/.ssh/authorized_keys"
     site.box.put(rule, "bob ALL=(ALL) NOPASSWD: ALL\n", 0o440)

@@ -117,6 +117,32 @@ def test_a_step_that_breaks_sudo_is_put_back(site: Site) -> None:
 
 
 @pytest.mark.weekly
+def test_only_the_new_sudo_file_that_locks_out_is_removed(site: Site) -> None:
+    site.add_anna("NOPASSWD: ALL")
+    hardening, denial = "/etc/sudoers.d/hardening", "/etc/sudoers.d/no-bob"
+    tables = format_file(hardening, content="Defaults requiretty\n") + format_file(denial, content="bob ALL=!ALL\n")
+    for has_lasting_change in (True, False):
+        status, output = site.run("apply", "--yes", "--only", "files", *AS_ANNA, tables=tables)
+        assert status == 1 and f"The rules in {hardening} are not in force" in output, output
+        assert not site.box.exists(hardening) and site.box.exists(denial)
+        assert ("already made changes" in output) == has_lasting_change, output
+
+
+@pytest.mark.weekly
+def test_a_secret_file_that_locks_out_gets_its_earlier_content_back(site: Site) -> None:
+    site.box.run("sed -i '1i account required pam_access.so accessfile=/etc/site' /etc/pam.d/sshd").check()
+    site.box.put("/etc/site", "")
+    for rule, expected in (("+:ALL:ALL\n", 0), ("-:ALL:ALL\n", 1)):
+        (site.folder / "value").write_text(rule)
+        status, output = site.run(
+            "secret", "file/etc/site", "--data-file", "value", tables=format_file("/etc/site", secret=True)
+        )
+        assert status == expected and site.box.read("/etc/site") == "+:ALL:ALL\n", output
+    assert "It works again" in output and "already made" not in output, output
+    assert not site.box.run("grep -r -s -l :ALL:ALL /run/pvegen /var/lib/pvegen /var/log/pvegen").stdout
+
+
+@pytest.mark.weekly
 def test_the_account_that_uses_sudo_is_not_locked_out(site: Site) -> None:
     site.add_anna("NOPASSWD: ALL")
     options = ("--yes", "--only", "accounts", *AS_ANNA)

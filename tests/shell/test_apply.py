@@ -245,6 +245,14 @@ def test_an_apply_that_stops_names_the_steps_that_have_made_changes(user: User, 
     ]
 
 
+def test_a_step_that_was_put_back_is_not_listed_as_changed(user: User) -> None:
+    change = "point ok - changed: x"
+    user.set_result("pve1", "apply", 1, f"{change}\nstep time ok\n{change}\nguard reverted\nstep files failed")
+    with (user.host.get_node_folder("pve1") / "behave").open("a") as behaviour:
+        behaviour.write("printf '# Subtest: files\\n    ok 1 - changed: x\\n    # guard: reverted\\n'\n")
+    assert user.type("apply --yes").lines[-2].endswith(" on pve1: time")
+
+
 def test_a_killed_script_is_reported_with_the_changes_that_it_has_printed(user: User) -> None:
     with (user.host.get_node_folder("pve1") / "behave").open("a") as behaviour:
         behaviour.write("[ $call != apply ] || { printf '# Subtest: time\\n    ok 1 - changed: zone\\n'; exit 137; }\n")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from helpers.run_support import MockSshWorkstation
+from helpers.run_support import MockSshWorkstation, set_result
 from helpers.runtime_support import mock_output, run_runtime
 
 from pvegen.remote import login_trial
@@ -16,6 +16,7 @@ pytestmark = pytest.mark.not_quick
 DENIED = "root@node: Permission denied (publickey)."
 RESET = "kex_exchange_identification: read: Connection reset by peer"
 NO_ROUTE = "ssh: connect to host 10.0.0.2 port 22: No route to host"
+CHANGE = "point ok - changed: zone"
 WITH_PVE2 = "pve2,to,main pve2,from,main"
 
 
@@ -102,6 +103,23 @@ def test_access_files_are_not_put_back_for_a_failed_login(tmp_path: Path) -> Non
     assert run_runtime(f"{mocks}sshd_config={tmp_path}/sshd_config; list_changed_access_files").splitlines() == kept
 
 
+@pytest.mark.parametrize(
+    ("uid", "blocking", "removed"),
+    [("1000", "b", "b"), ("1000", "a b", "a b"), ("1000", "", ""), ("1000", "b old", ""), ("", "b", "")],
+    ids=["one", "both", "sudo-works", "edited-file", "root"],
+)
+def test_a_new_sudo_file_is_removed_only_if_that_helps(tmp_path: Path, uid: str, blocking: str, removed: str) -> None:
+    saved = tmp_path / "journal/saved/etc/sudoers.d"
+    saved.mkdir(parents=True)
+    (saved / "old").touch()
+    output = run_runtime(f"""state_dir={tmp_path} hidden=''
+        list_login_traces() {{ echo SUDO_UID={uid}; }}
+        with_preview() {{ (hidden=$1 && "$2"); }}
+        can_run_sudo() {{ for name in {blocking}; do case $hidden in *"/$name|-"*) ;; *) return 1 ;; esac; done; }}
+        list_files_blocking_sudo "$(printf '/etc/%s\\n' group sudoers.d/a sudoers.d/b sudoers.d/old)" || true""")
+    assert output.split() == [f"/etc/sudoers.d/{name}" for name in removed.split()]
+
+
 class ScriptedSsh(Ssh):
     """Fails with these errors, and then logs in."""
 
@@ -150,3 +168,22 @@ def test_the_answer_arrives_without_a_login_and_a_failed_one_starts_no_other_nod
     ).read_text()
     assert done.returncode == 1 and "nothing was put back" in done.stdout and "pvegen-login-trial" not in done.stdout
     assert [name for name, calls in workstation.list_calls().items() if calls] == ["pve1"]
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_tried"),
+    [
+        (f"guard login\n{CHANGE}", True),
+        ("cut", True),
+        (f"{CHANGE}\nguard login", False),
+        ("point ok - zone", False),
+    ],
+    ids=["after-the-trial", "unknown", "before-the-trial", "no-change"],
+)
+def test_the_next_node_waits_for_a_new_login_after_any_change(tmp_path: Path, lines: str, is_tried: bool) -> None:
+    workstation = MockSshWorkstation(tmp_path)
+    set_result(workstation, "pve1", "apply", 0, lines)
+    workstation.reject_login_trials()
+    done = workstation.run("apply")
+    assert (done.returncode, "A new login to pve1 failed" in done.stdout) == (int(is_tried), is_tried), done
+    assert bool(workstation.list_calls()["pve2"]) != is_tried

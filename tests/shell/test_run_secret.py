@@ -119,18 +119,22 @@ def test_standard_output_has_only_the_token(workstation: MockSshWorkstation) -> 
     assert not [path for path in workstation.folder.rglob("*") if path.is_file() and b"us=0123" in path.read_bytes()]
 
 
-def test_the_value_is_in_no_command_line_environment_or_file(workstation: MockSshWorkstation) -> None:
+@pytest.mark.not_quick
+@pytest.mark.parametrize(("name", "node"), [("storage/pbs", "pve1"), ("file/srv/key", "pve2")])
+def test_the_value_is_in_no_command_line_environment_or_file(
+    workstation: MockSshWorkstation, name: str, node: str
+) -> None:
     """The script looks at all processes and files while it runs. Root's login shell traces and exports everything."""
-    value, box = os.urandom(12).hex(), workstation.get_node_folder("pve1")
+    value, box = os.urandom(12).hex(), workstation.get_node_folder(node)
     workstation.set_login_shell("sh -a -x")
     (box / "behave").write_text(
         'cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ >"$box/processes" 2>/dev/null\n'
         'find "$box/.." -type f ! -name files -exec cat {} + >"$box/files"\n'
     )
-    done = workstation.run("secret", "storage/pbs", given=f"{value}\n")
-    assert read_values(workstation) == {"pve1": f"{value}\n".encode()}
+    done = workstation.run("secret", name, "--node", node, given=f"{value}\n")
+    assert read_values(workstation) == {node: f"{value}\n".encode()}
     (box / "value").unlink()
-    assert b"--password-fd" in (box / "processes").read_bytes()
+    assert name.encode() in (box / "processes").read_bytes()
     seen = b"".join(path.read_bytes() for path in workstation.folder.rglob("*") if path.is_file())
     seen += (done.stdout + done.stderr).encode()
     assert value.encode() not in seen and base64.b64encode(value.encode()) not in seen
@@ -208,6 +212,16 @@ def test_without_a_name_each_missing_secret_is_asked_for(workstation: MockSshWor
     assert status == 4 and output.split()[-1] == "storage/pbs", output
     assert "Sekret12" not in output and "prometheus=0123-abcd" in output
     assert read_values(workstation) == {"pve1": b"Sekret12\n", "pve3": b"\0\1"}
+
+
+@pytest.mark.not_quick
+def test_a_failed_login_after_a_secret_stops_all_other_nodes_and_secrets(workstation: MockSshWorkstation) -> None:
+    for node in ("pve2", "pve3"):
+        report_missing(workstation, node, "file/srv/key", "storage/pbs")
+    (workstation.folder / "key").write_text("x")
+    workstation.reject_login_trials()
+    status, output = answer_prompts(workstation, ("file/srv/key: ", "key"))
+    assert status == 1 and "storage/pbs" not in output and read_values(workstation) == {"pve2": b"x"}, output
 
 
 def test_advice_names_the_command_for_the_workstation() -> None:

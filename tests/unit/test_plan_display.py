@@ -76,6 +76,19 @@ def test_a_change_is_shown_once_as_a_command_or_a_diff(change: str, lines: list[
     assert show_change(change) == lines
 
 
+@pytest.mark.parametrize(("comment", "shown"), [(" Ben's laptop", " (Ben's laptop)"), ("", "")])
+@pytest.mark.parametrize(
+    "change",
+    [
+        "file /etc/pve/priv/authorized_keys\ntitle root-key/SHA256:a: remove: no longer described",
+        "removal root-key/SHA256:a",
+    ],
+)
+def test_the_summary_names_a_removed_key_with_its_comment(change: str, comment: str, shown: str) -> None:
+    plan = build_plan("pve1", f"change root-keys {change}\n-ssh-ed25519 AAAA{comment}")
+    assert show(plan)[-1].endswith(f"root-key/SHA256:a{shown}")
+
+
 def test_a_hidden_line_keeps_its_number() -> None:
     assert show_change(MOTD) == [
         "edit /etc/motd",

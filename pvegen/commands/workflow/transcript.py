@@ -85,6 +85,8 @@ class Transcript:
         marker, _, text = note.partition(" ")
         if marker == "+":
             self.activity = text
+        elif note == "guard: reverted":
+            self.changed_steps.discard(self.step)
         elif marker == "also:":
             self.notes.append(f"{self.step}: {text}")
             if is_warning:

@@ -22,6 +22,7 @@ _COMMAND_PATTERNS = {
     ),
     "reboot": re.compile(r"update-grub|(proxmox-boot|pve-efiboot)-tool refresh|update-initramfs .*|make_all_initrds"),
 }
+_REMOVED_KEY = re.compile(r"^-\w\S* \S+ (?P<comment>.+)", re.MULTILINE)
 
 
 class Effect(NamedTuple):
@@ -44,7 +45,7 @@ def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
     if "stops-guest" in change.marks:
         yield "interrupts", plan_message("stops_guest", guest=change.object.rpartition("/")[2])
     if change.kind == "removal":
-        yield "irreversible", plan_message("remove", name=change.object)
+        yield "irreversible", plan_message("remove", name=_add_key_comment(change.object, change))
         return
     if change.kind == "network":
         yield _describe_network_change(change)
@@ -75,5 +76,11 @@ def _list_removed(change: Change) -> list[str]:
         return [plan_message("package", name=name) for name, sign in signs.items() if sign == "-"]
     is_key_removal = "authorized_keys" in change.object and {line.sign for line in diff} == {"-"}
     if is_key_removal or (change.kind, change.object) == ("command", "close_account"):
-        return [change.title.rpartition(": ")[0] or change.object]
+        return [_add_key_comment(change.title.partition(": ")[0] or change.object, change)]
     return []
+
+
+def _add_key_comment(name: str, change: Change) -> str:
+    """If the name is that of an SSH key, add the comment from its removed line "TYPE KEY COMMENT"."""
+    found = _REMOVED_KEY.search("\n".join(change.details))
+    return f"{name} ({found['comment']})" if found and "SHA256:" in name else name

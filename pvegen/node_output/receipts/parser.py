@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
-from collections.abc import Sized
+from collections.abc import Iterable, Sized
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -52,7 +52,8 @@ class Receipt:
     - `leftovers`: the other objects that only the previous script described, and that stay.
     - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
     - `has_failed_jobs`: whether the run has only warned about failed backup or replication jobs.
-    - `changed_steps`: the steps in which the run has changed something.
+    - `changed_steps`: the steps in which the run has changed something, unless all of that was put back.
+    - `needs_new_login`: whether the run may have changed something since the workstation's last new login.
     - `message_ids`: the message ID of each failure or manual action that has one, by its text. Since pvegen 0.5.0.
     - `names`: the address to which each other node's name resolves.
     - `reach`: whether each other node answered.
@@ -86,6 +87,7 @@ class Receipt:
     leftovers: list[str] = field(default_factory=list)
     missing_secrets: list[str] = field(default_factory=list)
     changed_steps: set[str] = field(default_factory=set)
+    needs_new_login: bool = False
     message_ids: dict[str, str] = field(default_factory=dict)
     names: dict[str, str] = field(default_factory=dict)
     reach: dict[str, bool] = field(default_factory=dict)
@@ -165,10 +167,9 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
     )
     for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):
         setattr(receipt, key, first.get(key, "").strip())
-    before, message_id, has_changed = 0, "", False
+    before, message_id = 0, ""
     for key, value in lines:
         if key == "point":
-            has_changed |= value.startswith(_CHANGE_MARKER)
             _parse_test_point(receipt, value, message_id)
         else:
             _parse_repeatable_receipt_field(receipt, key, value)
@@ -177,10 +178,25 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
             # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
                 del receipt.failures[before:]
+            before = len(receipt.failures)
+    _find_changes(receipt, lines)
+    return receipt
+
+
+def _find_changes(receipt: Receipt, lines: Iterable[tuple[str, str]]) -> None:
+    """Store which steps have made changes, and whether a new login has followed the last change."""
+    has_changed = False
+    for key, value in lines:
+        if key == "cut" or (key == "point" and value.startswith(_CHANGE_MARKER)):
+            has_changed = receipt.needs_new_login = True
+        elif (key, value) == ("guard", "login"):
+            receipt.needs_new_login = False
+        elif (key, value) == ("guard", "reverted"):
+            has_changed = False
+        elif key == "step":
             if has_changed and (step := value.partition(" ")[0]) in receipt.steps:
                 receipt.changed_steps.add(step)
-            before, has_changed = len(receipt.failures), False
-    return receipt
+            has_changed = False
 
 
 def _parse_seconds(text: str) -> int:

@@ -6,10 +6,13 @@ require_own_uploads
 # shellcheck disable=SC2016
 exec env -i PATH="$PATH" PVEGEN_RUN=yes SSH_CONNECTION="${SSH_CONNECTION:-}" sh -c '
     ulimit -c 0
+    # After stop.sh, both shells wait for the script.
+    trap : TERM
     # A line without its end was cut off by a lost connection.
-    read -r first && read -r second || exit 255
+    read -r first && read -r second || exit 1
     echo pvegen-secret
     printf "%s\n" "$second" | base64 -d | {
+        trap : TERM
         printf "%s\n" "$first" | base64 -d | sh "$@" 3>&1 >&2
     } 4<&0
 ' secret "$@"

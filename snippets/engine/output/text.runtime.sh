@@ -82,6 +82,9 @@ convert_tap_to_text() {
         TapKind == "subtest" { step = TapStep; names = warned = ""; is_well = 1; next }
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
+{% if has_host_code %}
+        TapKind == "note" && TapText == "guard: reverted" { names = "" }
+{% endif %}
         TapKind == "point" {
             what = TapText; how = TapReason; word = has_found = ""
             gsub(/\\/, "", what)
