@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from pvegen.comparison.variants import copy_with_value
 from pvegen.describe.derivation.cluster_objects import (
@@ -16,8 +16,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.model.description import Description
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
-from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
-from pvegen.pve.text import escape_non_ascii
+from pvegen.pve.removal import MEMBERSHIP, ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.dropped_object import MEMBER, DroppedObject
@@ -45,6 +44,9 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
 
 def decide_fate(one: ClusterObject, view: View) -> DroppedObject:
     """Return what happens to an existing object that the description does not have."""
+    if one.kind == MEMBERSHIP:
+        # Its command would need the user's other groups, which only the cluster knows.
+        return _decide_membership_fate(one, view.description, ())
     return _decide_fate(one, view, view.description, {other.name for other in list_cluster_objects(view)})
 
 
@@ -71,24 +73,26 @@ def _list_dropped_memberships(
     old: Description, new: Description, dropped: Sequence[DroppedObject]
 ) -> Iterator[DroppedObject]:
     """Yield the groups that remaining users no longer list, unless any apply takes them out."""
-    kinds, tables = load_removal_kinds(), new.exclusive.tables
     old_groups = {user.name: user.groups or () for user in old.user}
     removed = {one.name for one in dropped if one.fate == "removed"}
-    for user in (user for user in new.user if user.groups is None or "group" in tables):
+    for user in (user for user in new.user if user.groups is None or "group" in new.exclusive.tables):
         kept = user.groups or ()
         for name in (name for name in old_groups.get(user.name, ()) if name not in kept):
-            account, group = ClusterObject(kinds["user"], user.name), ClusterObject(kinds["group"], name)
-            member = f"{name}:{user.name}"
-            command = ("pveum", "usermod", user.name, "--groups", ",".join(kept))
-            found = DroppedObject(MEMBER, member, f"{MEMBER}/{escape_non_ascii(member)}", "stays", command)
-            if is_excepted(account, new) or is_excepted(group, new):
-                yield found._replace(fate="excepted")
-            elif group.name not in removed and (account.is_built_in or is_from_directory(group, new)):
-                yield found
-            elif "group" in tables:
-                yield found._replace(fate="removed")
-            else:
-                yield found._replace(exclusive_tables=(*tables, "group"))
+            found = _decide_membership_fate(ClusterObject(MEMBERSHIP, f"{name}:{user.name}"), new, removed)
+            yield found._replace(command=("pveum", "usermod", user.name, "--groups", ",".join(kept)))
+
+
+def _decide_membership_fate(one: ClusterObject, description: Description, removed: Collection[str]) -> DroppedObject:
+    """`removed` has the names of the objects that the next plan removes."""
+    kinds, tables = load_removal_kinds(), description.exclusive.tables
+    group_name, _, user_name = one.id.partition(":")
+    user, group = ClusterObject(kinds["user"], user_name), ClusterObject(kinds["group"], group_name)
+    found = DroppedObject(MEMBER, one.id, one.name, "stays", ())
+    if any(is_excepted(other, description) for other in (one, user, group)):
+        return found._replace(fate="excepted")
+    if group.name not in removed and (user.is_built_in or is_from_directory(group, description)):
+        return found
+    return found._replace(fate="removed") if "group" in tables else found._replace(exclusive_tables=(*tables, "group"))
 
 
 def _decide_fate(one: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:

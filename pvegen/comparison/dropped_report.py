@@ -11,10 +11,10 @@ from pvegen.messages import catalogue
 from pvegen.messages.markdown import format_code_span
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.tables.dropped_object import FIREWALL, OPEN_PORT, DroppedObject
+from pvegen.tables.dropped_object import FIREWALL, MEMBER, OPEN_PORT, DroppedObject
 
 _format = partial(catalogue.format_message, "dropped")
-_ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port"}
+_ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port", MEMBER: "membership"}
 
 
 def format_dropped_objects_as_text(dropped: Sequence[DroppedObject]) -> str:

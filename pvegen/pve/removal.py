@@ -29,7 +29,7 @@ class RemovalKind(NamedTuple):
     built_in: tuple[str, ...] = ()
 
 
-ACCESS_KINDS = ("user", "token", "acl")
+ACCESS_KINDS = ("user", "token", "member", "acl")
 """The kinds of objects that give access to the cluster. They are reported for as long as they outlive their entry."""
 
 HOST_KINDS = {
@@ -87,13 +87,13 @@ def _split_id(kind: RemovalKind, object_id: str) -> dict[str, str]:
 
 
 def parse_access_object(name: str) -> ClusterObject | None:
-    """Return the user, token or permission that has this name in plans, or None if the name is of anything else."""
+    """Return the user, token, membership or permission that has this name in plans, or None for any other name."""
     kind, _, object_id = name.partition("/")
-    if kind not in ACCESS_KINDS or object_id.count(":") != (2 if kind == "acl" else 0):
+    if kind not in ACCESS_KINDS or object_id.count(":") != {"acl": 2, "member": 1}.get(kind, 0):
         return None
     # Only the bytes of non-ASCII characters are escaped.
     text = re.sub("(?:%[89A-F][0-9A-F])+", lambda found: unquote(found[0]), object_id)
-    return ClusterObject(load_removal_kinds()[kind], text)
+    return ClusterObject(MEMBERSHIP if kind == "member" else load_removal_kinds()[kind], text)
 
 
 def get_holder_kind(holder: str) -> str:

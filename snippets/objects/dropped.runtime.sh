@@ -1,6 +1,6 @@
 # --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
-# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens and
-# permissions that were described and still exist
+# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens,
+# memberships and permissions that were described and still exist
 
 access_record=/etc/pve/pvegen-described
 
@@ -33,6 +33,7 @@ judge_dropped_objects() {
         printf '%s\n' "$described_objects" | sed 's/^/described /'
         printf '%s\n' "$last_objects" | sed 's/^/last /'
         sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
+        read_realm_user_record | sed 's/^/applied /'
         printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" \

@@ -62,3 +62,9 @@ def test_the_advice_about_remaining_access_has_the_commands_and_the_exclusive_ta
         "pveum acldel / --groups ops --roles PVEAdmin",
     ]
     assert '\n  tables = ["pool", "user", "token", "acl"]\n' in notice
+
+
+def test_the_advice_about_a_remaining_membership_has_no_command_that_replaces_all_groups() -> None:
+    view = load_view(declare_exclusive("pool"))
+    notice = format_deleted_access(describe_deleted_access(["member/ops:anna@pve"], view, TARGETS))
+    assert "groups = []" in notice and 'tables = ["pool", "group"]' in notice and "pveum" not in notice

@@ -13,6 +13,7 @@ from helpers.runtime_support import run_runtime
 
 BOB, TOKEN, ADMIN = "user/bob@pve", "token/bob@pve!ci", "acl//:bob@pve:Administrator"
 OPS, AUDITOR = "group/ops", "acl//:@ops:PVEAuditor"
+IN_OPS, MEMBER = f"{BOB}/{OPS}", "member/ops:bob@pve"
 USER_CFG = """user:bob@pve:1:0::::::
 token:bob@pve!ci:0:1::
 group:ops:bob@pve::
@@ -57,6 +58,10 @@ def format_call(lines: Sequence[str]) -> str:
         ([OPS, AUDITOR], [], [f"access {AUDITOR}", f"stays {OPS}"]),
         ([BOB, TOKEN, ADMIN, f"{BOB}/{OPS}"], ["except user/bob@*"], []),
         ([TOKEN, ADMIN], [f"except {TOKEN}", "except acl//:bob@pve:Admin"], [f"access {ADMIN}"]),
+        ([BOB, IN_OPS], [BOB], [f"access {MEMBER}"]),
+        ([BOB, IN_OPS], [], [f"access {BOB}"]),
+        ([BOB, IN_OPS], [BOB, f"except {MEMBER}"], []),
+        ([BOB, IN_OPS], [BOB, f"except {OPS}"], []),
         (["acl//:@ops:NoAccess"], [], ["stays acl//:@ops:NoAccess"]),
         (["acl//:root@pam:Administrator"], [], ["stays acl//:root@pam:Administrator"]),
         (["user/gone@pve", "acl//vms:bob@pve:PVEAdmin", "storage/gone"], [], []),
@@ -105,6 +110,37 @@ def test_a_synchronised_user_does_not_count_but_its_permission_does(tmp_path: Pa
     node.apply("user/bob@corp", "acl//:bob@corp:Administrator")
     node.apply()
     assert node.judge() == ["access acl//:bob@corp:Administrator"]
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_deleted_membership_counts_while_it_gives_access(tmp_path: Path, awk: str) -> None:
+    node = Node(tmp_path)
+    node.apply(BOB, IN_OPS)
+    node.apply(BOB)
+    assert node.judge(BOB, awk=awk) == [f"access {MEMBER}"]
+    assert node.judge(BOB, call="check", planned=f"change exclusive removal {MEMBER}", awk=awk) == []
+    for old, new in (("PVEAuditor,", ""), ("pve:1:0:", "pve:0:0:"), ("ops:bob@pve", "ops:")):
+        (node.pve / "user.cfg").write_text(USER_CFG.replace(old, new))
+        assert node.judge(BOB, awk=awk) == []
+
+
+@pytest.mark.parametrize("realm", ["ldap: corp\n", "openid: corp\n\tgroups-claim groups\n"])
+def test_a_membership_that_the_realm_has_restored_does_not_count(tmp_path: Path, realm: str) -> None:
+    node, user = Node(tmp_path, USER_CFG.replace("@pve", "@corp").replace("ops", "ops-corp")), "user/bob@corp"
+    (node.pve / "domains.cfg").write_text(realm)
+    (node.pve / "pvegen-realm-users").write_text(f"{user}\n{user}/group/ops-corp\n")
+    node.apply(user, f"{user}/group/ops-corp")
+    node.apply(user)
+    assert node.judge(user) == ["access member/ops-corp:bob@corp"]
+    (node.pve / "pvegen-realm-users").write_text(f"{user}\n")
+    assert node.judge(user) == []
+
+
+def test_a_deleted_synchronised_user_counts_as_a_member_of_a_local_group(tmp_path: Path) -> None:
+    node = Node(tmp_path, USER_CFG.replace("@pve", "@corp"))
+    (node.pve / "domains.cfg").write_text("ldap: corp\n\tsync-defaults-options scope=both\n")
+    node.apply("user/bob@corp", f"user/bob@corp/{OPS}")
+    assert node.judge(call="check") == ["stays user/bob@corp", "access member/ops:bob@corp"]
 
 
 @pytest.mark.parametrize("awk", AWKS)
@@ -188,7 +224,7 @@ def plan_after(node: Node, old: str, new: str, planned: str = "") -> list[str]:
         (FIREWALL + RULES, "[firewall]\nenable = false\n", []),
         (GROUP + ACL, GROUP, [f"access {AUDITOR}"]),
         (GROUP + ACL, GROUP + ACL.replace("Auditor", "VMUser"), []),
-        (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER, [f"stays {BOB}/{OPS}"]),
+        (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER, [f"access {MEMBER}"]),
         (GROUP + USER + 'groups = ["ops"]\n', GROUP + USER + "groups = []\n", []),
     ],
 )

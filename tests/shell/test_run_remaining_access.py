@@ -149,3 +149,10 @@ def test_the_first_node_removes_a_key_that_a_join_has_brought(tmp_path: Path) ->
         node: parse_receipt(node, (host.get_node_folder(node) / "apply.receipt").read_bytes()) for node in NODES
     }
     assert list_nodes_with_removals(receipts, "pve1") == ["pve1", "pve3"]
+
+
+def test_the_last_line_names_a_deleted_membership(host: MockSshWorkstation) -> None:
+    set_result(host, "pve1", "apply", 0, "access member/ops:anna@pve")
+    result = host.run("apply")
+    assert result.returncode == 4 and "groups = []" in " ".join(result.stdout.split()), result
+    assert get_last_line(result).startswith("Access remains for: member/ops:anna@pve.")

@@ -29,6 +29,13 @@ def test_recorded_access_that_cannot_be_described_is_excepted_without_exclusive_
     assert import_facts(tmp_path, *users, *recorded, exclusive=False)["exclusive"] == {"except": ["user/eva@gone"]}
 
 
+def test_a_recorded_membership_that_the_import_lacks_is_excepted(tmp_path: Path) -> None:
+    lines = ["account group:ops:anna@pve,eva@gone::"]
+    for name in ("anna@pve", "eva@gone"):
+        lines += [f"account user:{name}:1:0::::", f"described-access user/{name}/group/ops"]
+    assert import_facts(tmp_path, *lines, exclusive=False)["exclusive"] == {"except": ["member/ops:eva@gone"]}
+
+
 def test_described_and_built_in_objects_need_no_exception(tmp_path: Path) -> None:
     found = import_facts(
         tmp_path,

@@ -10,7 +10,7 @@ from pvegen.commands.workflow.leftovers import add_leftover_count, print_access_
 from pvegen.messages import errors
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import Receipt
-from pvegen.node_output.receipts.summary import ACCESS_REMOVAL, Summary, summarize_receipts
+from pvegen.node_output.receipts.summary import ACCESS_REMOVALS, Summary, summarize_receipts
 from pvegen.node_output.receipts.text_report import format_remarks, format_status_tables, format_verdict
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
@@ -87,7 +87,7 @@ def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome
         failed = ", ".join(name for name, receipt in summary.latest.items() if receipt.has_failed_jobs)
         key, nodes = "part_failed_jobs" if failed else "healthy_part", ", ".join(deployment.names)
         return Outcome(workflow_message(key, nodes=nodes, failed=failed, others=", ".join(others)), 0)
-    for remark in format_remarks([one for one in summary.next_actions if one.code != ACCESS_REMOVAL], summary):
+    for remark in format_remarks([one for one in summary.next_actions if one.code not in ACCESS_REMOVALS], summary):
         print_wrapped(f"  {deployment.advice.convert(remark)}")
     return Outcome(format_verdict(summary), errors.EXIT_CHANGES)
 

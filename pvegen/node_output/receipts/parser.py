@@ -48,7 +48,7 @@ class Receipt:
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
     - `remaining_access`: the accounts and keys that are not described, but still work.
-    - `deleted_access`: the users, tokens and permissions that an earlier script described, and that still give access.
+    - `deleted_access`: the objects that an earlier script described, and that still give access.
     - `leftovers`: the other objects that only the previous script described, and that stay.
     - `missing_secrets`: the names of the secrets that the manual actions ask for. Since pvegen 0.6.0.
     - `has_failed_jobs`: whether the run has only warned about failed backup or replication jobs.

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from pvegen.node_output.receipts.history import PastBuild
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.tasks import ROOT_KEY
-from pvegen.pve.removal import parse_access_object
+from pvegen.pve.removal import MEMBERSHIP, ClusterObject, parse_access_object
 
 # Tolerances in seconds: between a node's clock and the workstation's, and between the clocks of two nodes.
 _WORKSTATION_CLOCK_TOLERANCE = 300
@@ -20,7 +20,7 @@ _NODE_CLOCK_TOLERANCE = 5.0
 _MIN_OVERDUE_AGE = 172800
 # A test point that needs a manual action contains the command for it. The words around the command do not matter.
 _MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
-ACCESS_REMOVAL = "next_access"
+ACCESS_REMOVALS = ("next_access", "next_membership")
 
 
 class Build(NamedTuple):
@@ -330,13 +330,15 @@ def _list_next_actions(
 
 
 def _list_access_removals(latest: Mapping[str, Receipt]) -> list[Remark]:
-    """Return the command that removes each deleted object which still gives access, unless a plan removes it."""
+    """Return how to remove each deleted object which still gives access, unless a plan removes it."""
     names = [name for receipt in latest.values() for name in receipt.deleted_access if name not in receipt.removals]
-    return [
-        _make_report_message(ACCESS_REMOVAL, name=one.name, command=shlex.join(one.removal_command))
-        for one in map(parse_access_object, dict.fromkeys(names))
-        if one
-    ]
+    return [_advise_access_removal(one) for one in map(parse_access_object, dict.fromkeys(names)) if one]
+
+
+def _advise_access_removal(one: ClusterObject) -> Remark:
+    if one.kind == MEMBERSHIP:
+        return _make_report_message("next_membership", name=one.name)
+    return _make_report_message("next_access", name=one.name, command=shlex.join(one.removal_command))
 
 
 def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:

@@ -15,6 +15,7 @@ from pvegen.probe.sections import parse_config_sections
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.removal import MEMBERSHIP, ClusterObject, load_removal_kinds
 from pvegen.pve.removal_patterns import make_host_pattern, make_object_pattern
+from pvegen.pve.text import escape_non_ascii
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.access.probe import split_list
 from pvegen.tables.access.realm_sources import RealmSource, is_filled_by_realm, read_realm_sources
@@ -42,6 +43,7 @@ def _add_exclusive_table(context: ImportContext) -> list[str]:
     skipped = () if has_named_jobs else ("backup",)
     tables = [table for table in _TABLES if table not in skipped]
     missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.kind.name not in skipped]
+    missing += _list_recorded_memberships(context, view)
     exceptions = [make_object_pattern(one.name) for one in missing]
     notes = [import_message("exclusive_tables")]
     collected = {name for one in all_facts for name in one.lines[HOST_TABLE]}
@@ -65,17 +67,29 @@ def _add_exclusive_table(context: ImportContext) -> list[str]:
 
 
 def _except_recorded_access(context: ImportContext) -> list[str]:
-    """Add an exception for each user, token and permission that a script has described, and that the import lacks."""
+    """Add an exception for all access that a script has described, and that the import lacks."""
     notes = [import_message("exclusive_offer")]
     if not (recorded := {name for one in context.nodes for name in one.lines["described-access"]}):
         return notes
     facts, data = context.nodes[0], context.data
     realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
-    missing = _list_undescribed_objects(facts, context.validate(data).view, realms)
-    if exceptions := {make_object_pattern(one.name) for one in missing if one.name in recorded}:
+    view = context.validate(data).view
+    missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.name in recorded]
+    missing += _list_recorded_memberships(context, view)
+    if exceptions := {make_object_pattern(one.name) for one in missing}:
         data["exclusive"] = {"except": sorted(exceptions)}
         notes.append(import_message("exclusive_recorded"))
     return notes
+
+
+def _list_recorded_memberships(context: ImportContext, view: View) -> Iterator[ClusterObject]:
+    """Yield the memberships that a script has described and the import lacks, which would be remaining access."""
+    recorded = {name for one in context.nodes for name in one.lines["described-access"]}
+    groups = {user.name: user.groups or () for user in view.description.user}
+    for group, members in _list_groups(context.nodes[0]):
+        for user in members:
+            if f"user/{escape_non_ascii(user)}/group/{group}" in recorded and group not in groups.get(user, ()):
+                yield ClusterObject(MEMBERSHIP, f"{group}:{user}")
 
 
 def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, RealmSource]) -> Iterator[ClusterObject]:
