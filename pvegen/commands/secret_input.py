@@ -11,6 +11,8 @@ from typing import NamedTuple
 import click
 
 from pvegen.commands.password import prompt_password
+from pvegen.commands.workflow.findings import format_findings
+from pvegen.commands.workflow.transcript import Transcript
 from pvegen.messages import errors
 from pvegen.node_output.secret_kinds import format_secret_command, get_secret_kind, list_secret_names
 from pvegen.remote import run_error, run_message
@@ -93,7 +95,7 @@ def _set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool
         log_in_to_nodes(nodes)
         if _has_terminal():
             _print_message("secrets_checking")
-        tasks = find_missing_secrets(nodes, advice)
+        tasks = find_missing_secrets(nodes, partial(_print_failed_check, advice=advice))
     output = choose_script_output(advice, verbose=verbose)
     skipped, failed = ask_for_secrets(tasks, output) if _has_terminal() else (tasks, [])
     if left := [task for task in tasks if task in skipped or task in failed]:
@@ -102,6 +104,14 @@ def _set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool
         return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
     _print_advice(advice, run_message("secrets_set" if tasks else "secrets_complete"))
     return 0
+
+
+def _print_failed_check(node: Node, tap: str, advice: Advice) -> None:
+    """Prints the failures of a script's check, and any output that is not TAP."""
+    transcript = Transcript()
+    print_node_output(node, "\n".join(filter(None, map(transcript.read_line, tap.splitlines()))), advice)
+    if findings := format_findings({node.name: transcript}, advice.convert):
+        print_wrapped(*findings, stream=sys.stderr)
 
 
 def ask_for_secrets(tasks: Sequence[SecretTask], output: ScriptOutput) -> tuple[list[SecretTask], list[SecretTask]]:
@@ -218,8 +228,8 @@ def _has_terminal() -> bool:
 
 
 def choose_script_output(advice: Advice, *, verbose: bool) -> ScriptOutput:
-    """Returns the output of `pvegen secret`: everything that the scripts print, as text on a terminal."""
-    options = [*(["--text"] if sys.stderr.isatty() else []), *([] if verbose else ["--quiet"])]
+    """Returns the output of `pvegen secret`: everything that the scripts print, as text."""
+    options = ["--text"] if verbose else ["--text", "--quiet"]
     return ScriptOutput(options, partial(print_node_output, advice=advice))
 
 

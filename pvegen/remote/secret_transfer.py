@@ -56,8 +56,11 @@ class ScriptOutput(NamedTuple):
     show: Callable[[Node, str], None]
 
 
-def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTask]:
-    """Run `check` on the nodes, and return the secrets that they ask for. Raises UserError if a check fails."""
+def find_missing_secrets(nodes: Sequence[Node], show_failure: Callable[[Node, str], None]) -> list[SecretTask]:
+    """Run `check` on the nodes, and return the secrets that they ask for.
+
+    If a check fails, it passes the TAP output to `show_failure`, and raises UserError.
+    """
     requested: dict[str, list[str]] = {}
 
     def check(node: Node) -> bool:
@@ -65,7 +68,7 @@ def find_missing_secrets(nodes: Sequence[Node], advice: Advice) -> list[SecretTa
         node.upload_script()
         result = node.run_with_uploads("check")
         if result.status not in (0, CHANGES_PENDING):
-            print_node_output(node, result.out + result.err, advice)
+            show_failure(node, result.out + result.err)
             raise run_error("failed_last", nodes=node.name, call="check", status=result.status)
         requested[node.name] = list_requested_secrets(result.out)
         return True

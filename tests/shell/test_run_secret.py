@@ -93,7 +93,7 @@ def test_a_password_is_the_first_line_of_the_input_and_is_set_on_the_first_node(
     done = workstation.run("secret", "storage/pbs", given=" Sя 'cret' $(x)\\ \r\nlogin: pve\n")
     assert (done.returncode, done.stdout) == (0, ""), done
     assert read_values(workstation) == {"pve1": " Sя 'cret' $(x)\\ \n".encode()}
-    assert workstation.list_calls()["pve1"] == ["secret storage/pbs --password-fd 0 --quiet"]
+    assert workstation.list_calls()["pve1"] == ["secret storage/pbs --password-fd 0 --text --quiet"]
 
 
 @pytest.mark.not_quick
@@ -268,3 +268,13 @@ def test_the_secret_command_lists_commands_that_work(workstation: MockSshWorksta
 def test_the_secret_command_refuses_wrong_arguments_unechoed(workstation: MockSshWorkstation, words: str) -> None:
     done = run_from_description(workstation, "secret", *words.split())
     assert done.returncode == 2 and "hunter2" not in done.stderr and not (workstation.folder / "log").exists()
+
+
+@pytest.mark.not_quick
+def test_a_failed_check_is_not_shown_as_tap(workstation: MockSshWorkstation) -> None:
+    folder = workstation.get_node_folder("pve1")
+    tap = "TAP version 14\n# Subtest: requirements\n    ok 1 - root\n    not ok 2 - the disk is full\n    1..2"
+    (folder / "behave").write_text(f"echo '{tap}'; exit 78\n")
+    done = workstation.run("secret")
+    assert done.returncode == 1 and "  pve1: the disk is full\n" in done.stderr
+    assert "ok " not in done.stderr and "TAP" not in done.stderr
