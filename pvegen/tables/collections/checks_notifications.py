@@ -10,6 +10,7 @@ from pvegen.describe.model.spelling import spell_key
 from pvegen.document.source import Path
 from pvegen.document.toml import format_toml_value
 from pvegen.pve.collections import list_described_objects
+from pvegen.tables.collections.checks_notification_limits import check_notification_limits
 
 # Severity and FieldMatcher in proxmox-notify.
 _SEVERITIES = ("info", "notice", "warning", "error", "unknown")
@@ -17,7 +18,8 @@ _FIELD = re.compile(r"(exact|regex):([A-Za-z0-9_][A-Za-z0-9._-]*)=(.*)")
 
 
 def check_notifications(context: CheckContext) -> None:
-    """Check each matcher, and the `mailto` of each backup job."""
+    """Check each target and matcher, and the `mailto` of each backup job."""
+    check_notification_limits(context)
     enabled = []
     for number, matcher in enumerate(list_described_objects(context.description, "notifications.matcher")):
         _check_severities(context, ("notifications", "matcher", number, "match-severity"), matcher)
