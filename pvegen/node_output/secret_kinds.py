@@ -56,7 +56,13 @@ def list_requested_secrets(output: str) -> list[str]:
 def _list_released_requests(output: str) -> list[str]:
     """The scripts of pvegen 0.5.0 and earlier have no marker, but their tasks suggest a command."""
     failures = (re.sub(r"\\([\\#])", r"\1", line) for line in re.findall(r"^ *not ok .*", output, re.MULTILINE))
-    return [shlex.split(found["name"])[0] for line in failures if (found := _COMMAND.search(line))]
+    return list(filter(None, map(find_suggested_secret, failures)))
+
+
+def find_suggested_secret(text: str) -> str | None:
+    """Return the NAME of the command `sh NODE.sh secret NAME` in a task, if it has one."""
+    found = _COMMAND.search(text)
+    return shlex.split(found["name"])[0] if found else None
 
 
 def format_secret_command(name: str, node: str) -> str:

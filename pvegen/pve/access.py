@@ -51,6 +51,7 @@ REALMS = {
 # The version that introduced `mode`. Earlier versions use `secure`: 1 for ldaps, 0 for ldap.
 MODE_SINCE = "6.2"
 TOKENS_SINCE = "6.2"
+SYNC_SINCE = "6.2"
 # Earlier versions silently fail to create users in a case-insensitive realm (lookup_username).
 CASE_SINCE = "8.4"
 

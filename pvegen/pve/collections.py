@@ -120,6 +120,11 @@ def get_secret_option(one: Collection, table: Any) -> str:
     return "" if key and getattr(table, key) is None else option
 
 
+def list_manual_secrets(one: Collection, table: Any) -> list[str]:
+    """Return the secrets of a webhook that has several, which the `secret` command cannot set."""
+    return _list_webhook_secrets(table) if one.ask.endswith(" named") and not get_secret_option(one, table) else []
+
+
 def _list_webhook_secrets(table: Any) -> list[str]:
     """Return the names of the secrets that a webhook's URL, headers and body refer to."""
     encoded = [table.body or "", *(header.partition("value=")[2] for header in table.header or ())]
@@ -127,7 +132,8 @@ def _list_webhook_secrets(table: Any) -> list[str]:
     for text in encoded:
         with suppress(ValueError):
             texts.append(b64decode(text).decode(errors="replace"))
-    return sorted({name for text in texts for name in re.findall(r"\{\{\s*secrets\.([\w.-]+?)\s*\}\}", text)})
+    pattern = r"\{\{~?\s*(?:(?:url-encode|escape|json)\s+)?secrets\.([\w.-]+?)\s*~?\}\}"
+    return sorted({name for text in texts for name in re.findall(pattern, text)})
 
 
 def format_object_location(one: Collection, table: Any, description: Any) -> str:

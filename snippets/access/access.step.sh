@@ -32,11 +32,18 @@ step_access() {
 {% for group in groups %}
     want_thing {{ "group/" ~ group.name }} {{ "pveum groupadd " ~ group.name }} {{ "pveum groupmod " ~ group.name }}{{ " " | sh if group.has }}{{ group.has }}
 {% endfor %}
+{% if realm_subjects %}
+    # A realm creates these. While one is missing, whatever needs it waits. The sync command is only shown, never run.
+{% endif %}
+{% for subject in realm_subjects %}
+    await_realm_subject {{ subject.name }}{% if subject.sync %} {{ subject.sync }}{% endif %}
+
+{% endfor %}
 {% if users | selectattr("is_external") | list %}
     # Records the users of realms in /etc/pve/pvegen-realm-users, and does not revert the changes of a sync or a login.
 {% endif %}
 {% for user in users %}
-    {{ ("want_realm_user" if user.is_external else "want_thing") | sh }} {{ "user/" ~ user.name }} {{ "pveum useradd " ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
+    {{ ("want_realm_user" if user.is_external or user.has_realm_group else "want_thing") | sh }} {{ "user/" ~ user.name }} {{ "pveum useradd " ~ user.name }} {{ "pveum usermod " ~ user.name }}{{ " " | sh if user.has }}{{ user.has }}
 {% endfor %}
 {% for user in users if user.secret %}
     want_secret {{ "user/" ~ user.name }}{{ " optional" | sh if user.secret == "optional" }}

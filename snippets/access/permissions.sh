@@ -14,8 +14,14 @@ want_rights() {
             point ok {{ m("rights.thing", who=v("$rights_who"), path=v("$rights_path")) }} \
                 {{ m("rights.wait", token=v("$rights_who")) }}
         fi
-        return 0
+        if is_word "token/$rights_who" "$described"; then plan_after_secret want_assigned_roles "$@"; fi
+    else
+        want_assigned_roles "$@"
     fi
+}
+
+# want_assigned_roles ROLE...: does the work of want_rights, for $rights_who on $rights_path.
+want_assigned_roles() {
     for rights_role in "$@"; do
         described="$described""acl/$rights_path:$rights_key:${rights_role%=*} "
         thing={{ m("rights.role", who=v("$rights_who"), role=v("${rights_role%=1}"), path=v("$rights_path")) }}

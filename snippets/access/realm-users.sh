@@ -11,7 +11,7 @@ want_realm_user() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     realm_type=$(print_managing_realm_type "${1##*@}")
     if [ -z "$realm_type" ]; then
-        want_thing "$@"
+        want_user_in_existing_groups "$@"
     elif [ "$realm_type" != openid ] && is_removed_user "$1"; then
         report_removed_user "${1#*/}"
     else
@@ -25,9 +25,27 @@ want_realm_user() {
             esac
             set -- "$@" "$user_word"
         done
-        want_thing "$@"
+        want_user_in_existing_groups "$@"
         if [ "$call" = apply ] && [ -n "$makes" ] && ! stays_older; then record_realm_user; fi
     fi
+}
+
+# want_user_in_existing_groups user/NAME CREATE CHANGE WORD...: like want_thing, without the groups that are missing.
+want_user_in_existing_groups() {
+    for user_option in "$@"; do
+        shift
+        case $user_option in groups=* | groups+=*)
+            listed_groups=${user_option#*=}, existing_groups=''
+            while [ -n "$listed_groups" ]; do
+                listed_group=${listed_groups%%,*} listed_groups=${listed_groups#*,}
+                is_word "group/$listed_group" "${missing_subjects:-}" || existing_groups=$existing_groups,$listed_group
+            done
+            user_option=${user_option%%=*}=${existing_groups#,}
+            ;;
+        esac
+        set -- "$@" "$user_option"
+    done
+    want_thing "$@"
 }
 
 # print_managing_realm_type REALM: prints the realm's type if it sets groups. One without a job can be synced manually.
@@ -43,7 +61,7 @@ is_removed_user() {
 
 # report_removed_user NAME: reports a manual task, and makes in_its_cluster leave out the user's tokens and permissions.
 report_removed_user() {
-    removed_users="${removed_users:-} $1" actual=''
+    missing_subjects="${missing_subjects:-} user/$1" actual=''
     set -- "$(decode_escapes "$1")"
     set -- "$1" "$(as_typed "$1")"
     leave_to_people {{ fault("user.removed", name=v("$1")) }} "$1" {{ m("user.removed_task", name=v("$1")) }} \

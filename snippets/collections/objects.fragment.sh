@@ -16,6 +16,8 @@
     {{ thing.function | sh }} {{ thing.after | join(" ") }} {{ thing.thing }} {{ thing.create }} \
 {% elif thing.secret %}
     want_secret_thing {{ thing.secret }} {{ thing.thing }} {{ thing.create }} \
+{% elif thing.manual_secrets %}
+    want_webhook_with_secrets {{ thing.manual_secrets | join(" ") }} {{ thing.thing }} {{ thing.create }} \
 {% else %}
     want_thing {{ thing.thing }} {{ thing.create }} \
 {% endif %}

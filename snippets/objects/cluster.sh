@@ -28,9 +28,9 @@ in_its_cluster() {
     if [ -n "${is_other_build:-}" ]; then return 1; fi
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
-    # A user whom a sync has removed can have no tokens or permissions.
-    for removed_user in ${removed_users:-}; do
-        case $1 in "user/$removed_user" | "token/$removed_user!"*) return 1 ;; esac
+    # A user or group that a realm has removed, or has yet to create, can have no tokens or permissions.
+    for missing_subject in ${missing_subjects:-}; do
+        case $1 in "$missing_subject" | "token/${missing_subject#user/}!"*) return 1 ;; esac
     done
     # The maker of Ceph may be a node that joins. Its check plans for the time after the join.
     if [ "$node" = "$maker" ] && { [ "$call" != apply ] || ! is_word join "$step_names"; }; then return 0; fi
@@ -88,6 +88,13 @@ change_thing() {
     differs {{ fault("thing.differs", thing=v("$thing"), command=v("$thing_fix"), not_in_id="thing") }} \
         "$thing" {{ m("unit.to_run", command=v("$thing_ran")) }} "$thing_lacks" run_in_cluster "$@"
     [ "$call" = apply ]
+}
+
+# plan_after_secret COMMAND...: adds the changes of a step's command to a plan, as those that wait for a secret.
+plan_after_secret() {
+    change_marks="$change_marks needs-secret"
+    conditionally "$@"
+    change_marks=${change_marks% needs-secret}
 }
 
 # describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change

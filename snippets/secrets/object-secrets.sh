@@ -3,15 +3,17 @@
 # CHAPTER object-secrets {{ digest }}
 
 # want_secret_thing OPTION[?] OBJECT CREATE CHANGE WORD...: like want_thing, for an object that takes a secret in this
-# option. Without "?" the secret is required, and the object is created only together with it.
+# option. Without "?" the secret is required, and the object is created or changed only once it has one.
 want_secret_thing() {
     secret_option=$1
     shift
     if [ "$phase-${secret:-}" = "want-$1" ]; then
         ask_secret
         give_thing_secret "$@"
-    elif [ "$phase$secret_option" = "want${secret_option%\?}" ] && ! value_of "$1" type; then
+    elif [ "$phase$secret_option" = "want${secret_option%\?}" ] &&
+        { ! value_of "$1" type || lacks_notification_secret "$secret_option" "$@"; }; then
         wait_for_secret "$1"
+        plan_after_secret want_thing "$@"
         return 0
     fi
     want_thing "$@"
@@ -25,6 +27,9 @@ give_thing_secret() {
     thing_change=$3
     thing_by=with_thing_secret
     thing_always=all
+    # An update drops each secret of a webhook that it does not name (update_endpoint in proxmox-notify).
+    thing_more=$(list_notification_secrets "$1" | grep -v -x -F -e "$secret_option" |
+        sed -n 's/^secret/--secret name/p')
     shift 3
     thing_is "$@"
     if make_thing; then
@@ -32,4 +37,5 @@ give_thing_secret() {
     fi
     thing_by=''
     thing_always=''
+    thing_more=''
 }

@@ -3,14 +3,26 @@
 # VE on standard input, because all users of a node can read command lines.
 # CHAPTER secrets {{ digest }}
 
-# wait_for_secret OBJECT: reports a missing secret, and the command that sets it.
+# wait_for_secret OBJECT [ADVICE]: reports a missing secret, and the command that sets it.
 wait_for_secret() {
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
-    thing=$1 actual=''
+    thing=$1 actual='' described="${described:-}$1 "
     secret_do=$(as_typed sh "$again" secret "$1")
     is_made_here || return 0
     request_secret "$1" {{ fault("secret.missing", thing=v("$1")) }} \
-        "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
+        "$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do${2:+$line_break$2}" false
+}
+
+# wait_for_password user/NAME: reports a missing password. The owner of a described token needs none, so check warns if
+# the user's last token has just left the description.
+wait_for_password() {
+    wait_for_secret "$1" {{ m("secret.no_login_do") }}
+    case ${described_objects:-} in *"token/${1#*/}!"*) return 0 ;; esac
+    case $call:${last_objects:-} in check:*"token/${1#*/}!"*)
+        set -- "$(decode_escapes "${1#*/}")"
+        note_warning {{ m("secret.last_token", name=v("$1")) }}
+        ;;
+    esac
 }
 
 # has_secret OBJECT: returns whether Proxmox VE has a secret for the object. Its value cannot be checked.
@@ -49,7 +61,7 @@ want_secret() {
     elif has_secret "$1"; then
         same {{ m("secret.there", thing=v("$1")) }}
     elif [ -z "${2:-}" ]; then
-        wait_for_secret "$1"
+        case $1 in user/*) wait_for_password "$1" ;; *) wait_for_secret "$1" ;; esac
     fi
 }
 
@@ -69,16 +81,18 @@ hand_over() {
 want_token() {
     token=token/$1!$2 token_of="$1 $2"
     shift 2
+    set -- "$token" "pveum user token add $token_of" "pveum user token modify $token_of" "$@"
     if [ "$phase" = want ] && ! value_of "$token" type; then
         if [ "${secret:-}" != "$token" ]; then
             wait_for_secret "$token"
+            plan_after_secret want_thing "$@"
             return 0
         fi
         stop_without_quorum
         need_place_for_token
         thing_by=show_token
     fi
-    want_thing "$token" "pveum user token add $token_of" "pveum user token modify $token_of" "$@"
+    want_thing "$@"
     token_by=${thing_by:-} thing_by=''
     if [ "$phase-${secret:-}" != "want-$token" ] || ! value_of "$token" type; then return 0; fi
     if is_token_delivered; then

@@ -16,6 +16,7 @@ want_secret_storage() {
     # A failed "pvesm add" may have left its password behind, which the next attempt would remove.
     elif [ "$phase" = want ] && ! { has_secret "storage/$2" && value_of "storage/$2" type; }; then
         wait_for_secret "storage/$2"
+        plan_after_secret want_storage "$@"
         return 0
     fi
     want_storage "$@"

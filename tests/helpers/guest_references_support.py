@@ -1,4 +1,4 @@
-"""Runs the steps that refer to guests on a folder that stands for /etc/pve. No command of Proxmox VE runs."""
+"""Runs the steps whose objects can wait, as for a guest, on a folder that stands for /etc/pve. No command of Proxmox VE runs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import NamedTuple
 from helpers import pve_values, workstation
 from helpers.awk_support import AWKS, get_awk_command
 
-STEPS = ("access", "backup", "ha", "replication")
+STEPS = ("access", "backup", "ha", "notifications", "replication")
 # The node is a quorate member. A guest runs if the folder has the file "running".
 _ENVIRONMENT = """
 line_break='

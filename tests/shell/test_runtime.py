@@ -98,6 +98,9 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     tables += '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "corp.example.org"\nserver1 = "10.0.0.5"\nsync_time = "04:00"\n'
     tables += '[[storage]]\nid = "disk"\ntype = "zfspool"\npool = "tank"\n[[pool]]\nname = "web"\nstorages = ["disk"]\n'
     tables += '[[storage]]\nid = "subvolumes"\ntype = "btrfs"\npath = "/srv/btrfs"\n'
+    tables += format_table("[[acl]]", path="/", groups=["ops-corp"], roles=["PVEAuditor"])
+    url = "https://chat/{{ secrets.room }}/{{ secrets.key }}"
+    tables += format_table("[[notifications.webhook]]", name="chat", method="post", url=url)
     sdn = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
     pools += format_pool_table("directory", "files", "d")

@@ -13,6 +13,9 @@ HEAD = 'format = 1\n[cluster]\nname = "lab"\ntarget = "pve-9"\ndomain = "example
 GUESTS = "".join(f'[[ha.resource]]\nsid = "vm:{number}"\n' for number in range(101, 105))
 JOB = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "02:00"\nkeep_last = 3\nmailto = "ops@example.org"\n'
 MATCHER = '[[notifications.matcher]]\nname = "failures"\n'
+WEBHOOK = '[[notifications.webhook]]\nname = "chat"\nmethod = "post"\nurl = '
+REALM = '[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\nserver1 = "dc"\n'
+PERMISSION = '[[acl]]\npath = "/"\nusers = ["olga@corp"]\nroles = ["PVEAuditor"]\n'
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve2"]\n'
 FAST = '[[ceph.pool]]\nname = "fast"\ndevice_class = "ssd"\n'
 MANAGER_POOL = '[[ceph.pool]]\nname = ".mgr"\ndevice_class = "hdd"\n'
@@ -67,6 +70,20 @@ def test_conflicting_ha_rules_are_an_error_unless_one_is_disabled(rules: list[st
         (MATCHER + 'match_field = ["exact:type=vzdump", "exact:type=fencing"]', ["PVE942"]),
         (MATCHER + 'match_field = ["exact:type=vzdump", "exact:hostname=pve1", "regex:type=v.*"]', []),
         (MATCHER + 'match_field = ["type=vzdump"]', ["PVE693"]),
+        (MATCHER.replace("failures", "n" * 32) + f'comment = "{"x" * 128}"', []),
+        (MATCHER.replace("failures", "n" * 33) + f'comment = "{"x" * 129}"', ["PVE696", "PVE696"]),
+        (f'[[notifications.sendmail]]\nname = "out"\nmailto = ["{"a" * 53}@example.org"]', ["PVE696"]),
+        (WEBHOOK + '"https://my--chat.example.org:8443/?key={{ secrets.key }}"', []),
+        (WEBHOOK + '"http://[fd00::1]:80"\nheader = ["value=YQ==,name=A"]', []),
+        (WEBHOOK + '"{{ secrets.url }}"', ["PVE697"]),
+        (WEBHOOK + '"https://chat?key=1"', ["PVE697"]),
+        (WEBHOOK + '"https://chat:65536/"', ["PVE697"]),
+        (WEBHOOK + '"https://chat/"\nheader = ["Accept:text"]', ["PVE698"]),
+        (MATCHER + 'match_calendar = ["Mon..wed,friday 08:05 - 17", "0-23:59"]', []),
+        (MATCHER + 'match_calendar = ["22-6"]', ["PVE699"]),
+        (MATCHER + 'match_calendar = ["sat 0-24"]', ["PVE699"]),
+        (PERMISSION, ["PVE951"]),
+        (REALM + PERMISSION, []),
         (JOB, []),
         (JOB + MATCHER, ["PVE944"]),
         (JOB + MATCHER + "disable = true", []),

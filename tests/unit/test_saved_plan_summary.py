@@ -15,7 +15,7 @@ from pvegen.messages.errors import run_with_error_handling
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.parser import Change, parse_plan
 from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
-from pvegen.node_output.plans.summary import PlanSummary, assess_risk, summarize_plans
+from pvegen.node_output.plans.summary import PlanSummary, assess_risk, separate_prompted_secrets, summarize_plans
 from pvegen.node_output.receipts.summary import Build
 from pvegen.shell.steps import load_step_metadata
 
@@ -187,3 +187,15 @@ def test_the_legend_appears_only_if_a_line_is_hidden() -> None:
         changes = (f"{USER}\n-a=(hidden)", UNIT)
         needed, plain = (format_plans(summarize(build_plan("pve1", one))).replace("\\", "") for one in changes)
         assert plan_message("legend_hidden") in needed and plan_message("legend_hidden") not in plain
+
+
+def test_a_secret_that_apply_will_ask_for_is_no_manual_action() -> None:
+    tasks = [
+        "access: run sh pve1.sh secret 'token/a@pve!ci'",
+        "access: run sh pve1.sh secret realm/corp",
+        "kernel: reboot",
+    ]
+    plan = parse_plan("pve1.plan", build_plan("pve1", header="".join(f"manual {task}\n" for task in tasks)))
+    summary = separate_prompted_secrets(summarize_plans([plan], None), offered={"realm/corp"})
+    assert [action.text for action in summary.manual_actions] == tasks[1:]
+    assert f"{plan_message('prompted_secrets')}:\n  pve1: token/a@pve!ci\n" in format_plans_as_text(summary)

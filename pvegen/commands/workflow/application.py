@@ -98,7 +98,7 @@ class Application:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
         folder = self._approval.plan_folder
         plans = load_reviewed_plans(self._deployment, folder) if folder else self._plan().plans
-        print_summary(self._deployment, plans)
+        self._print_summary(plans)
         self._confirm(plans)
         receipts = self._apply(plans)
         for _ in range(_MAX_ROUNDS - 1):
@@ -115,7 +115,7 @@ class Application:
                 if folder:
                     break
                 print_wrapped("", workflow_message("further_changes"))
-                print_summary(self._deployment, plans)
+                self._print_summary(plans)
                 self._confirm(plans)
             receipts = _merge_receipts(receipts, self._apply(plans))
         return receipts
@@ -138,6 +138,9 @@ class Application:
             print_wrapped(workflow_message("addresses_first"), "")
         elif steps := planned.deliver_manual_change(change):
             raise _Stop(print_manual_steps(self._deployment, steps))
+
+    def _print_summary(self, plans: Mapping[str, SavedPlan]) -> None:
+        print_summary(self._deployment, plans, {name for name, _ in self._offered_secrets} if can_ask() else None)
 
     def _confirm(self, plans: Mapping[str, SavedPlan]) -> None:
         """Ask whether to apply the plans, unless they are approved or empty. Raises _Stop if the user declines."""

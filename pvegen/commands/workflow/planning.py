@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from pvegen.commands.workflow import workflow_message
@@ -12,7 +12,7 @@ from pvegen.commands.workflow.manual_steps import find_blocking_change
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.reports import format_plans_as_text
-from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.plans.summary import separate_prompted_secrets, summarize_plans
 from pvegen.pull.plans import hide_dropped_names
 from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
@@ -51,14 +51,18 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
     return Outcome(workflow_message(key, step=step, nodes=", ".join(deployment.names)), 0)
 
 
-def print_summary(deployment: Deployment, plans: Mapping[str, SavedPlan]) -> None:
-    """Print all planned changes, each one once."""
+def print_summary(
+    deployment: Deployment, plans: Mapping[str, SavedPlan], offered_secrets: Collection[str] | None = None
+) -> None:
+    """Print all planned changes, each one once. With `offered_secrets`, the command will ask for all other secrets."""
     request = deployment.request
     shown = [_add_hidden_lines(deployment, plan) if request.show_hidden else plan for plan in plans.values()]
     attribution = deployment.get_attribution(plans)
     shown = [hide_dropped_names(plan, attribution.is_no_leftover) for plan in shown]
     summary = summarize_plans(shown, deployment.build)
     summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in deployment.names])
+    if offered_secrets is not None:
+        summary = separate_prompted_secrets(summary, offered_secrets)
     verbose = request.verbose or request.show_hidden
     print(
         format_plans_as_text(summary, deployment.advice.convert, has_table=request.verbose, verbose=verbose), flush=True

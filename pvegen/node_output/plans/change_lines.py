@@ -27,7 +27,7 @@ CALLS = (
 """The script's functions that a plan names in place of a command. Each has a message call_NAME."""
 _COMMAND_WORDS = ("run", "may-run", "call")
 _EXPLAINED_WORDS = ("disk", "grants", "member", "with")
-_EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access", "stops-guest")
+_EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access", "stops-guest", "needs-secret")
 # These details are shown together with the commands.
 _HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
 _ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")
@@ -55,7 +55,8 @@ def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
         commands = [Line(COMMAND, _format_action(change, has_diff=bool(diff)))]
     if is_file_removal(change) and not verbose:
         diff = []
-    marks = tuple(map(_explain_mark, change.marks))
+    implied = "conditional" if "needs-secret" in change.marks else None
+    marks = tuple(_explain_mark(mark) for mark in change.marks if mark != implied)
     shows_state = verbose or not list_values(change, "run")
     others = ", ".join(list_values(change, "down"))
     return (

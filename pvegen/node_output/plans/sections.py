@@ -49,9 +49,10 @@ def _make_step_section(step: str, plans: list[SavedPlan], *, verbose: bool) -> S
 
 
 def list_text_sections(summary: PlanSummary, *, verbose: bool) -> list[tuple[str, list[SharedText]]]:
-    """Return the notes and the manual actions, each with its heading."""
+    """Return the notes, the secrets and the manual actions, each with its heading."""
     sections = {
         "notes": summary.notes if verbose else _shorten_notes(summary),
+        "prompted_secrets": list(summary.prompted_secrets),
         "manual_actions": _merge_shared_secrets(summary.manual_actions),
     }
     return [(plan_message(key), texts) for key, texts in sections.items() if texts]

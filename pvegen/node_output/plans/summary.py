@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 
 from pvegen.node_output.plans import plan_error, plan_message
 from pvegen.node_output.plans.parser import Change, SavedPlan
 from pvegen.node_output.receipts.summary import Build
+from pvegen.node_output.secret_kinds import find_suggested_secret
 from pvegen.pve.host_paths import get_validating_program
 from pvegen.shell.steps import load_step_metadata
 
@@ -60,6 +61,7 @@ class PlanSummary(NamedTuple):
     - `changes`: the riskiest come first.
     - `outdated_nodes`: nodes whose plan was made by a script other than the currently built one.
     - `missing_nodes`: nodes that have a built script but no plan.
+    - `prompted_secrets`: the names of the secrets that the running command will ask for.
     """
 
     cluster: str
@@ -69,6 +71,7 @@ class PlanSummary(NamedTuple):
     notes: list[SharedText]
     outdated_nodes: list[str]
     missing_nodes: list[str]
+    prompted_secrets: Sequence[SharedText] = ()
 
 
 def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSummary:
@@ -95,6 +98,17 @@ def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSumm
         [plan.node for plan in ordered if build and build.digests.get(plan.node) != plan.script],
         [node for node in built_nodes if node not in by_node],
     )
+
+
+def separate_prompted_secrets(summary: PlanSummary, offered: Collection[str]) -> PlanSummary:
+    """Move the missing secrets out of the manual actions, apart from those that have already been asked for."""
+    manual, prompted = [], []
+    for action in summary.manual_actions:
+        if (name := find_suggested_secret(action.text)) and name not in offered:
+            prompted += [(node, name) for node in action.nodes]
+        else:
+            manual.append(action)
+    return summary._replace(manual_actions=manual, prompted_secrets=group_nodes_by_text(prompted))
 
 
 def list_plan_mismatch_warnings(summary: PlanSummary) -> Iterator[str]:

@@ -11,6 +11,7 @@ from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import access as known
 from pvegen.pve.versions import get_version_range, parse_version
 from pvegen.tables.access.model import Acl, Pool, Realm, User
+from pvegen.tables.access.realm_subjects import find_creating_realm
 from pvegen.tables.disks.derivation import find_pool_storages
 
 
@@ -50,7 +51,15 @@ def warn_about_undescribed_names(
     for number, name in enumerate(names):
         here = (*path, number)
         if name not in described and context.is_valid(here):
-            context.report_undescribed_object(here, table, name)
+            _report_undescribed_name(context, here, table, name)
+
+
+def _report_undescribed_name(context: CheckContext, path: Path, table: str, name: str) -> None:
+    """A user or group that a realm creates need not exist beforehand, because the scripts wait for it."""
+    if table in ("user", "group") and find_creating_realm(context.description, table, name):
+        context.report_if_removed(path, table, name)
+    else:
+        context.report_undescribed_object(path, table, name)
 
 
 def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
@@ -186,7 +195,7 @@ def _check_api_tokens(context: CheckContext) -> None:
         if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
         if token.user not in users:
-            context.report_undescribed_object((*here, "user"), "user", token.user)
+            _report_undescribed_name(context, (*here, "user"), "user", token.user)
         name = f"{token.user}!{token.name}"
         own = [acl for acl in acls if name in acl.tokens]
         if token.privsep is not False and not own:
@@ -258,11 +267,8 @@ def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
             context.report("permission_for_root", (*here, key, number), value=name)
     description = context.description
     groups = {group.name for group in description.group}
-    # A directory sync names its groups NAME-REALM.
-    synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
-    warn_about_undescribed_names(
-        context, (*here, "groups"), acl.groups, groups | {g for g in acl.groups if g.endswith(synced)}, "group"
-    )
+    groups |= {name for name in acl.groups if find_creating_realm(description, "group", name)}
+    warn_about_undescribed_names(context, (*here, "groups"), acl.groups, groups, "group")
     warn_about_undescribed_names(
         context, (*here, "users"), acl.users, {user.name for user in description.user} | {"root@pam"}, "user"
     )

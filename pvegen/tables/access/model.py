@@ -135,6 +135,8 @@ class Realm(Table):
     groups_overwrite: bool | None
     sync_attributes: tuple[str, ...] | None
     sync_defaults_remove_vanished: tuple[str, ...] | None
+    sync_defaults_scope: str | None
+    sync_enable_new: bool | None
 
     @property
     def is_synced(self) -> bool:
@@ -189,7 +191,7 @@ class User(Table):
     groups: tuple[str, ...] | None = declare_optional_key(
         ListOf(own.GROUP_NAME),
         "All groups that the user is in, apart from those that the user's "
-        "[realm manages](../../users.md#users-of-a-directory).",
+        "[realm manages](../../ldap.md#what-a-sync-changes).",
         '["admins"]',
         "`group:`",
     )

@@ -14,6 +14,7 @@ from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.script import Step
 from pvegen.tables.access.model import Acl, Realm, User
+from pvegen.tables.access.realm_subjects import find_creating_realm, plan_realm_subjects
 from pvegen.targets import Target
 
 TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
@@ -36,6 +37,7 @@ def list_access_secrets(view: View, _: NodeView) -> Iterator[str]:
 def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
     """Return the template values for the script step that sets up realms, roles, groups, users, tokens and ACLs."""
     description = view.description
+    realm_subjects = plan_realm_subjects(description, target)
     return {
         "maker": view.nodes[0].name,
         "needs": list(_list_version_requirements(view, target)),
@@ -47,11 +49,13 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "roles": [{"name": one.name, "has": [f"privs={','.join(sorted(one.privileges))}"]} for one in description.role],
         "groups": [{"name": one.name, "has": _list_pve_options(one)} for one in description.group],
         "undescribed_groups": _list_undescribed_groups(view),
+        "realm_subjects": [{"name": name, "sync": command} for name, command in realm_subjects.items()],
         "users": [
             {
                 "name": escape_non_ascii(one.name),
                 "has": _list_user_options(view, one),
                 "is_external": _is_external(one),
+                "has_realm_group": any(f"group/{group}" in realm_subjects for group in one.groups or ()),
                 "secret": get_password_requirement(view, one),
             }
             for one in description.user
@@ -73,10 +77,9 @@ def _list_undescribed_groups(view: View) -> list[dict[str, str]]:
     """Return each group that must already exist, with one of its users."""
     description = view.description
     described = {group.name for group in description.group}
-    # A realm creates its groups NAME-REALM later, so they must not keep the script from creating the realm.
-    synced = tuple(f"-{realm.name}" for realm in description.realm if realm.type in ("ad", "ldap", "openid"))
     users = {group: user.name for user in reversed(description.user) for group in user.groups or ()}
-    missing = sorted(group for group in users.keys() - described if not group.endswith(synced))
+    # A realm creates its groups later, so they must not keep the script from creating the realm.
+    missing = sorted(name for name in users.keys() - described if not find_creating_realm(description, "group", name))
     return [{"user": escape_non_ascii(users[group]), "group": group} for group in missing]
 
 

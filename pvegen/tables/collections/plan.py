@@ -16,6 +16,7 @@ from pvegen.pve.collections import (
     get_secret_option,
     get_section_type,
     list_described_objects,
+    list_manual_secrets,
     list_object_kinds_with_prefix,
     load_cluster_object_kinds,
 )
@@ -113,6 +114,7 @@ def _build_cluster_object_arguments(one: Collection, table: Any, view: View, tar
     return {
         "thing": format_object_location(one, table, description),
         "secret": get_secret_option(one, table),
+        "manual_secrets": list_manual_secrets(one, table),
         "function": _GUEST_FUNCTIONS.get(one.name, "want_after"),
         "after": list(dict.fromkeys(_list_dependencies(one, table, view))),
         "create": change if name in one.built_in else create,

@@ -90,7 +90,7 @@ def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve
                 die(f"400 Parameter verification failed.\n{key}: unexpected property '{key}'\n")
         for key in one.get("hidden", []):
             if key in found:
-                command.store(one["hidden_in"].replace("ID", name), f"{kind}: {name}\n\t{key} {found.pop(key)[0]}\n")
+                _store_secret(one, name, kind, key, found.pop(key))
         low, high = (version(text) for text in one.get("whole", ["99", "0"]))
         if low <= pve <= (*high, 99):
             before = {"": before[""]}
@@ -100,6 +100,15 @@ def _change(one: dict[str, Any], call: str, name: str | None, found: Values, pve
             _check_references(one, objects[name])
         _connect(one, objects[name])
         command.store(one["file"], "".join(_format_file(one, objects)))
+
+
+def _store_secret(one: dict[str, Any], name: str, kind: str, key: str, values: list[str]) -> None:
+    """Replaces an object's secrets. A webhook's name=NAME without a value keeps it (update_endpoint in proxmox-notify)."""
+    private = one | {"file": one["hidden_in"].replace("ID", name)}
+    objects = dict(_read(private))
+    kept = {old.partition(",")[0]: old for old in objects.get(name, {}).get("secret", [])}
+    objects[name] = {"": [kind], key: [kept.get(value, value) for value in values]}
+    command.store(private["file"], "".join(_format_file(private, objects)))
 
 
 def _delete(one: dict[str, Any], name: str, options: dict[str, str]) -> None:
