@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import shlex
 import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -25,13 +23,8 @@ DEFAULT_CLUSTER = Path(__file__).with_name("cluster.toml")
 @pytest.fixture
 def page_workstation(tmp_path: Path) -> PageWorkstation:
     """Returns a workstation with the checkout's targets and examples, a description, an SSH key and `pvegen`."""
-    tools = tmp_path / "bin"
-    tools.mkdir()
-    command = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {shlex.quote(sys.executable)} -P -m pvegen "$@"'
-    (tools / "pvegen").write_text(f"#!/bin/sh\n{command}\n", "utf-8")
-    (tools / "pvegen").chmod(0o755)
     made = PageWorkstation(tmp_path)
-    made.env["PATH"] = f"{tools}:{made.env['PATH']}"
+    made.install_pvegen()
     shutil.copytree(ROOT / "pvegen" / "targets", made.folder / "pvegen" / "targets")
     shutil.copytree(ROOT / "examples", made.folder / "examples")
     made.put("cluster.toml", DEFAULT_CLUSTER.read_bytes())

@@ -7,6 +7,7 @@ import os
 import re
 import shlex
 import subprocess
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Protocol
@@ -14,6 +15,7 @@ from typing import Protocol
 from helpers.terminal import Terminal
 from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, get_node_address
+from scripts.support import ROOT
 
 from .blocks import Command, Event, cut, mask_values, normalize_page, parse_events
 from .picture import strip_colours
@@ -22,7 +24,7 @@ from .picture import strip_colours
 _WAITS = re.compile(r"^  \.\.\. .*\n(?: {24}.*\n)*", re.MULTILINE)
 # A question of `pvegen apply`, and the answer on the page. Passwords are not shown.
 _QUESTION = re.compile(r"(Type yes|Password or key of \S+|Type it again|File with the content of \S+):(?: (.+))?$")
-_PASSWORD = "correct-horse"
+PASSWORD = "correct-horse"
 _SHELL = """\
 [ ! -e {state} ] || . {state}
 ( exit {status} )
@@ -72,6 +74,15 @@ class PageWorkstation:
             **(env or {}),
         }  # fmt: skip
 
+    def install_pvegen(self) -> None:
+        """Provides the command `pvegen` of this checkout."""
+        program = self.folder.with_name("bin") / "pvegen"
+        program.parent.mkdir()
+        command = f'PYTHONPATH={shlex.quote(str(ROOT))} exec {shlex.quote(sys.executable)} -P -m pvegen "$@"'
+        program.write_text(f"#!/bin/sh\n{command}\n", "utf-8")
+        program.chmod(0o755)
+        self.env["PATH"] = f"{program.parent}:{self.env['PATH']}"
+
     def run(self, script: str) -> tuple[int, str]:
         done = subprocess.run(
             [*self._enter_network, "sh", "-c", script], cwd=self.folder, env=self.env, stdin=subprocess.DEVNULL,
@@ -83,7 +94,7 @@ class PageWorkstation:
         """Runs a script on a terminal. It gets the answers to the questions in the lines SHOWN."""
         with Terminal([*self._enter_network, "sh", "-c", script], self.folder, self.env, timeout=600) as terminal:
             for question in filter(None, map(_QUESTION.search, shown)):
-                terminal.answer(re.escape(f"{question[1]}: "), f"{question[2] or _PASSWORD}\n")
+                terminal.answer(re.escape(f"{question[1]}: "), f"{question[2] or PASSWORD}\n")
             return terminal.finish(), "\n".join(terminal.lines)
 
     def connect(self) -> None:

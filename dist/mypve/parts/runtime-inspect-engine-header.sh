@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 20b9e81d3907ac439e0514434287ccd80e012761f91715188b23339927a888a4
+# RUNTIME 0.8.0 etcnet e5ec3a1f4a5fe281afe7c1008e9e3bfad5b15751d8ba5665100d9351830d15a9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,6 +1,6 @@
 # --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
-# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens and
-# permissions that were described and still exist
+# so only the nodes know them: the first node has its last script, and the cluster has a record of all users, tokens,
+# memberships and permissions that were described and still exist
 
 access_record=/etc/pve/pvegen-described
 
@@ -43,13 +43,14 @@ function name_holder(holder) {
 awk_dropped_objects='
 # --- objects/dropped.awk
 # Judges the objects that earlier scripts have described. For each, it prints those of these lines that apply:
-#   record NAME   a user, token or permission that a later script must know
+#   record NAME   a user, token, membership or permission that a later script must know
 #   access NAME   it is no longer described, and still gives access
 #   stays NAME    any other object that the last script has described, that this one does not, and that stays
 #
 # The input:
 #   described NAME, described all PREFIX, described except PATTERN    this script'\''s lines of set_described_objects
 #   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
+#   applied NAME                a line of the record of the users of realms
 #   planned NAME                the plan removes this object
 #   TYPE:FIELD:...              an entry of user.cfg
 #   FILE ID TYPE [KEY VALUE]    a section of a file in /etc/pve
@@ -62,6 +63,7 @@ $1 == "described" && $2 == "except" { Patterns[++PatternCount] = $3 }
 $1 == "described" && NF == 2 { IsDescribed[$2] = 1 }
 $1 == "last" { IsLast[$2] = 1 }
 $1 ~ /^(described|last|recorded)$/ && NF == 2 && !($2 in IsListed) { IsListed[$2] = 1; Names[++NameCount] = $2 }
+$1 == "applied" { IsApplied[$2] = 1 }
 $1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
 $1 ~ /^[a-z]+:/ { read_entry($0) }
 $1 == "storage.cfg" { Exists["storage/" $2] = 1 }
@@ -69,6 +71,7 @@ $1 == "domains.cfg" { Exists["realm/" $2] = 1 }
 $1 == "jobs.cfg" { Exists["job/" $2] = HasNamedJobs = 1 }
 $1 ~ /^(replication|ha\/[a-z]+)[.]cfg$/ { Exists[$1 "/" $2] = 1 }
 $1 == "domains.cfg" && $4 == "sync-defaults-options" { IsSynced[$2] = 1 }
+$1 == "domains.cfg" && ($3 ~ /^(ad|ldap)$/ || $4 == "groups-claim") { SetsGroups[$2] = 1 }
 $1 == "jobs.cfg" && $3 == "realm-sync" && $4 == "realm" { IsSynced[$5] = 1 }
 $0 == "complete" { IsComplete = 1 }
 
@@ -86,33 +89,52 @@ function read_entry(line,    field, name, items, count, i) {
     count = split(field[1] == "group" ? field[3] : field[1] == "acl" ? field[4] : "", items, /[,; ]+/)
     for (i = 1; i <= count; i++) {
         if (field[1] == "group") Exists["user/" items[i] "/" name] = 1
-        else add_permissions("acl/" field[3] ":" items[i], field[5])
+        else add_permissions(field[3], items[i], field[5])
     }
 }
 
-function add_permissions(start, role_list,    roles, i) {
-    for (i = split(role_list, roles, /[,; ]+/); i > 0; i--) Exists[start ":" roles[i]] = 1
+function add_permissions(path, holder, role_list,    roles, name, i) {
+    for (i = split(role_list, roles, /[,; ]+/); i > 0; i--) {
+        name = "acl/" path ":" holder ":" roles[i]
+        Exists[name] = 1
+        if (roles[i] != "NoAccess" && !(IsChecking && name in IsPlanned)) HasRole[name_holder(holder)] = 1
+    }
 }
 
 function has_expired(time) {
     return time + 0 > 0 && time + 0 < Now + 0
 }
 
-# A user name contains no "/", so a longer name is that of a membership.
 function is_access_object(name) {
-    return name ~ /^(token|acl)\// || name ~ /^user\/[^\/]*$/
+    return name ~ /^(user|token|acl)\//
 }
 
-# Returns the user of a token, the holder of a permission, or "".
+# Returns the group of a membership, "user/USER/group/GROUP", or else "". A user name contains no "/".
+function get_group(name) {
+    return sub(/^user\/[^\/]*\//, "", name) ? name : ""
+}
+
+# Returns the name that plans and exceptions use.
+function get_plan_name(name) {
+    return get_group(name) == "" ? name : "member/" substr(get_group(name), 7) ":" substr(get_owner(name), 6)
+}
+
+function get_realm(user) {
+    sub(/.*@/, "", user)
+    return user
+}
+
+# Returns the user of a token or membership, the holder of a permission, or "".
 function get_owner(name,    parts) {
+    if (get_group(name) != "") return substr(name, 1, length(name) - length(get_group(name)) - 1)
     if (name ~ /^token\// && match(name, /![^!]*$/)) return "user/" substr(name, 7, RSTART - 7)
     return name ~ /^acl\// && split(name, parts, ":") == 3 ? name_holder(parts[2]) : ""
 }
 
 function is_excepted(name,    i) {
     if (name == "") return 0
-    for (i = 1; i <= PatternCount; i++) if (matches_pattern(name, Patterns[i])) return 1
-    return is_excepted(get_owner(name))
+    for (i = 1; i <= PatternCount; i++) if (matches_pattern(get_plan_name(name), Patterns[i])) return 1
+    return is_excepted(get_owner(name)) || is_excepted(get_group(name))
 }
 
 # Before Proxmox VE 7.1, a backup job is in another file. The files of all further kinds are not read.
@@ -122,9 +144,21 @@ function is_gone(name) {
     return name ~ /^(user|token|acl|group|role|pool|storage|realm)\// || name ~ /^job\// && HasNamedJobs
 }
 
-function is_replaced(name,    prefix) {
-    for (prefix in IsReplaced) if (starts_with(name, prefix)) return 1
+function has_prefix(name, prefixes,    prefix) {
+    for (prefix in prefixes) if (starts_with(name, prefix)) return 1
     return 0
+}
+
+function is_removed_by_apply(name) {
+    return get_plan_name(name) in IsPlanned || get_group(name) in IsPlanned || has_prefix(name, IsReplaced)
+}
+
+# A membership in a group of the user'\''s realm comes from a sync or a login, unless the description has added it and
+# apply has yet to remove it. A user who leaves the description leaves all of these memberships to the realm.
+function is_set_by_realm(membership,    user) {
+    user = get_owner(membership)
+    if (!(get_realm(user) in SetsGroups) || !ends_with(membership, "-" get_realm(user))) return 0
+    return !(membership in IsApplied && user in IsDescribed)
 }
 
 # Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.
@@ -138,15 +172,14 @@ function can_log_in(name,    members, i) {
 }
 
 # root@pam has all privileges anyway, and a token without privilege separation has those of its user.
-function gives_access(name,    holder, realm) {
+function gives_access(name,    holder) {
+    holder = get_owner(name)
+    if (get_group(name) != "") return get_group(name) in HasRole && can_log_in(holder) && !is_set_by_realm(name)
     if (name ~ /^acl\//) {
-        holder = get_owner(name)
         if (name ~ /:NoAccess$/ || holder == "user/root@pam") return 0
         return can_log_in(holder) && (holder !~ /^token\// || HasOwnPermissions[holder])
     }
-    realm = name
-    sub(/.*@/, "", realm)
-    return can_log_in(name) && !(name ~ /^user\// && realm in IsSynced)
+    return can_log_in(name) && !(name ~ /^user\// && get_realm(name) in IsSynced)
 }
 
 function is_remaining_access(name) {
@@ -154,7 +187,7 @@ function is_remaining_access(name) {
     return gives_access(name)
 }
 
-# A user or token stands for its tokens and permissions, because they go with it.
+# A user or token stands for its tokens, memberships and permissions, because they go with it.
 function goes_with_owner(name,    owner) {
     owner = get_owner(name)
     return owner != "" && (owner in IsPlanned || is_remaining_access(owner) || goes_with_owner(owner))
@@ -167,15 +200,15 @@ function judge(name) {
     }
     if (is_gone(name)) return
     if (is_excepted(name)) {
-        IsReplaced[name "/"] = 1
+        IsCovered[name "/"] = 1
         return
     }
     if (is_access_object(name)) print "record", name
-    if (goes_with_owner(name) || IsChecking && (name in IsPlanned || is_replaced(name))) return
-    if (is_remaining_access(name)) print "access", name
-    else if (name in IsLast && !(name in IsPlanned) && !is_replaced(name)) print "stays", name
+    if (goes_with_owner(name) || IsChecking && is_removed_by_apply(name)) return
+    if (is_remaining_access(name)) print "access", get_plan_name(name)
+    else if (name in IsLast && !is_removed_by_apply(name) && !has_prefix(name, IsCovered)) print "stays", name
     # An object stands for its parts, such as the rules of a firewall group, or the groups of a user. They follow it.
-    if (name !~ /^(acl|pool)\//) IsReplaced[name "/"] = 1
+    if (name !~ /^(acl|pool)\//) IsCovered[name "/"] = 1
 }
 
 END { for (Number = 1; Number <= NameCount; Number++) judge(Names[Number]) }
@@ -205,6 +238,7 @@ judge_dropped_objects() {
         printf '%s\n' "$described_objects" | sed 's/^/described /'
         printf '%s\n' "$last_objects" | sed 's/^/last /'
         sed 's/^/recorded /' "$(existing "$access_record")" "$(existing "$state_dir/described")"
+        read_realm_user_record | sed 's/^/applied /'
         printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
         if list_present_objects; then echo complete; fi
     } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" \

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b033e3430233e1c077b5e13ffc94832b874adf5f10056277ddcf14a76b83cd8d'
+digest='713bde8126b02f282494c96458d3fd55d54cd82fa10b22991b63bf5878d714a7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

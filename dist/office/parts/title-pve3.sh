@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f8315bac2388fad898008af5d25dca19f57bea7dcb9d0be0fd0caa6d627edbc6'
+digest='1eac96e8a2820e8b508e728ee930f8026f9e717ab6d13620ce56e324f019aa9c'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
