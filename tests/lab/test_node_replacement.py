@@ -47,7 +47,7 @@ def wait_for_lost_quorum(nodes: Lab, name: str) -> None:
 def follow_change(nodes: Lab, survivor: str, output: str) -> None:
     """Types the commands that change.sh prints, on the nodes that it names, until no step is due."""
     while due := re.search(r"DUE +\d+ +(\S+) +(.*)", output):
-        commands = re.findall(r"(?m)(?:On (\w+): |: |^  )(sh \S+ \d.*|(?:mkdir|mv|qm|systemctl) .*)", output)
+        commands = re.findall(r"(?m)(?:On (\w+): |: +|^  )(sh \S+ \d.*|(?:mkdir|mv|qm|systemctl) .*)", output)
         for name, command in commands:
             if "powered off" in due[2] and not name:
                 nodes[due[1]].run(command)

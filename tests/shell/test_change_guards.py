@@ -91,3 +91,13 @@ def test_an_ha_guest_with_a_raw_disk_is_ignored_by_ha_and_then_saved(tmp_path: P
     ignore, move = pve.call("pve1", "5")[1].splitlines()[2:]
     assert ignore.startswith("  ha-manager set vm:100 --state ignored ") and ignore.endswith("--state stopped")
     assert f"100.conf {pve.pve}/nodes/pve2-saved/qemu-server/ " in move
+
+
+@pytest.mark.not_quick
+def test_a_new_machine_at_the_address_of_a_removed_node_is_not_told_to_power_off(tmp_path: Path) -> None:
+    old = describe_cluster(1, 2, 3)
+    pve = create_mock_cluster(tmp_path, old, old.replace('"pve2"', '"atlas"'))
+    pve.set_offline("pve2")
+    assert pve.call("pve1", REMOVE_NODE)[0] == 0
+    (tmp_path / "answers").write_text("10.0.0.2\n")
+    assert pve.get_due_step() == "5 pve1"

@@ -71,3 +71,11 @@ def test_the_saved_guest_of_another_node_is_left_to_that_node(functions: str, tm
     output = verify(functions, tmp_path, "pve1")
     assert "let pve2 join" in output and "mv " not in output
     assert "not ok" not in verify(functions, tmp_path, "pve1", "pve2")
+
+
+def test_the_console_does_not_break_the_command(functions: str, tmp_path: Path) -> None:
+    write_files(tmp_path, {"pve/nodes/old/qemu-server/100.conf": GUEST})
+    output = verify(
+        functions, tmp_path, code="report_orphaned_guests | { text=all again=pve1.sh; convert_tap_to_text; }"
+    )
+    assert "\nmv -n /etc/pve/nodes/old/qemu-server/100.conf /etc/pve/nodes/pve1/qemu-server/\n" in output

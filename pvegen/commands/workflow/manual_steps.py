@@ -15,7 +15,7 @@ from pvegen.support.wrapping import print_wrapped
 
 def find_blocking_change(deployment: Deployment, planned: Session) -> ManualChange | None:
     """Return the manual change that the scripts must wait for, if any. It may be the reason for a refused plan."""
-    # An outdated description lacks the nodes that have joined since, and these must not be told to leave.
+    # An outdated description lacks the nodes that have joined since, and must not lead to their removal.
     if deployment.request.step or any(map(tasks.would_revert_changes, planned.parse_receipts().values())):
         return None
     change = planned.find_manual_change()

@@ -69,7 +69,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     if old.is_cluster and new.nodes[0].name not in stay:
         return [Part("first_joins", {"node": new.nodes[0].name, "member": stay[0]})]
     found += plan_node_removals(
-        stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved
+        stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved, new
     )
     if old.is_cluster:
         found += plan_link_changes(_get_link_addresses(old, stay), new, stay)
@@ -97,7 +97,7 @@ def _list_opening_steps(view: View) -> list[str]:
 
 
 def plan_node_removals(
-    stay: Sequence[str], gone: Mapping[str, str], rejoining: Sequence[str], moved: Sequence[str]
+    stay: Sequence[str], gone: Mapping[str, str], rejoining: Sequence[str], moved: Sequence[str], new: View
 ) -> Iterator[Part]:
     """Yield one manual operation for each node that must be removed from the cluster.
 
@@ -106,8 +106,11 @@ def plan_node_removals(
     - `moved`: those that come back with another address.
     """
     left = len(stay) + len(gone)
-    for name, address in gone.items():
+    reused = {str(node.host_address) for node in new.nodes}
+    for name, old_address in gone.items():
         left -= 1
+        # The step "off" waits until this address is silent, which it never is if a new machine has it.
+        address = "" if old_address in reused else old_address
         facts = {"address": address, "left": left, "back": name in rejoining, "moved": name in moved}
         yield Part("leaves", {"node": name, "by": stay[0], **facts})
 

@@ -27,7 +27,7 @@ def find_removed_node_leftovers(
     former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
     rejoining = [name for name in former if name in returning]
     gone = rejoining or [name for name in former if new.node(name) is None]
-    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, [])) if stay else []
+    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, [], new)) if stay else []
 
 
 def compare_with_running_cluster(configuration: str, members: str, new: View, fresh: Collection[str]) -> list[Part]:
@@ -54,7 +54,7 @@ def compare_with_running_cluster(configuration: str, members: str, new: View, fr
     stay = [name for name in current if name not in {*gone, *rejoining}]
     if not stay:
         return []
-    found = list(plan_node_removals(stay, {name: at[name] for name in [*gone, *rejoining]}, rejoining, moved))
+    found = list(plan_node_removals(stay, {name: at[name] for name in [*gone, *rejoining]}, rejoining, moved, new))
     # If the description has no links, the existing ones are left unchanged.
     if any(node.links for node in new.nodes):
         numbers = sorted({number for name in stay for number in rows[name]})

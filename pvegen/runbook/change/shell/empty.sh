@@ -15,7 +15,7 @@ call_leaving() {
 }
 
 is_done_empty() {
-    has_left "$1" && return
+    is_member "$1" && has_left "$1" && return
     # The guests of an offline node are dealt with in the step that removes it from the cluster.
     if is_up "$1"; then [ -z "$(list_evacuation_commands "$1")" ]; else [ -z "$(list_guest_configs "$1")" ] || skipped='-'; fi
 }
