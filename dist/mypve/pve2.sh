@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f00dcff9464d5b38d18bef1017195ecba4cd3bd2dab990703255bdbdc10b5f1b'
+digest='d446646e15ac1045f63d28f5e946d8fff1f1a96a1fd85d65bbb194d554910810'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1033,7 +1033,7 @@ list_copies_by_age() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests fe163b043a5cdb944a4218f37930928951a49d3b5263ddf527e73c061cb0bab0
+# CHAPTER orphaned-guests e9312dedf9298236a5d6a6a1d97158c37c12c2fe1bd9c066a6d4df631357dd42
 
 # report_orphaned_guests: reports each such guest, with the command that gives it to a node.
 report_orphaned_guests() {
@@ -1080,8 +1080,8 @@ advise_on_orphan() {
 print_orphan_return() {
     for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
         awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
-        if has_storage_state "$orphan_storage" 'inactive|0'; then
-            printf '%s\n' "make storage $orphan_storage active on $node, for example by importing its pool, and then verify again. See there: pvesm status"
+        if ! has_storage_state "$orphan_storage" 'active|1'; then
+            printf '%s\n' "make storage $orphan_storage active on $node: import its pool, or create it again if its disks are lost. Then verify again. See there: pvesm status"
             return 0
         fi
     done
@@ -1091,8 +1091,11 @@ print_orphan_return() {
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
     set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
-    printf '%s\n' "make sure that no other machine still runs it. If its disks are lost, restore a backup over it after the move. To move it, run on $1: $2"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
+    # change.sh takes a saved guest out of HA.
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    if [ -n "$orphan_resource" ]; then printf '%s ' "HA ignores it (after the move: ha-manager set $orphan_resource --state started);"; fi
+    printf '%s\n' "make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $1: $2"
 }
 
 # ---------------------------------------------------------------------------
@@ -1615,6 +1618,26 @@ list_boot_guests() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-read_ha_resources f80570521dd3dda0d7fde7ccbe6afa052695b3a70e29bfe0595f3200c6ac3c26
+
+# read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
+# "enabled" is an alias of the default, "started" (checked_resources_config).
+read_ha_resources() {
+    [ -r /etc/pve/ha/resources.cfg ] || return 0
+    awk "$awk_sections"'
+        { sid = SectionType ":" SectionId }
+        Key == "" { sids[++count] = sid }
+        !((sid, Key) in option) { option[sid, Key] = Value }
+        END {
+            for (number = 1; number <= count; number++) {
+                state = option[sids[number], "state"]
+                group = option[sids[number], "group"]
+                print sids[number], (state ~ /^(enabled)?$/ ? "started" : state), (group == "" ? "-" : group)
+            }
+        }' /etc/pve/ha/resources.cfg
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
@@ -1684,7 +1707,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet e5ec3a1f4a5fe281afe7c1008e9e3bfad5b15751d8ba5665100d9351830d15a9
+# RUNTIME 0.8.0 etcnet 09b23a05c7d4201b191b322328f4d8c8259e672379b8dcbfbc3901b58d9dc260
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3970,16 +3993,16 @@ convert_tap_to_text() {
             sub(/ +$/, "", text)
             if (NR > shown) print (form == "tap" ? "# " : "") text
         }
-        # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
+        # Returns TEXT with \001 for the spaces in commands. Only our own commands and "mv -n" may exceed the width.
         function join_commands(text,    programs, joined, command) {
-            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
+            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|mv -n|ip|grep|find"
             while (match(text, "sh [^ ]+[.]sh |pvegen (apply|update) |[:;] (" programs ") ")) {
                 if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
                 joined = joined substr(text, 1, RSTART - 1)
                 text = substr(text, RSTART)
                 command = substr(text, 1, match(text "; ", /[;.,] /) - 1)
                 text = substr(text, length(command) + 1)
-                if (length(command) < width || command ~ /^(sh|pvegen) /) gsub(/ /, "\001", command)
+                if (length(command) < width || command ~ /^(sh|pvegen|mv -n) /) gsub(/ /, "\001", command)
                 joined = joined command
             }
             return joined text
@@ -5422,13 +5445,23 @@ need_own_cluster() {
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
         need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
-        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
+        refuse_other_members
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
             test "${1:-$known_as}" = "$known_as"
+    fi
+}
+
+# refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
+refuse_other_members() {
+    if [ "$call" != verify ] && stays_older; then
+        set -- "the cluster of $member_nodes"
+        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied and would revert: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+    else
+        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
 }
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
@@ -43,15 +44,18 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
     if converted.diagnostics:
         return None
-    configuration, members, folders, certified = _read_membership(member)
+    configuration, members, folders, returning = _read_membership(member, fresh)
     if not members or _parse_cluster_name(configuration) != cluster.name:
         return None
+    for name, state in json.loads(members).get("nodelist", {}).items():
+        if name in fresh and state.get("online"):
+            raise run_error("other_machine", node=name, member=member.name)
     view = derive_cluster_settings(converted.description)
     parts = compare_with_running_cluster(configuration, members, view, fresh)
     targets, target = Targets(None), converted.description.cluster.target
     if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:
         parts = [part for part in parts if part.kind != "links"]
-    leftovers = find_removed_node_leftovers(configuration, folders, view, set(fresh) & set(certified))
+    leftovers = find_removed_node_leftovers(configuration, folders, view, returning)
     blocks_apply = bool(parts) or any(part.facts["back"] for part in leftovers)
     parts = parts or leftovers
     network_steps = {node.name: "bridge" if b"\nstep_bridge()" in node.script else "address" for node in cluster.nodes}
@@ -94,22 +98,22 @@ def refuse_second_cluster(cluster: Cluster, members: Sequence[Node]) -> None:
 
 
 class _Membership(NamedTuple):
-    """A member's corosync.conf and .members, the folders in /etc/pve/nodes, and those of them with a certificate."""
+    """A member's corosync.conf and .members, the folders in /etc/pve/nodes, and the new nodes that it knows."""
 
     configuration: str
     members: str
     folders: list[str]
-    certified: list[str]
+    returning: list[str]
 
 
-def _read_membership(member: Node) -> _Membership:
-    result = member.ssh.run(build_remote_command("members"))
+def _read_membership(member: Node, fresh: Collection[str] = ()) -> _Membership:
+    result = member.ssh.run(build_remote_command("members", arguments=sorted(fresh)))
     if result.status:
         raise run_error("command_failed", node=member.name, why=result.err.strip())
     configuration, _, rest = result.out.partition("pvegen-cluster\n")[2].partition("pvegen-members\n")
     members, _, rest = rest.partition("pvegen-folders\n")
-    folders, _, certified = rest.partition("pvegen-certified\n")
-    return _Membership(configuration, members, folders.split(), certified.split())
+    folders, _, returning = rest.partition("pvegen-returning\n")
+    return _Membership(configuration, members, folders.split(), returning.split())
 
 
 def _parse_cluster_name(configuration: str) -> str:

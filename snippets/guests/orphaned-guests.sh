@@ -48,7 +48,7 @@ advise_on_orphan() {
 print_orphan_return() {
     for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
         awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
-        if has_storage_state "$orphan_storage" 'inactive|0'; then
+        if ! has_storage_state "$orphan_storage" 'active|1'; then
             printf '%s\n' {{ m("guest.orphan_storage", id=v("$orphan_storage"), node=v("$node")) }}
             return 0
         fi
@@ -59,6 +59,9 @@ print_orphan_return() {
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
     set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
+    # change.sh takes a saved guest out of HA.
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    if [ -n "$orphan_resource" ]; then printf '%s ' {{ m("guest.orphan_ha", sid=v("$orphan_resource")) }}; fi
     printf '%s\n' {{ m("guest.orphan_move", node=v("$1"), command=v("$2")) }}
 }

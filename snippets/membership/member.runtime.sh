@@ -53,12 +53,22 @@ need_own_cluster() {
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
         need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
-        need_failed {{ fault("cluster.more_members", node=v("$node"), nodes=v("$member_nodes")) }} {{ m("cluster.more_members_do") }}
+        refuse_other_members
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need {{ check("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
             test "${1:-$known_as}" = "$known_as"
+    fi
+}
+
+# refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
+refuse_other_members() {
+    if [ "$call" != verify ] && stays_older; then
+        set -- {{ m("cluster.grown", nodes=v("$member_nodes")) }}
+        need_failed {{ fault("need.newest", found=v("$1")) }} {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
+    else
+        need_failed {{ fault("cluster.more_members", node=v("$node"), nodes=v("$member_nodes")) }} {{ m("cluster.more_members_do") }}
     fi
 }
 

@@ -22,6 +22,7 @@ class Source(NamedTuple):
 
 FEEDS = "passes it to a shared reader"
 HANDLES = "tests, copies, compares or names the file as a whole"
+PRINTS = "names it in a command that it prints for the administrator"
 CHANGE = "pvegen/runbook/change/shell"
 SOURCES = {
     "section files and user.cfg": Source(
@@ -43,6 +44,7 @@ SOURCES = {
                 guard/boot-entries.host.sh guard/boot.host.change.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": """guard/logins.host.sh
                 guard/real-logins.host.sh""",
+            PRINTS: f"{CHANGE}/clean.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",
             "reads other formats: cloud.cfg and shadow.cfg": "node/names.runtime.sh secrets/secrets.sh",
@@ -78,12 +80,14 @@ SOURCES = {
             "sends it to the workstation": "pvegen/probe/probe.sh pvegen/remote/programs/members.sh",
         },
     ),
-    "the state of HA": Source(r"(?<!\w)(manager|lrm)_status|(?<!: )(?<!\()ha-manager (status|config)", {}),
+    "the state of HA": Source(
+        r"(?<!\w)(manager|lrm)_status|(?<!: )(?<!\()ha-manager (status|config)", {PRINTS: f"{CHANGE}/clean.sh"}
+    ),
     "guest configurations": Source(
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
             FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh
-                firewall/firewall.traffic.sh guests/references.sh pvegen/probe/records.sh""",
+                firewall/firewall.traffic.sh guests/references.sh guests/orphaned-guests.sh pvegen/probe/records.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh",
             "names a path of the API": "update/inspect/ha.sh",
         },

@@ -88,7 +88,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
         stopped = nodes.apply("pve1").expect(1)
         assert "already in a cluster: pve2" in get_bail_reason(stopped)
-        assert "pvecm delnode pve1" in stopped.tap.failures()[-1].yaml["help"]
+        assert "(pve2) to the top" in stopped.tap.failures()[-1].yaml["help"]
         assert list_create_and_add_calls(fresh) == []
 
 

@@ -28,6 +28,8 @@ def user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
 def run_cluster(user: User, count: int, *, fresh: str = "", more: str = "") -> None:
     """Gives the nodes a cluster with this many members. `fresh` is a new machine, and `more` ends corosync.conf."""
     cluster = MockCluster(user.host.folder / "real", "", count)
+    if fresh in NODES[:count]:
+        cluster.set_offline(fresh)
     files = {"corosync.conf": cluster.conf.read_text() + more, ".members": (cluster.pve / ".members").read_text()}
     for name in NODES:
         write_files(user.host.get_node_folder(name) / "etc/pve", files)
@@ -35,8 +37,8 @@ def run_cluster(user: User, count: int, *, fresh: str = "", more: str = "") -> N
         (user.host.get_node_folder(fresh) / "etc/pve/corosync.conf").unlink()
 
 
-def refuse_plan(user: User, fault: str) -> None:
-    user.set_result("pve1", "check", 78, f"id {fault}\npoint not ok - a requirement")
+def refuse_plan(user: User, points: str) -> None:
+    user.set_result("pve1", "check", 78, points)
     behaviour = user.host.get_node_folder("pve1") / "behave"
     behaviour.write_text(behaviour.read_text().replace("exit 2", "exit 78"))
 
@@ -66,7 +68,7 @@ def test_a_reinstalled_first_node_runs_no_script_without_new_cluster(user: User)
 
 def test_a_removal_is_shown_before_the_question_even_if_a_plan_is_refused(user: User) -> None:
     run_cluster(user, 4)
-    refuse_plan(user, "cluster.more_members")
+    refuse_plan(user, "id cluster.more_members\npoint not ok - more members")
     assert " out pve4\n" in expect_manual_steps(user)
 
 
@@ -102,6 +104,30 @@ def test_an_unreachable_node_is_not_told_to_leave(user: User) -> None:
 
 def test_an_outdated_description_tells_no_node_to_leave(user: User) -> None:
     run_cluster(user, 4)
-    refuse_plan(user, "need.newest")
+    refuse_plan(user, "id need.newest\npoint not ok - older")
     result = user.type("apply --yes")
     assert result.status == 1 and "--take-back" in result.lines[-1] and not get_change_script(user).exists()
+
+
+@pytest.mark.parametrize(
+    "points", ["bail another host", "id need.space\npoint not ok - no space"], ids=["wrong host", "other fault"]
+)
+def test_no_node_is_told_to_leave_after_an_unrelated_refusal(user: User, points: str) -> None:
+    run_cluster(user, 4)
+    refuse_plan(user, points)
+    assert user.type("apply --yes").status == 1 and not get_change_script(user).exists()
+
+
+def test_an_online_member_stays_if_ssh_reaches_another_machine(user: User) -> None:
+    run_cluster(user, 3)
+    (user.host.get_node_folder("pve3") / "etc/pve/corosync.conf").unlink()
+    result = user.type("apply --yes")
+    assert result.status == 1 and "sees the member pve3 online" in result.lines[-1]
+    assert not get_change_script(user).exists()
+
+
+def test_a_replacement_waits_until_the_old_monitor_is_removed_from_ceph(user: User) -> None:
+    run_cluster(user, 2, fresh="pve3")
+    write_files(user.host.get_node_folder("pve1"), {"etc/pve/ceph.conf": ""})
+    user.host.install_program("ceph", '#!/bin/sh\n[ "$3" = mon ] && echo "0: v2:10.0.0.3:3300/0 mon.pve3"\n')
+    assert " no_ceph pve3\n" in expect_manual_steps(user)

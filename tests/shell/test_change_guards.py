@@ -83,14 +83,16 @@ def test_one_of_two_nodes_is_not_powered_off_while_ha_would_fence_the_other(tmp_
 
 
 @pytest.mark.not_quick
-def test_an_ha_guest_with_a_raw_disk_is_ignored_by_ha_and_then_saved(tmp_path: Path) -> None:
+def test_ha_ignores_a_guest_until_it_is_on_a_node_with_its_disks(tmp_path: Path) -> None:
     pve = create_cluster_with_dead_node(tmp_path, 1, 3)
     (pve.pve / "nodes/pve2/qemu-server/100.conf").write_text("scsi0: /dev/sdb\n")
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n\tstate stopped\n\nvm: 1100\n")
     assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0
     ignore, move = pve.call("pve1", "5")[1].splitlines()[2:]
-    assert ignore.startswith("  ha-manager set vm:100 --state ignored ") and ignore.endswith("--state stopped")
+    assert ignore == "  ha-manager set vm:100 --state ignored"
     assert f"100.conf {pve.pve}/nodes/pve2-saved/qemu-server/ " in move
+    (pve.pve / "nodes/pve2/qemu-server/100.conf").write_text("memory: 64\n")
+    assert pve.call("pve1", "5")[1].endswith("; done; ha-manager set vm:100 --state stopped\n")
 
 
 @pytest.mark.not_quick

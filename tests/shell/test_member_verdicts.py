@@ -198,6 +198,13 @@ def test_the_only_described_node_is_not_told_to_leave_its_cluster(member: Member
     assert "# id: cluster.more_members" in output and "delnode" not in output and "config.db" not in output
 
 
+def test_a_single_nodes_script_from_before_the_joins_needs_take_back(member: Member) -> None:
+    member.write({"builds": "mine\nnewer\n"})
+    code = "call=check phase=need step=services other_nodes='' state_dir=$T digest=mine again=a repeated_options=''"
+    assert "# id: need.newest|" in member.verify(f"{code} take_back=''; need_own_cluster")
+    assert "# id: cluster.more_members|" in member.verify(f"{code} take_back=yes; need_own_cluster")
+
+
 def test_a_cluster_of_one_needs_quorum(member: Member) -> None:
     (member.folder / "pve/local").symlink_to("nodes/pve1")
     member.write({"pve/corosync.conf": "node {\nname: pve1\n}\ntotem {\ncluster_name: small\n}\n"})

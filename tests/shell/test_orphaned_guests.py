@@ -62,8 +62,11 @@ def test_a_saved_guest_moves_back_once_its_storage_is_active(functions: str, tmp
     write_files(tmp_path, {"pve/nodes/pve1-saved/qemu-server/100.conf": GUEST, "status": "tank zfspool inactive 0\n"})
     output = verify(functions, tmp_path, "pve2", "pve1")
     assert "make storage tank active on pve1" in output and "mv " not in output
+    write_files(tmp_path, {"status": "tank zfspool disabled 0\n", "pve/ha/resources.cfg": "vm: 100\n\tstate ignored\n"})
+    assert "mv " not in verify(functions, tmp_path, "pve2", "pve1")
     write_files(tmp_path, {"status": "tank zfspool active 1\nnas nfs inactive 0\n"})
-    assert "100.conf /etc/pve/nodes/pve1/qemu-server/\n" in verify(functions, tmp_path, "pve2", "pve1")
+    output = verify(functions, tmp_path, "pve2", "pve1")
+    assert "100.conf /etc/pve/nodes/pve1/qemu-server/\n" in output and "ha-manager set vm:100 --state started" in output
 
 
 def test_the_saved_guest_of_another_node_is_left_to_that_node(functions: str, tmp_path: Path) -> None:

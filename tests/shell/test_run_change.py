@@ -55,7 +55,8 @@ def test_nothing_is_applied_while_the_cluster_has_an_undescribed_member(folder: 
     admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
     for name in NODES:
         path = admin_host.get_node_folder(name) / "etc/pve/corosync.conf"
-        path.write_text(path.read_text().replace("name: pve3", "name: old3"))
+        for file in (path, path.with_name(".members")):
+            file.write_text(file.read_text().replace("pve3", "old3").replace('"ip": "10.0.0.3"', '"ip": "10.0.0.33"'))
     # pve3 itself is a new machine, which would join.
     (admin_host.get_node_folder("pve3") / "etc/pve/corosync.conf").unlink()
     done = admin_host.run("apply")
@@ -68,6 +69,8 @@ def test_nothing_is_applied_while_the_cluster_has_an_undescribed_member(folder: 
 def test_a_replacement_node_is_not_applied_until_the_old_member_is_removed(folder: Path) -> None:
     admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3), 3)
     (admin_host.get_node_folder("pve2") / "etc/pve/corosync.conf").unlink()
+    members = admin_host.get_node_folder("pve1") / "etc/pve/.members"
+    members.write_text(members.read_text().replace('"id": 2, "online": 1', '"id": 2, "online": 0'))
     assert admin_host.run("apply").returncode == 4 and admin_host.list_calls()["pve1"] == []
     assert "out pve2" in read_change_script(admin_host, "pve1")
     # A node whose /etc/pve is merely unavailable is not a new machine.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests fe163b043a5cdb944a4218f37930928951a49d3b5263ddf527e73c061cb0bab0
+# CHAPTER orphaned-guests e9312dedf9298236a5d6a6a1d97158c37c12c2fe1bd9c066a6d4df631357dd42
 
 # report_orphaned_guests: reports each such guest, with the command that gives it to a node.
 report_orphaned_guests() {
@@ -48,8 +48,8 @@ advise_on_orphan() {
 print_orphan_return() {
     for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
         awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
-        if has_storage_state "$orphan_storage" 'inactive|0'; then
-            printf '%s\n' "make storage $orphan_storage active on $node, for example by importing its pool, and then verify again. See there: pvesm status"
+        if ! has_storage_state "$orphan_storage" 'active|1'; then
+            printf '%s\n' "make storage $orphan_storage active on $node: import its pool, or create it again if its disks are lost. Then verify again. See there: pvesm status"
             return 0
         fi
     done
@@ -59,7 +59,10 @@ print_orphan_return() {
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
     set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/"
-    printf '%s\n' "make sure that no other machine still runs it. If its disks are lost, restore a backup over it after the move. To move it, run on $1: $2"
+    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
+    # change.sh takes a saved guest out of HA.
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    if [ -n "$orphan_resource" ]; then printf '%s ' "HA ignores it (after the move: ha-manager set $orphan_resource --state started);"; fi
+    printf '%s\n' "make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $1: $2"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7b2f635a4142add3c29c9dac6fdf7b2c3bffd6b20d84acb823eadd09f42d5b77'
+digest='428182175942cfefc6a749062395ca191de6041358c087c8886bec9890e91cb5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

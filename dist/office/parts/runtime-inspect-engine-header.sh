@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 ifupdown2 5dd3b911fbb7e9223ee5c4da6bf1a1ca30af96e8178993c3e831c58ee8f347b4
+# RUNTIME 0.8.0 ifupdown2 4afda191510fd7e4a89def21330fa8379de9f83dc2e141ce523f585868065ec7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -20,16 +20,16 @@ convert_tap_to_text() {
             sub(/ +$/, "", text)
             if (NR > shown) print (form == "tap" ? "# " : "") text
         }
-        # Returns TEXT with \001 for the spaces in commands. Only our own commands are kept whole beyond the width.
+        # Returns TEXT with \001 for the spaces in commands. Only our own commands and "mv -n" may exceed the width.
         function join_commands(text,    programs, joined, command) {
-            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|ip|grep|find"
+            programs = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|rm|mv -n|ip|grep|find"
             while (match(text, "sh [^ ]+[.]sh |pvegen (apply|update) |[:;] (" programs ") ")) {
                 if (substr(text, RSTART, 1) ~ /[:;]/) RSTART += 2
                 joined = joined substr(text, 1, RSTART - 1)
                 text = substr(text, RSTART)
                 command = substr(text, 1, match(text "; ", /[;.,] /) - 1)
                 text = substr(text, length(command) + 1)
-                if (length(command) < width || command ~ /^(sh|pvegen) /) gsub(/ /, "\001", command)
+                if (length(command) < width || command ~ /^(sh|pvegen|mv -n) /) gsub(/ /, "\001", command)
                 joined = joined command
             }
             return joined text

@@ -57,13 +57,23 @@ need_own_cluster() {
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
         need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
-        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
+        refuse_other_members
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
         "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
             test "${1:-$known_as}" = "$known_as"
+    fi
+}
+
+# refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
+refuse_other_members() {
+    if [ "$call" != verify ] && stays_older; then
+        set -- "the cluster of $member_nodes"
+        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied and would revert: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+    else
+        need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
 }
 

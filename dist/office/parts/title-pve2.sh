@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='713bde8126b02f282494c96458d3fd55d54cd82fa10b22991b63bf5878d714a7'
+digest='f499a52609c798e44f10d497bc2e67d74b2c106af05c29e5ecf330e3bd04db08'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

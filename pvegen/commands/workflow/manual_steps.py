@@ -15,11 +15,18 @@ from pvegen.support.wrapping import print_wrapped
 
 def find_blocking_change(deployment: Deployment, planned: Session) -> ManualChange | None:
     """Return the manual change that the scripts must wait for, if any. It may be the reason for a refused plan."""
-    # An outdated description lacks the nodes that have joined since, and must not lead to their removal.
-    if deployment.request.step or any(map(tasks.would_revert_changes, planned.parse_receipts().values())):
+    receipts = planned.parse_receipts()
+    refused = planned.statuses.keys() - planned.plans.keys() - planned.unreachable
+    # Without a failed requirement, the script has not got far enough to know that it is on the right machine.
+    if deployment.request.step or not all(name in receipts and receipts[name].failures for name in refused):
         return None
-    change = planned.find_manual_change()
-    return change if change and change.blocks_apply else None
+    change = None if any(map(tasks.would_revert_changes, receipts.values())) else planned.find_manual_change()
+    if change is None or not change.blocks_apply:
+        return None
+    # Any other refusal can hide that the description is outdated, and only lacks the nodes that have joined since.
+    if change.removed_nodes and not all(tasks.waits_for_members_to_leave(receipts[name]) for name in refused):
+        return None
+    return change
 
 
 def print_manual_steps(deployment: Deployment, steps: str) -> Outcome:

@@ -9,6 +9,7 @@ PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 OLDER_SCRIPT = "need.newest"
 OTHER_BUILD = ("build.other", "build.unrecorded")
+MORE_MEMBERS = "cluster.more_members"
 PENDING_REVOCATION = "need.revocation"
 FAILED_JOB = ("backup.last_run", "replication.last_runs")
 ROOT_KEY = "root-key/"
@@ -24,6 +25,11 @@ def would_revert_changes(receipt: Receipt) -> bool:
     """Return whether the script refused because it is older than the last one applied."""
     is_refused = receipt.call != "verify" and is_of_other_build(receipt)
     return is_refused or OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+
+
+def waits_for_members_to_leave(receipt: Receipt) -> bool:
+    """Return whether the script of a single node refused only because its cluster still has other members."""
+    return list(map(receipt.message_ids.get, receipt.failures)) == [MORE_MEMBERS]
 
 
 def has_only_failed_jobs(receipt: Receipt) -> bool:

@@ -20,12 +20,12 @@ def find_removed_node_leftovers(
 ) -> list[Part]:
     """Return a manual cleanup operation for each former cluster member that still has a directory in /etc/pve/nodes.
 
-    `returning` are the described nodes that would join, and find the files of an earlier machine there.
+    `returning` are the described nodes that would join, and find the files or Ceph services of an earlier machine.
     """
     current = {member.name for member in parse_corosync_conf([*map(str.strip, configuration.splitlines())]).members}
     stay = [node.name for node in new.nodes if node.name in current]
     former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
-    rejoining = [name for name in former if name in returning]
+    rejoining = [name for name in returning if name not in current]
     gone = rejoining or [name for name in former if new.node(name) is None]
     return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, [], new)) if stay else []
 

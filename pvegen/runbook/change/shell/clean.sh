@@ -15,9 +15,9 @@ print_recovery() {
         sort -u | paste -s -d ' ' -)
     copy=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done | sed -n 1p)
     # HA remembers a guest's node until the guest is ignored (manage in PVE::HA::Manager).
-    read_ha_resources | awk -v id="$id" '$1 ~ ":" id "$" && $2 != "ignored" {
-        command = "ha-manager set " $1 " --state "
-        print command "ignored    # a minute after it has reached a running node: " command $2 }'
+    resource=$(read_ha_resources | awk -v id="$id" '$1 ~ ":" id "$" && $2 != "ignored" { print $1, $2 }')
+    sid=${resource% *}
+    [ -z "$sid" ] || echo "ha-manager set $sid --state ignored"
     if [ -z "$own" ]; then
         echo "mv -n $1 /etc/pve/nodes/$host/$kind/"
     elif [ -n "$copy" ]; then
@@ -25,7 +25,10 @@ print_recovery() {
     else
         saved=/etc/pve/nodes/$2-saved/$kind
         echo "mkdir -p $saved && mv -n $1 $saved/    # its disks are on $2 ($own); verify later shows how to get it back"
+        return
     fi
+    [ -z "$sid" ] ||
+        echo "while grep -qw $sid /etc/pve/ha/manager_status; do sleep 5; done; ha-manager set $sid --state ${resource#* }"
 }
 
 do_clean() {
