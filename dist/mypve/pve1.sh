@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='428182175942cfefc6a749062395ca191de6041358c087c8886bec9890e91cb5'
+digest='89be3e4ef50ddb0c8a5f28492a328ca79af8c40940c741a8ace1e0f3f0b3701a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1410,7 +1410,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 09b23a05c7d4201b191b322328f4d8c8259e672379b8dcbfbc3901b58d9dc260
+# RUNTIME 0.8.0 etcnet 8e4f50807c7a7c074b596a75a877ca50949c5087332d629fc6e6a876296912c1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9776,11 +9776,11 @@ function is_removed_by_apply(name) {
 }
 
 # A membership in a group of the user'\''s realm comes from a sync or a login, unless the description has added it and
-# apply has yet to remove it. A user who leaves the description leaves all of these memberships to the realm.
+# apply has yet to remove it.
 function is_set_by_realm(membership,    user) {
     user = get_owner(membership)
     if (!(get_realm(user) in SetsGroups) || !ends_with(membership, "-" get_realm(user))) return 0
-    return !(membership in IsApplied && user in IsDescribed)
+    return !(membership in IsApplied)
 }
 
 # Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.

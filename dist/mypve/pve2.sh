@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d446646e15ac1045f63d28f5e946d8fff1f1a96a1fd85d65bbb194d554910810'
+digest='d7f813d3f818f802c588b0975b8d01e1eaa094017933b768b3034087daf3371c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1707,7 +1707,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 09b23a05c7d4201b191b322328f4d8c8259e672379b8dcbfbc3901b58d9dc260
+# RUNTIME 0.8.0 etcnet 8e4f50807c7a7c074b596a75a877ca50949c5087332d629fc6e6a876296912c1
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10073,11 +10073,11 @@ function is_removed_by_apply(name) {
 }
 
 # A membership in a group of the user'\''s realm comes from a sync or a login, unless the description has added it and
-# apply has yet to remove it. A user who leaves the description leaves all of these memberships to the realm.
+# apply has yet to remove it.
 function is_set_by_realm(membership,    user) {
     user = get_owner(membership)
     if (!(get_realm(user) in SetsGroups) || !ends_with(membership, "-" get_realm(user))) return 0
-    return !(membership in IsApplied && user in IsDescribed)
+    return !(membership in IsApplied)
 }
 
 # Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.

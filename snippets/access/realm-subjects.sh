@@ -6,7 +6,10 @@
 # await_realm_subject user/NAME|group/NAME [SYNC-COMMAND]: reports a manual task if it is missing, and adds it to
 # $missing_subjects. The rest of the step then leaves out whatever needs it.
 await_realm_subject() {
-    if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
+    if [ "$phase" = need ]; then return 0; fi
+    # The command "secret" also sets the groups of its user, but reports nothing else.
+    case ${secret:-}:$1 in user/*:group/*) value_of "$1" type || missing_subjects="${missing_subjects:-} $1" ;; esac
+    in_its_cluster "$1" || return 0
     described="$described$1 "
     # A plan must have all changes if the subject may exist by the time of the apply.
     if is_cluster_state_unknown || will_provide site-change || value_of "$1" type; then return 0; fi

@@ -132,6 +132,8 @@ def test_a_membership_that_the_realm_has_restored_does_not_count(tmp_path: Path,
     node.apply(user, f"{user}/group/ops-corp")
     node.apply(user)
     assert node.judge(user) == ["access member/ops-corp:bob@corp"]
+    (node.pve / "jobs.cfg").write_text("realm-sync: daily\n\trealm corp\n")
+    assert "access member/ops-corp:bob@corp" in node.judge()  # also if the user has left the description
     (node.pve / "pvegen-realm-users").write_text(f"{user}\n")
     assert node.judge(user) == []
 

@@ -44,6 +44,13 @@ def test_permissions_and_memberships_wait_for_a_sync(cluster: Cluster) -> None:
     assert "TODO by hand" not in synced.output
 
 
+def test_setting_a_password_leaves_out_a_missing_group(cluster: Cluster) -> None:
+    cluster.write("user.cfg", USERS.replace("@pam", "@pve"))
+    anna = IVAN.replace("ivan@corp", "anna@pve")
+    commands = cluster.run(REALM + anna, "check", "secret=user/anna@pve; want_password() { :; }").commands
+    assert commands == ["pveum usermod anna@pve --groups admins"]
+
+
 def test_a_membership_is_not_added_again_when_its_group_returns(cluster: Cluster) -> None:
     users = USERS.replace("admins::", "admins:ivan@corp:")
     for group in ("group:ops-corp:ivan@corp::\n", "", "group:ops-corp:::\n"):
@@ -59,8 +66,9 @@ def test_a_membership_is_not_added_again_when_its_group_returns(cluster: Cluster
             "--scope groups --enable-new 0",
         ),
         (format_table("[[realm]]", name="corp", type="openid", issuer_url="https://id", client_id="pve"), "[[group]]"),
+        (REALM + 'sync_time = "04:00"\nsync_scope = "users"\n', "[[group]]"),
     ],
-    ids=["sync job", "openid"],
+    ids=["sync job", "openid", "sync of users only"],
 )
 def test_the_advice_fits_the_realm(cluster: Cluster, realm: str, advice: str) -> None:
     cluster.write("domains.cfg", "")

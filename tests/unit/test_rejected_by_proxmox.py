@@ -75,6 +75,8 @@ def test_conflicting_ha_rules_are_an_error_unless_one_is_disabled(rules: list[st
         (f'[[notifications.sendmail]]\nname = "out"\nmailto = ["{"a" * 53}@example.org"]', ["PVE696"]),
         (WEBHOOK + '"https://my--chat.example.org:8443/?key={{ secrets.key }}"', []),
         (WEBHOOK + '"http://[fd00::1]:80"\nheader = ["value=YQ==,name=A"]', []),
+        (WEBHOOK + '"http://hook"\nheader = ["name=A"]', []),
+        (WEBHOOK + '"http://hook"\nheader = ["name=A,value=application/json"]', ["PVE698"]),
         (WEBHOOK + '"{{ secrets.url }}"', ["PVE697"]),
         (WEBHOOK + '"https://chat?key=1"', ["PVE697"]),
         (WEBHOOK + '"https://chat:65536/"', ["PVE697"]),

@@ -154,11 +154,11 @@ function is_removed_by_apply(name) {
 }
 
 # A membership in a group of the user'\''s realm comes from a sync or a login, unless the description has added it and
-# apply has yet to remove it. A user who leaves the description leaves all of these memberships to the realm.
+# apply has yet to remove it.
 function is_set_by_realm(membership,    user) {
     user = get_owner(membership)
     if (!(get_realm(user) in SetsGroups) || !ends_with(membership, "-" get_realm(user))) return 0
-    return !(membership in IsApplied && user in IsDescribed)
+    return !(membership in IsApplied)
 }
 
 # Follows check_user_enabled and verify_token in PVE::AccessControl. root@pam exists even without an entry.

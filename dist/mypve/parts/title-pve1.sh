@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='428182175942cfefc6a749062395ca191de6041358c087c8886bec9890e91cb5'
+digest='89be3e4ef50ddb0c8a5f28492a328ca79af8c40940c741a8ace1e0f3f0b3701a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

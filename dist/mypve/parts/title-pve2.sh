@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d446646e15ac1045f63d28f5e946d8fff1f1a96a1fd85d65bbb194d554910810'
+digest='d7f813d3f818f802c588b0975b8d01e1eaa094017933b768b3034087daf3371c'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

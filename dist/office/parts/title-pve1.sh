@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f90456a02041f6558c6c9c816ada2a1387b02696fbcaf580308d36a0ca52a5c7'
+digest='2dc5c23e48f82366380fcef959cb43ad1fb42c34355c5bb5a619ce443425f988'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

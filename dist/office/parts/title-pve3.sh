@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='db85d425560da90f1316a0ac646e6e59f10eddf095b3640fba1a889b6626caa1'
+digest='0eeb87bc245ed98fb5344396ae776196f8d3241743326e814ea07eeee2090454'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -19,7 +19,7 @@ def find_creating_realm(description: Description, kind: str, name: str) -> Realm
 
 
 def plan_realm_subjects(description: Description, target: Target) -> dict[str, str]:
-    """Return the sync command for each such object, by its name in plans. It is "" if the realm cannot be synced."""
+    """Return the sync command for each such object, by its name in plans. It is "" if no sync would create it."""
     groups = {group for user in description.user for group in user.groups or ()}
     groups |= {group for acl in description.acl for group in acl.groups}
     users = {token.user for token in description.token} | {user for acl in description.acl for user in acl.users}
@@ -39,6 +39,8 @@ def _format_sync_command(realm: Realm, kind: str, target: Target) -> str:
     """A manual sync ignores the options of the sync job, and needs a scope (parse_sync_opts in PVE::API2::Domains)."""
     if realm.type == "openid" or target_lacks_feature(target, SYNC_SINCE):
         return ""
-    is_limited = (realm.sync_scope or realm.sync_defaults_scope) == f"{kind}s"
-    command = f"pveum realm sync {realm.name} --scope {f'{kind}s' if is_limited else 'both'}"
+    scope = realm.sync_scope or realm.sync_defaults_scope or "both"
+    if scope not in ("both", f"{kind}s"):
+        return ""  # a wider sync could remove the objects of this kind that were created manually
+    command = f"pveum realm sync {realm.name} --scope {scope}"
     return command if realm.sync_enable_new is None else f"{command} --enable-new {int(realm.sync_enable_new)}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Iterator
 
@@ -16,7 +17,6 @@ _MAX_LENGTHS = {"name": 32, "target": 32, "mailto": 64, "comment": 128}
 _LABEL = "[A-Za-z0-9]+(?:-+[A-Za-z0-9]+)*"
 _IPV6 = "(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f.]*"
 _URL = rf"https?://(?:(?:{_LABEL}(?:\.{_LABEL})*|\[{_IPV6}\])(?::(?P<port>\d{{1,5}}))?|{_IPV6})(?:/.*)?"
-_BASE64 = "[A-Za-z0-9+/]*={0,2}"
 _DAY = "(?:(?:mon|fri|sun)(?:day)?|tue(?:sday)?|wed(?:nesday)?|thu(?:rsday)?|sat(?:urday)?)"
 _DAYS = rf"{_DAY}(?:\.\.{_DAY})?"
 _TIME = r"0*(1?\d|2[0-3])(?::0*([1-5]?\d))?"
@@ -58,7 +58,15 @@ def _is_http_url(text: str) -> bool:
 
 def _is_header(text: str) -> bool:
     """Follows KeyAndBase64Val, and add_endpoint in api::webhook."""
-    return re.fullmatch(f"name=[^,]+,value={_BASE64}", ",".join(sorted(text.split(",")))) is not None
+    found = re.fullmatch("name=[^,]+(?:,value=([^,=]*)={0,2})?", ",".join(sorted(text.split(","))))
+    if found is None:
+        return False
+    value = found[1] or ""
+    try:
+        base64.b64decode(value + "=" * (-len(value) % 4), validate=True).decode()
+    except ValueError:
+        return False
+    return True
 
 
 def _is_daily_duration(text: str) -> bool:
