@@ -47,7 +47,7 @@ def test_permissions_and_memberships_wait_for_a_sync(cluster: Cluster) -> None:
 def test_setting_a_password_leaves_out_a_missing_group(cluster: Cluster) -> None:
     cluster.write("user.cfg", USERS.replace("@pam", "@pve"))
     anna = IVAN.replace("ivan@corp", "anna@pve")
-    commands = cluster.run(REALM + anna, "check", "secret=user/anna@pve; want_password() { :; }").commands
+    commands = cluster.run(REALM + anna, "check", "secret=user/anna@pve; want_secret() { :; }").commands
     assert commands == ["pveum usermod anna@pve --groups admins"]
 
 
