@@ -53,7 +53,9 @@ class Node:
         Updates and the administrator rely on the script in /root, so all actions but apply use a folder for each build.
         It outlasts the run, because the script's advice may name it.
         """
-        return HOME if self.action == "apply" else f"{HOME}/.pvegen/{hashlib.sha256(self.script).hexdigest()[:12]}"
+        if self.action == "apply":
+            return HOME
+        return f"{HOME}/.pvegen-scripts/{hashlib.sha256(self.script).hexdigest()[:12]}"
 
     @property
     def script_path(self) -> str:

@@ -68,7 +68,7 @@ def test_looking_with_another_build_replaces_only_the_receipt_of_verify(tmp_path
 @pytest.mark.not_quick
 def test_only_build_folders_that_were_unused_for_a_day_are_removed(tmp_path: Path) -> None:
     host = MockSshWorkstation(tmp_path)
-    old, recent = (host.get_node_folder("pve1") / "root/.pvegen" / name for name in ("old", "recent"))
+    old, recent = (host.get_node_folder("pve1") / "root/.pvegen-scripts" / name for name in ("old", "recent"))
     for folder in old, recent:
         folder.mkdir(parents=True)
     os.utime(old, (0, 0))

@@ -42,7 +42,9 @@ def test_nodes_that_end_in_reverse_order_are_reported_in_order(admin_host: MockS
 
 
 def test_one_job_starts_a_node_only_after_the_previous_one(admin_host: MockSshWorkstation) -> None:
-    (admin_host.get_node_folder("pve1") / "behave").write_text('ls "$box"/../*/root/.pvegen/*/*.sh >"$box/uploaded"\n')
+    (admin_host.get_node_folder("pve1") / "behave").write_text(
+        'ls "$box"/../*/root/.pvegen-scripts/*/*.sh >"$box/uploaded"\n'
+    )
     assert admin_host.run("check", "--jobs", "1").returncode == 0
     assert len((admin_host.get_node_folder("pve1") / "uploaded").read_text().splitlines()) == 1
 

@@ -33,14 +33,16 @@ def host_with_plans(admin_host: MockSshWorkstation) -> MockSshWorkstation:
 
 
 def list_calls(admin_host: MockSshWorkstation, node: str) -> list[str]:
-    return [re.sub(r"\S+/root/(\.pvegen/)?(\w+/)?", r"/root/\1", call) for call in admin_host.list_calls()[node]]
+    return [
+        re.sub(r"\S+/root/(\.pvegen-scripts/)?(\w+/)?", r"/root/\1", call) for call in admin_host.list_calls()[node]
+    ]
 
 
 def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> None:
     result = admin_host.run("plan", "--jobs", "3", "--take-back", "--", "--overwrite")
     assert (result.returncode, result.stderr) == (4, ""), result
     assert workstation.read_tree(admin_host.folder / FOLDER) == {f"{node}.plan": make_plan(node) for node in NODES}
-    assert list_calls(admin_host, "pve2") == ["plan /root/.pvegen/pve2.plan --quiet --overwrite --take-back"]
+    assert list_calls(admin_host, "pve2") == ["plan /root/.pvegen-scripts/pve2.plan --quiet --overwrite --take-back"]
     assert "\npve1, pve2, pve3: names\n  edit /etc/hosts\n" in result.stdout
     assert result.stdout.endswith(f": pvegen run apply --plan {FOLDER} --take-back -- --overwrite\n")
     assert (
@@ -52,7 +54,7 @@ def test_plans_are_collected_and_summarized(admin_host: MockSshWorkstation) -> N
 
 def test_an_older_plan_on_a_failed_node_is_not_collected(host_with_plans: MockSshWorkstation) -> None:
     assert host_with_plans.run("plan", "--node", "pve2").returncode == 4
-    (older,) = host_with_plans.get_node_folder("pve2").glob("root/.pvegen/*/pve2.plan")
+    (older,) = host_with_plans.get_node_folder("pve2").glob("root/.pvegen-scripts/*/pve2.plan")
     older.write_bytes(build_plan("pve2"))
     (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
     (host_with_plans.get_node_folder("pve3") / "pending").write_bytes(make_plan("pve3")[:-40])
@@ -121,7 +123,7 @@ def test_the_commands_of_a_dry_run_collect_and_apply_plans(admin_host: MockSshWo
         )
     assert (admin_host.folder / FOLDER / "pve2.plan").read_bytes() == make_plan("pve2")
     assert list_calls(admin_host, "pve2") == [
-        "plan /root/.pvegen/pve2.plan --quiet",
+        "plan /root/.pvegen-scripts/pve2.plan --quiet",
         *(f"{call} --quiet --plan /root/pve2.plan" for call in ("check", "apply --only trust", "apply")),
     ]
 
