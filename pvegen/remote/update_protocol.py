@@ -9,7 +9,7 @@ import re
 from typing import NamedTuple
 
 _QUESTION = "pvegen-question"
-_LABELS = ("routine", "progress", "advice", "refusal")
+_LABELS = ("routine", "progress", "advice", "option", "refusal")
 _EVENTS = ("question", "state", "node", "next", "begin", "end", "failed", "done", "guest", "package")
 _MARKER = re.compile(rf"pvegen-({'|'.join(_LABELS + _EVENTS)})(?: |$)")
 _COMMAND_END = "pvegen-end"

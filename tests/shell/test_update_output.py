@@ -101,6 +101,7 @@ def test_a_failed_migration_names_the_cause_the_guests_and_one_command(node: Scr
         qm.write('[ "$1" != migrate ] || { echo "storage is full"; exit 255; }\n')
     status, lines = update()
     assert status == 1 and {"  pve1: live migration of VM 100", "pve1:   storage is full"} <= set(lines)
+    assert "add -v" in lines[-4]
     assert lines[-3:-1] == ["The update has stopped at pve1. Finished: pve2, pve3.", "Guests: VM 100 running on pve1."]
     assert lines[-1].endswith("stop them, then run: pvegen update site.toml") and "update.sh" not in "".join(lines)
 
@@ -140,5 +141,6 @@ def test_a_fresh_node_is_told_to_select_another_repository(
     node.mock("apt-get", f"echo 'E: Failed to fetch {url}  401  Unauthorized'; exit 100")
     node.mock("pvesubscription", f"echo 'status: {subscription}'")
     status, lines = update()
-    advice = 'Set proxmox = "no-subscription" in [packages], and run: pvegen apply site.toml'
+    advice = 'set proxmox = "no-subscription" in [packages], and run: pvegen apply site.toml'
     assert (status, lines[0].endswith(advice)) == (4, subscription == "notfound")
+    assert "pvesubscription set KEY" in lines[0]

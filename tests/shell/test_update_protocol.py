@@ -59,3 +59,18 @@ def test_no_output_of_a_command_hides_the_line_after_it() -> None:
         visible = "\n".join(text for text in map(get_visible_text, lines) if text is not None)
         assert visible == output.removesuffix("\n")
         assert UpdateTranscript(lines).read_line("Some guests will be stopped.") == ["Some guests will be stopped."]
+
+
+@pytest.mark.parametrize(
+    "warning",
+    [
+        ["A boot loader is not set up for updates!", "Run this command:", "echo x | debconf", "Then reinstall GRUB"],
+        ["The meta-package is not installed!", "Install it to get updates."],
+        ["Job for a.service failed because of a timeout.", 'See "systemctl status a.service" for details.'],
+    ],
+    ids=["command", "instruction", "unit"],
+)
+def test_a_warning_of_a_package_is_shown_once_with_its_advice(warning: list[str]) -> None:
+    transcript = UpdateTranscript(["pvegen-begin"])
+    output = ["Setting up libgpg-error0:amd64 (1) ...", *warning, "", "Setting up b (1) ...", "  vim"] * 2
+    assert [text for line in output for text in transcript.read_line(line)] == warning

@@ -24,7 +24,8 @@ suspend_ha() {
         add_notes changed ha-services
         # The LRMs need a running CRM to freeze their guests.
         if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
-            fail "Could not stop the HA services. To start them again and cancel the update: $(format_command back)"
+            fail 'Could not stop the HA services.' '' \
+                "To start them again and cancel the update: $(format_command back)"
         fi
         return 0
     fi

@@ -6,6 +6,7 @@ say() {
 #   routine    only the console needs it
 #   progress   it is shown while it lasts
 #   advice     how to go on; it ends with a command that `pvegen update` can replace
+#   option     another way to go on, which `pvegen update` shows only with -v
 #   refusal    why nothing was changed
 say_as() {
     (shift && say "$@") | sed "s/^/${PVEGEN_MARKERS:+pvegen-$1 }/"
@@ -22,7 +23,7 @@ fail() {
     [ -z "${2:-}" ] || say_as advice "$2" >&2
     if [ $# -gt 2 ]; then
         shift 2
-        say_as routine "$@" >&2
+        say_as option "$@" >&2
     fi
     exit 1
 }

@@ -99,7 +99,9 @@ wait_for_ha() {
 }
 
 fail_on_silent_ha() {
-    fail 'The HA manager does not respond. See: ha-manager status' '' 'When it works again, repeat this command.'
+    say 'The HA manager does not respond. See: ha-manager status' >&2
+    say_as routine 'When it works again, repeat this command.' >&2
+    exit 1
 }
 
 is_ha_queue_empty() {

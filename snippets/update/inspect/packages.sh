@@ -98,8 +98,10 @@ describe_apt_error() {
         *) advice='' ;;
     esac
 {% if not by_rpm %}
+    # Without a subscription this repository cannot work, whichever error comes first.
     if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
-        advice=' The node has no subscription. Set proxmox = "no-subscription" in [packages], and run: pvegen apply'
+        advice=' It needs a subscription, and this node has no active one. With a key, run "pvesubscription set KEY".'
+        advice="$advice Otherwise set proxmox = \"no-subscription\" in [packages], and run: pvegen apply"
     fi
 {% endif %}
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials

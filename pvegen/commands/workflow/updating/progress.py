@@ -109,6 +109,8 @@ class UpdateProgress(UpdatePrinter):
         else:
             self.advice = self._transcript.advice
             self._print_script_lines(f"{step.node}: {text}" for text in self._transcript.refusal)
+            if self._transcript.has_options:
+                self._print_script_lines([update_message("other_ways")])
 
     def report_loop(self, step: Step) -> None:
         """Print the state that the actions have not changed."""

@@ -11,7 +11,9 @@ from pvegen.commands.workflow.updating import update_message
 from pvegen.remote.update_protocol import split_marker
 
 # The warnings and errors of APT, dpkg, package scripts and Proxmox VE's tasks.
-_WARNING = re.compile(r"^[WE]: |\b(?:warn|warning|error)[:!]", re.IGNORECASE)
+_WARNING = re.compile(r"^[WE]: |\b(?:warn|warning|error)[:!]|\bfail(?:ed|ure)\b|!$", re.IGNORECASE)
+# A line after a warning that belongs to it: a detail or an instruction.
+_CONTINUATION = re.compile(r"\s|(?:Check|Install|Please|Run|See|Then|Try|Use|You)\b")
 # An upgrade prints this for dozens of directories that contain files of other programs.
 _HARMLESS_WARNING = "dpkg: warning: unable to delete old directory"
 _FAILURE_LINES = 10
@@ -41,10 +43,12 @@ class UpdateTranscript:
     - `activity`: the latest wait, or the latest line of a running command.
     - `refusal`: why the script has refused. It matters only if the update stops there.
     - `advice`: how to go on after a failure, with the command for the node's console.
+    - `has_options`: whether the script has named other ways too.
     """
 
     def __init__(self, lines: Iterable[str] = ()) -> None:
-        self.activity = self.advice = ""
+        self.activity = self.advice = self._last_warning = ""
+        self.has_options = False
         self.refusal: list[str] = []
         self.guests: list[Guest] = []
         self.packages: list[str] = []
@@ -61,7 +65,7 @@ class UpdateTranscript:
             case "" if text.strip():
                 return self._read_command_output(text.rstrip()) if self._is_in_command else [text]
             case "begin":
-                self._is_in_command = True
+                self._is_in_command, self._last_warning = True, ""
                 self._hidden_output.clear()
             case "end":
                 self._is_in_command, self.activity = False, ""
@@ -71,6 +75,8 @@ class UpdateTranscript:
                 self.activity = text
             case "advice":
                 self.advice = text
+            case "option":
+                self.has_options = True
             case "refusal":
                 # The first line starts with "Nothing was changed:", which is true only of this call.
                 self.refusal.append(text if self.refusal else text.partition(": ")[2])
@@ -82,7 +88,10 @@ class UpdateTranscript:
 
     def _read_command_output(self, text: str) -> list[str]:
         self.activity = text
-        if _WARNING.search(text) and not text.startswith(_HARMLESS_WARNING) and text not in self._warnings:
+        continues = self._last_warning and (self._last_warning.endswith(":") or _CONTINUATION.match(text))
+        is_warning = continues or (_WARNING.search(text) and not text.startswith(_HARMLESS_WARNING))
+        self._last_warning = text if is_warning else ""
+        if is_warning and text not in self._warnings:
             self._warnings.add(text)
             return [text]
         self._hidden_output.append(text)
