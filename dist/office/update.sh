@@ -415,7 +415,8 @@ suspend_ha() {
         add_notes changed ha-services
         # The LRMs need a running CRM to freeze their guests.
         if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
-            fail "Could not stop the HA services. To start them again and cancel the update: $(format_command back)"
+            fail 'Could not stop the HA services.' '' \
+                "To start them again and cancel the update: $(format_command back)"
         fi
         return 0
     fi
@@ -630,6 +631,7 @@ say() {
 #   routine    only the console needs it
 #   progress   it is shown while it lasts
 #   advice     how to go on; it ends with a command that `pvegen update` can replace
+#   option     another way to go on, which `pvegen update` shows only with -v
 #   refusal    why nothing was changed
 say_as() {
     (shift && say "$@") | sed "s/^/${PVEGEN_MARKERS:+pvegen-$1 }/"
@@ -646,7 +648,7 @@ fail() {
     [ -z "${2:-}" ] || say_as advice "$2" >&2
     if [ $# -gt 2 ]; then
         shift 2
-        say_as routine "$@" >&2
+        say_as option "$@" >&2
     fi
     exit 1
 }
@@ -1260,7 +1262,9 @@ wait_for_ha() {
 }
 
 fail_on_silent_ha() {
-    fail 'The HA manager does not respond. See: ha-manager status' '' 'When it works again, repeat this command.'
+    say 'The HA manager does not respond. See: ha-manager status' >&2
+    say_as routine 'When it works again, repeat this command.' >&2
+    exit 1
 }
 
 is_ha_queue_empty() {
@@ -1600,8 +1604,10 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice='' ;;
     esac
+    # Without a subscription this repository cannot work, whichever error comes first.
     if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
-        advice=' The node has no subscription. Set proxmox = "no-subscription" in [packages], and run: pvegen apply'
+        advice=' It needs a subscription, and this node has no active one. With a key, run "pvesubscription set KEY".'
+        advice="$advice Otherwise set proxmox = \"no-subscription\" in [packages], and run: pvegen apply"
     fi
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
 }

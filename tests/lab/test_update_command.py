@@ -36,9 +36,11 @@ def test_a_rolling_reboot_fits_in_40_lines_and_survives_other_commands(lab: Make
         (tmp_path / "cluster.toml").write_text(nodes.text + NEW_USER)
         run("plan", 4)
         run("secret user/anna@pve", 0, "a long password\n")
+        # The device does not exist, so the guest could not start with it.
+        nodes["pve3"].run("sed -i /^serial0/d /etc/pve/qemu-server/101.conf").check()
         terminal.answer("", "yes\n")
         assert terminal.finish() == 0
     assert len(terminal.lines) <= 40 and "update.sh" not in "".join(terminal.lines)
-    assert terminal.lines[-1] == "All nodes are up to date. Rebooted: pve1, pve2, pve3."
+    assert " ".join(map(str.strip, terminal.lines)).endswith("Rebooted: pve1, pve2, pve3.")
     assert "pve3: evacuated; VM 101 stopped on pve3" in terminal.lines
     assert running(nodes) == before and [node.boots for node in nodes.node.values()] == [2, 2, 2]

@@ -98,9 +98,11 @@ def test_a_failed_migration_names_the_cause_the_guests_and_one_command(node: Scr
     node.set_updates(KERNEL)
     node.add_guest(100)
     with (node.bin / "qm").open("a") as qm:
+        qm.write('[ "$1" != list ] || echo "no memory statistics" >&2\n')
         qm.write('[ "$1" != migrate ] || { echo "storage is full"; exit 255; }\n')
     status, lines = update()
     assert status == 1 and {"  pve1: live migration of VM 100", "pve1:   storage is full"} <= set(lines)
+    assert lines.count("pve1: no memory statistics") == 1
     assert "add -v" in lines[-4]
     assert lines[-3:-1] == ["The update has stopped at pve1. Finished: pve2, pve3.", "Guests: VM 100 running on pve1."]
     assert lines[-1].endswith("stop them, then run: pvegen update site.toml") and "update.sh" not in "".join(lines)

@@ -46,6 +46,7 @@ class UpdateProgress(UpdatePrinter):
         self._describe_update, self._convert_advice, self._verbose = describe_update, convert_advice, verbose
         self._transcript = UpdateTranscript()
         self._shown_states: dict[str, NodeState] = {}
+        self._shown_blocks: set[tuple[str, ...]] = set()
         self._stage = "survey"
         self._is_asking = self._is_declined = False
         self._start = time.monotonic()
@@ -70,6 +71,8 @@ class UpdateProgress(UpdatePrinter):
         """Print the node's state if the overview has not foreseen it."""
         self.node, self._stage, self._has_started = step.node, step.action, True
         self._transcript = UpdateTranscript()
+        if step.action == "guests":
+            self._shown_blocks.clear()  # its question needs the complete plan
         if self._has_news(step.node):
             self._print_states([step.node])
 
@@ -78,7 +81,11 @@ class UpdateProgress(UpdatePrinter):
         if self._verbose:
             super().add_line(node, line)
         self._record_state(line)
-        self._print_script_lines(f"{node}: {text}" for text in self._transcript.read_line(line))
+        # The script asks Proxmox VE many times in a node's turn, and may get the same warning each time.
+        block = tuple(f"{node}: {text}" for text in self._transcript.read_line(line))
+        if block not in self._shown_blocks:
+            self._shown_blocks.add(block)
+            self._print_script_lines(block)
         marker, stage = split_marker(line)
         if marker == "done":
             self._finish_stage(node, stage)
