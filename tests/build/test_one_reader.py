@@ -41,7 +41,7 @@ SOURCES = {
             HANDLES: "probe/options.awk collections/sdn.sh dead_cluster.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
-                guard/boot-entries.host.sh guard/boot.host.change.sh""",
+                guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": """guard/logins.host.sh
                 guard/real-logins.host.sh""",
             PRINTS: f"{CHANGE}/clean.sh",
