@@ -14,6 +14,7 @@ from pvegen import __version__, output
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
 from pvegen.compose import plan_node_scripts
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
+from pvegen.compose.installation import plan_installation_script
 from pvegen.compose.update import plan_update_script
 from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
@@ -157,6 +158,7 @@ def _render_cluster(
 
 def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> dict[str, str]:
     helpers = plan_auxiliary_scripts(view) | plan_update_script(view, targets)
+    helpers |= plan_installation_script(view, targets.load(view.description.cluster.target))
     return {name: renderer.render_auxiliary_script(name, values) for name, values in helpers.items()}
 
 

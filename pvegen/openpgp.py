@@ -1,28 +1,53 @@
-"""Converts the signing key of an APT repository to the one form that node scripts write (RFC 9580)."""
+"""Reads the signing key of an APT repository, and converts it to the forms that scripts write (RFC 9580)."""
 
 from __future__ import annotations
 
 import base64
+import hashlib
 import re
 from collections.abc import Iterator
 
 _BEGIN, _END = "-----BEGIN PGP PUBLIC KEY BLOCK-----", "-----END PGP PUBLIC KEY BLOCK-----"
-_PUBLIC_KEY = 6
+_PUBLIC_KEY, _USER_ID = 6, 13
 # Signature, public key, trust, user ID, public subkey and user attribute. Secret keys have other tags.
-_PUBLIC_TAGS = {2, _PUBLIC_KEY, 12, 13, 14, 17}
+_PUBLIC_TAGS = {2, _PUBLIC_KEY, 12, _USER_ID, 14, 17}
 
 
 def armor_public_keys(data: bytes) -> str | None:
     """Return the keys of a binary or ASCII-armored file as one armored block, or None unless all are public keys."""
     try:
-        packets = data if data[:1] >= b"\x80" else _remove_armor(data)
-        tags = list(_list_packet_tags(packets))
+        packets = convert_to_binary(data)
+        tags = [tag for tag, _ in _list_packets(packets)]
     except (ValueError, IndexError):
         return None
     if tags[:1] != [_PUBLIC_KEY] or not _PUBLIC_TAGS.issuperset(tags):
         return None
     checksum = base64.b64encode(_compute_crc24(packets).to_bytes(3, "big")).decode()
     return "\n".join([_BEGIN, "", *re.findall(".{1,64}", base64.b64encode(packets).decode()), f"={checksum}", _END, ""])
+
+
+def convert_to_binary(data: bytes) -> bytes:
+    """Return the packets of a binary or ASCII-armored file."""
+    return data if data[:1] >= b"\x80" else _remove_armor(data)
+
+
+def list_fingerprints(data: bytes) -> list[str]:
+    """Return the fingerprints of the primary keys in a file that `armor_public_keys` accepts."""
+    return [_compute_fingerprint(body) for tag, body in _list_packets(convert_to_binary(data)) if tag == _PUBLIC_KEY]
+
+
+def find_mail_domain(data: bytes) -> str:
+    """Return the one domain of the email addresses in such a file, or "" if there is none or several."""
+    user_ids = [body.decode("latin-1") for tag, body in _list_packets(convert_to_binary(data)) if tag == _USER_ID]
+    domains = {found[1].lower() for text in user_ids if (found := re.search(r"@([A-Za-z0-9.-]+)>?$", text))}
+    return domains.pop() if len(domains) == 1 else ""
+
+
+def _compute_fingerprint(key: bytes) -> str:
+    """The first byte is the key's version, 4 or 6 (section 5.5.4)."""
+    if key[:1] == b"\x06":
+        return hashlib.sha256(b"\x9b" + len(key).to_bytes(4, "big") + key).hexdigest().upper()
+    return hashlib.sha1(b"\x99" + len(key).to_bytes(4, "big")[2:] + key).hexdigest().upper()
 
 
 def _remove_armor(data: bytes) -> bytes:
@@ -33,8 +58,8 @@ def _remove_armor(data: bytes) -> bytes:
     )
 
 
-def _list_packet_tags(packets: bytes) -> Iterator[int]:
-    """Yield the tag of each packet. Raises ValueError or IndexError if the data is truncated, or is not OpenPGP."""
+def _list_packets(packets: bytes) -> Iterator[tuple[int, bytes]]:
+    """Yield each packet's tag and body. Raises ValueError or IndexError if the data is truncated or not OpenPGP."""
     at = 0
     while at < len(packets):
         first, second = packets[at], packets[at + 1]
@@ -52,7 +77,7 @@ def _list_packet_tags(packets: bytes) -> Iterator[int]:
         at += header + length
         if at > len(packets):
             raise ValueError("truncated packet")
-        yield first & 0x3F if first >= 0xC0 else first >> 2 & 0x0F
+        yield (first & 0x3F if first >= 0xC0 else first >> 2 & 0x0F), packets[at - length : at]
 
 
 def _compute_crc24(data: bytes) -> int:

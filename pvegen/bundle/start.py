@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from pvegen.bundle import format_bundle_message as _format
 from pvegen.compose.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
+from pvegen.compose.installation import INSTALL
 from pvegen.compose.update import UPDATE
 from pvegen.output.manifest import Manifest, Script
 from pvegen.runbook.task import Task
@@ -21,6 +22,8 @@ def render_start_here(manifest: Manifest) -> str:
     alone = len(manifest.order) == 1
     lines = _format_opening(_format("start_title", cluster=manifest.cluster), _format("start_first_day"))
     lines += [_format("start_local" if alone else "start_order"), ""]
+    if INSTALL in manifest.runbook:
+        lines += [*_wrap_paragraph(_format("start_install"), 3), "", f"       sh {INSTALL}", ""]
     if not alone:
         lines += [*_wrap_paragraph(_format("start_order_do"), 3), ""]
     if manifest.trust == "keys":

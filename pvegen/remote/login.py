@@ -32,12 +32,14 @@ class Login(NamedTuple):
     - `error`: the message for the user, or "" on success.
     - `state`: "member" of a cluster, "new" (never in a cluster), "standalone", or "" while pve-cluster is stopped.
     - `ssh_error`: the last line that ssh printed, if the login failed for an ordinary reason.
+    - `needs_installation`: whether Proxmox VE is missing, or its installation by pvegen is unconfirmed.
     """
 
     node: Node
     error: str = ""
     state: str = ""
     ssh_error: str = ""
+    needs_installation: bool = False
 
 
 def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining: bool) -> Login:
@@ -68,7 +70,7 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
     uid, state = [*answers[-1], "", ""][:2]
     if uid != "0":
         return Login(node, run_message("not_root", node=node.name, destination=destination, user=uid))
-    return Login(node, state=state)
+    return Login(node, state=state, needs_installation="pvegen-uninstalled" in result.out.splitlines())
 
 
 def log_in_to_nodes(nodes: Sequence[Node], *, needs_all: bool = True) -> dict[str, Login]:

@@ -49,6 +49,14 @@ class PlansRefused(UserError):
         self.nodes = nodes
 
 
+class InstallationNeeded(Exception):
+    """No script has run, because Proxmox VE must first be installed on these nodes."""
+
+    def __init__(self, nodes: Sequence[str]) -> None:
+        super().__init__(*nodes)
+        self.nodes = nodes
+
+
 class Session:
     """Runs one script action, such as apply, on selected nodes of a cluster over ssh.
 
@@ -93,16 +101,19 @@ class Session:
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
         self._is_stopped = False
 
-    def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True) -> bool:
+    def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True, may_install: bool = False) -> bool:
         """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
 
         During apply, no further node is started after a failure.
 
         - `needs_all`: an unreachable node raises UserError before any script starts, as it always does for apply.
         - `checks_plans`: apply checks all plans before the first node starts. Each script checks its own in any case.
+        - `may_install`: nodes without Proxmox VE raise InstallationNeeded. Otherwise their scripts refuse.
         """
         try:
             nodes = self._find_reachable_nodes(needs_all=needs_all or self._action == "apply")
+            if may_install and (plain := [node.name for node in nodes if self._logins[node.name].needs_installation]):
+                raise InstallationNeeded(plain)
             if self._action in ("plan", "apply") and not isinstance(nodes[0].ssh, DryRunSsh):
                 self._check_newcomers(nodes)
             if self._action == "apply" and checks_plans and any(node.plan for node in nodes):

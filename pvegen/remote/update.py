@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import time
 from collections.abc import Sequence
-from typing import NamedTuple
 
 from pvegen.compose.update import UPDATE
 from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_error, run_message
+from pvegen.remote.boot import Boot, query_boot_state
 from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.nodes import Cluster, Node
-from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_printer import UpdatePrinter
 from pvegen.remote.update_protocol import Step
@@ -29,13 +27,6 @@ _ATTEMPTS = 5
 """The maximum number of attempts at one action if the connection is lost repeatedly."""
 _MAX_REPEATS = 4
 """How often an action may be due on one node: small updates, a repair, the last updates of a release, the upgrade."""
-
-
-class Boot(NamedTuple):
-    """A node's boot ID, and whether the node is shutting down."""
-
-    id: str
-    stopping: bool
 
 
 def run_rolling_update(cluster: Cluster, arguments: Sequence[str]) -> int:
@@ -147,20 +138,10 @@ def _run_update_action(node: Node, run: UpdateRun, step: Step, printer: UpdatePr
     return outcome
 
 
-def _query_boot_state(node: Node) -> Boot | None:
-    """Return the node's boot ID and whether it is shutting down, or None if the node does not answer."""
-    try:
-        done = node.ssh.run(build_remote_command("boot"), timeout=30)
-    except subprocess.TimeoutExpired:
-        return None
-    fields = done.out.strip().rpartition("\n")[2].split()
-    return Boot(fields[0], "stopping" in fields) if done.status == 0 and fields else None
-
-
 def _wait_for_node(node: Node) -> Boot:
     """Wait until the node answers. Raises UserError if it does not."""
     deadline = time.monotonic() + BOOT_TIMEOUT
-    while (boot := _query_boot_state(node)) is None:
+    while (boot := query_boot_state(node)) is None:
         if time.monotonic() >= deadline:
             raise run_error("update_unreachable", node=node.name, minutes=round(BOOT_TIMEOUT / 60))
         time.sleep(PAUSE)
@@ -175,7 +156,7 @@ def _wait_for_reboot(node: Node, boot_before: str, *, is_certain: bool) -> bool:
     """
     deadline = time.monotonic() + BOOT_TIMEOUT
     normal_answers = 0
-    while (boot := _query_boot_state(node)) is None or boot.id == boot_before:
+    while (boot := query_boot_state(node)) is None or boot.id == boot_before:
         normal_answers = normal_answers + 1 if boot and not boot.stopping else 0
         # systemd-logind may delay a shutdown by five seconds (InhibitDelayMaxSec).
         if normal_answers > 3 and not is_certain:

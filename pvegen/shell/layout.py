@@ -12,8 +12,8 @@ from typing import Literal
 Kind = Literal["script", "step", "fragment", "runtime", "host", "chapter", "library"]
 
 LIBRARY_FOLDER = "shared"
-# The folder of the files that update.sh includes.
-_UPDATE_FOLDER = "update"
+# The folders of the files that update.sh and install_pve.sh include.
+_SCRIPT_FOLDERS = ("update", "install")
 # The kinds that a file states in its name, as in NAME.step.sh.
 _NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
 _PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -67,7 +67,7 @@ def _walk_folder(root: str, place: str) -> Iterator[tuple[str, os.DirEntry[str]]
 def get_kind(path: str) -> Kind:
     """Returns what a shell file is. The path is that of a built-in file, or the name of a custom snippet."""
     folder, _, rest = path.partition("/")
-    if not rest or folder == _UPDATE_FOLDER:
+    if not rest or folder in _SCRIPT_FOLDERS:
         return "script"
     if folder == LIBRARY_FOLDER:
         return "library"

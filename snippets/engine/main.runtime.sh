@@ -126,7 +126,13 @@ need_this_host() {
     if [ "$(id -u)" != 0 ]; then refuse {{ m("need.root") }}; fi
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
-    if [ "$here" != "$node" ]; then refuse {{ m("need.host_other", node=v("$node"), here=v("$here")) }}; fi
+    if [ "$here" = "$node" ]; then return 0; fi
+    set -- {{ m("need.host_other", node=v("$node"), here=v("$here")) }}
+    # A new Debian server still has the name that its provider chose.
+    if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
+        refuse "$1. "{{ m("need.no_proxmox") }}'. '{{ m("need.no_proxmox_do") }}
+    fi
+    refuse "$1"
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR

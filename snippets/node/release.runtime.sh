@@ -5,8 +5,22 @@ need_release() {
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    if [ "$phase" = need ]; then need_proxmox_ve; fi
     need {{ check("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \
         is_word "${pve_version%%.*}" "$release_fits"
+}
+
+# need_proxmox_ve: ends the run unless Proxmox VE is installed, because the advice of all other checks would mislead.
+need_proxmox_ve() {
+    if [ -d /var/lib/pvegen-install ]; then
+        need_failed {{ fault("need.unconfirmed") }} {{ m("need.unconfirmed_do") }}
+    elif [ -z "$pve_version" ]; then
+        need_failed {{ fault("need.no_proxmox") }} {{ m("need.no_proxmox_do") }}
+    else
+        return 0
+    fi
+    subtest_end
+    refuse {{ m("need.failed", count=v("$bad")) }}
 }
 
 # read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is

@@ -47,7 +47,7 @@ SOURCES = {
             PRINTS: f"{CHANGE}/clean.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",
-            "reads other formats: cloud.cfg and shadow.cfg": "node/names.runtime.sh secrets/secrets.sh",
+            "reads other formats: cloud.cfg and shadow.cfg": "node/names.runtime.sh secrets/secrets.sh install/host.sh",
         },
     ),
     "members": Source(

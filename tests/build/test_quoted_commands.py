@@ -27,6 +27,7 @@ _STEP = re.compile(r"--(?:only|from) (?!and\b|or\b)([a-z][a-z-]*)")
 _PROSE = {"again", "already", "can", "cannot", "does", "has", "is", "needs"}
 _OTHER_SCRIPTS = {
     "update.sh": ["snippets/update/main.sh"],
+    "install_pve.sh": ["snippets/install/main.sh"],
     "dead_cluster.sh": ["snippets/dead_cluster.sh"],
     "qdevice_host.sh": ["snippets/qdevice_host.sh"],
     "change.sh": ["pvegen/runbook/change/shell/frame.sh", "pvegen/runbook/change/steps.py"],

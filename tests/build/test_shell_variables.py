@@ -16,6 +16,7 @@ NODE_FILES = ("script.sh", *layout.list_shell_files("step", "fragment", "runtime
 SCRIPT_FILES = {
     "node": [f"snippets/{path}" for path in NODE_FILES],
     "update": ["snippets/update.sh", "snippets/update/**/*.sh"],
+    "install": ["snippets/install_pve.sh", "snippets/install/*.sh"],
     "change": ["pvegen/runbook/change/shell/*.sh"],
     "dead_cluster": ["snippets/dead_cluster.sh"],
     "qdevice_host": ["snippets/qdevice_host.sh"],

@@ -28,7 +28,7 @@ def test_every_file_has_a_name_by_which_it_is_found() -> None:
 
 
 def test_every_folder_is_a_table_or_explained_in_the_readme() -> None:
-    tables = {path.stem for path in (ROOT / "pvegen/tables").iterdir()}
+    tables = {path.stem for path in (ROOT / "pvegen/tables").iterdir()} - {"install"}
     explained = re.findall(r"(?m)^\| \[?`(\w+)/`", read_builtin_file("README.md").decode())
     assert {path.partition("/")[0] for path in layout.list_files() if "/" in path} - tables == set(explained)
 

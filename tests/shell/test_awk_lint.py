@@ -32,6 +32,8 @@ PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
     "file-lines": ("files/lines", "files/line_matches", "files/line_findings"),
     "grub-entries": ("guard/grub_entries",),
+    "running-network": ("shared/words", "shared/addresses", "install/running_network"),
+    "static-interfaces": ("install/static_interfaces",),
     "entry-faults": ("guard/entry_faults",),
     "text-options": ("guard/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),

@@ -103,6 +103,9 @@ TARGET_DEPENDENT = {
         ]
         for name in ("proxmox", "ceph", "ceph_release", "security", "backports")
     },
+    "packages.proxmox_key": [
+        KeyCase("[packages]", f'proxmox_key = "files/vendor.asc" {HERE}', "PVE729", lambda one: one.name == "pve-9")
+    ],
     "nodepackages.backports": [
         KeyCase('joins = "pve1"', f"[node.packages]\nbackports = true {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
     ],

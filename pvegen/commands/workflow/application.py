@@ -1,4 +1,4 @@
-"""The sequence of `pvegen apply`: plan, ask, apply, set the missing secrets, and verify."""
+"""The sequence of `pvegen apply`: install if necessary, plan, ask, apply, set the missing secrets, and verify."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pvegen.commands.secret_input import ask_for_secrets, choose_script_output
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment, UnreachableNodes
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.commands.workflow.installation import Installation, get_installation_plan_file
 from pvegen.commands.workflow.manual_steps import find_blocking_change, print_manual_steps
 from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
 from pvegen.commands.workflow.records import ClusterRecords, warn_on_failure
@@ -23,7 +24,7 @@ from pvegen.remote import run_message
 from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.removals import can_ask
 from pvegen.remote.secret_transfer import ScriptOutput, group_secret_requests
-from pvegen.remote.session import PlansRefused, Session
+from pvegen.remote.session import InstallationNeeded, PlansRefused, Session
 from pvegen.support.wrapping import print_wrapped
 
 _MAX_ROUNDS = 3
@@ -64,10 +65,17 @@ class Application:
     def __init__(self, deployment: Deployment, approval: Approval) -> None:
         self._deployment, self._approval = deployment, approval
         self._has_started = False
+        self._installation: Installation | None = None
         self._offered_secrets: set[tuple[str, str]] = set()
 
     def run(self) -> Outcome:
         """Do all the work, and return the last line and the exit status."""
+        outcome = self._run_stages()
+        if self._installation and outcome.status != errors.EXIT_INTERRUPTED:
+            self._installation.print_web_login_advice()
+        return outcome
+
+    def _run_stages(self) -> Outcome:
         try:
             return self._apply_and_verify()
         except _Stop as stop:
@@ -97,7 +105,11 @@ class Application:
     def _apply_all(self) -> dict[str, Receipt]:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
         folder = self._approval.plan_folder
-        plans = load_reviewed_plans(self._deployment, folder) if folder else self._plan().plans
+        try:
+            plans = self._get_first_plans()
+        except InstallationNeeded as needed:
+            self._install(Installation(self._deployment, needed.nodes))
+            plans = self._plan().plans
         self._print_summary(plans)
         self._confirm(plans)
         receipts = self._apply(plans)
@@ -106,7 +118,7 @@ class Application:
             can_remove = not self._approval.withholds_removals and any(one.removals for one in receipts.values())
             if not (has_new_secrets or can_remove):
                 break
-            approved, planned = plans, self._plan()
+            approved, planned = plans, self._plan(is_first=False)
             plans = planned.plans
             if not _has_changes(plans):
                 self._record_apply()  # setting a secret can create its object
@@ -120,10 +132,33 @@ class Application:
             receipts = _merge_receipts(receipts, self._apply(plans))
         return receipts
 
-    def _plan(self) -> Session:
+    def _get_first_plans(self) -> dict[str, SavedPlan]:
+        """Return new or saved plans. Raises InstallationNeeded if Proxmox VE must be installed first."""
+        deployment, folder = self._deployment, self._approval.plan_folder
+        if not folder:
+            return self._plan(may_install=deployment.allows_installation).plans
+        if any(get_installation_plan_file(folder, name).exists() for name in deployment.names):
+            self._plan(may_install=deployment.allows_installation)
+        return load_reviewed_plans(deployment, folder)
+
+    def _install(self, installation: Installation) -> None:
+        """Show the installation's plans, get their approval, and install. Raises _Stop unless the rest can follow."""
+        folder = self._approval.plan_folder
+        _stop_on(installation.plan())
+        print()
+        if folder:
+            _stop_on(installation.compare_saved_plans(folder))
+        elif self._approval.yes:
+            _stop_on(installation.refuse_renames())
+        else:
+            self._ask()
+        self._has_started, self._installation = True, installation
+        _stop_on(installation.install(folder))
+
+    def _plan(self, *, is_first: bool = True, may_install: bool = False) -> Session:
         """Plan the selected nodes. Raises _Stop if one of them returns no plan, or manual steps must come first."""
-        session = self._deployment.run("plan", needs_all=True)
-        if not self._has_started:
+        session = self._deployment.run("plan", needs_all=True, may_install=may_install)
+        if is_first:
             self._announce_manual_steps(session)
         if session.plans.keys() != set(self._deployment.names):
             raise _Stop(describe_failure(self._deployment, session, "replan" if self._has_started else "plan"))
@@ -149,8 +184,11 @@ class Application:
         print()
         if self._approval.withholds_removals and any(plan.removals for plan in plans.values()):
             print_wrapped(workflow_message("removals_withheld"))
-        if self._approval.options:
-            return
+        if not self._approval.options:
+            self._ask()
+
+    def _ask(self) -> None:
+        """Raise _Stop unless the user approves the changes that were just shown."""
         try:
             answer = input(workflow_message("question"))
         except (KeyboardInterrupt, EOFError):
@@ -217,6 +255,11 @@ class Application:
             output = choose_script_output(self._deployment.advice, verbose=True)
         skipped, failed = ask_for_secrets(tasks, output)
         return len(skipped) + len(failed) < len(tasks)
+
+
+def _stop_on(outcome: Outcome | None) -> None:
+    if outcome:
+        raise _Stop(outcome)
 
 
 def _has_changes(plans: Mapping[str, SavedPlan]) -> bool:

@@ -63,6 +63,11 @@ class Deployment:
         self._printed: set[tuple[str, str]] = set()
         self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
 
+    @property
+    def allows_installation(self) -> bool:
+        """Whether this command may install Proxmox VE on nodes with plain Debian."""
+        return self.view.description.packages.proxmox_key is not None and self.request.step is None
+
     def get_attribution(self, reachable: Collection[str]) -> Attribution:
         """Return whose changes the description undoes. All stages share it, because apply renews the records."""
         if self._attribution is None:
@@ -102,6 +107,7 @@ class Deployment:
         needs_all: bool = False,
         checks_plans: bool = True,
         job_warnings: bool = False,
+        may_install: bool = False,
     ) -> Session:
         """Run plan, apply or verify on the selected nodes, print the failed checks, and return the ended session.
 
@@ -125,7 +131,12 @@ class Deployment:
         )
         try:
             with monitor.status_line.show():
-                session.run(1 if action == "apply" else len(self.names), needs_all=needs_all, checks_plans=checks_plans)
+                session.run(
+                    1 if action == "apply" else len(self.names),
+                    needs_all=needs_all,
+                    checks_plans=checks_plans,
+                    may_install=may_install,
+                )
         except UserError as error:
             if session.unreachable:
                 raise UnreachableNodes(str(error), session) from error

@@ -8,6 +8,7 @@ from pathlib import Path
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.commands.workflow.failures import advise_without_absent_nodes, describe_failure
+from pvegen.commands.workflow.installation import Installation, get_installation_plan_file
 from pvegen.commands.workflow.manual_steps import find_blocking_change
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
@@ -18,19 +19,25 @@ from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
-from pvegen.remote.session import CHANGES_PENDING
+from pvegen.remote.session import CHANGES_PENDING, InstallationNeeded
 from pvegen.support.wrapping import print_wrapped
 
 
 def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
     """Do the work of `pvegen plan`: plan the nodes, save the plans in the folder and show their summary."""
-    session = deployment.run("plan")
+    try:
+        session = deployment.run("plan", may_install=deployment.allows_installation)
+    except InstallationNeeded as needed:
+        installation = Installation(deployment, needed.nodes)
+        return installation.plan() or installation.save_plans(folder)
     if set(deployment.names) - session.plans.keys() - session.unreachable:
         if find_blocking_change(deployment, session):
             command = deployment.request.format_command("apply")
             return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
         return describe_failure(deployment, session, "plan")
     plan_files.save_plans(session.plans, folder)
+    for name in session.plans:
+        get_installation_plan_file(folder, name).unlink(missing_ok=True)
     print_summary(deployment, session.plans)
     print()
     if session.unreachable:

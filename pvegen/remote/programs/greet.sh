@@ -4,3 +4,5 @@ state=''
 [ -e /etc/corosync/authkey ] || state=new
 [ ! -e /etc/pve/corosync.conf ] || state=member
 printf 'pvegen-node %s %s\n' "$(id -u)" "$state"
+# This line says that install_pve.sh may have work to do.
+if [ -d /var/lib/pvegen-install ] || ! command -v pveversion >/dev/null; then echo pvegen-uninstalled; fi

@@ -5,11 +5,13 @@ from __future__ import annotations
 from pvegen.describe.checks.context import CheckContext
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.openpgp import armor_public_keys
+from pvegen.openpgp import armor_public_keys, find_mail_domain
 from pvegen.tables.packages.model import NodePackages, Packages, Repository
 
 # Besides the packages that the target requires. The node script knows the dependencies, and refuses many more.
 _VITAL_PACKAGES = ("proxmox-ve", "corosync", "etcnet", "ifupdown", "ifupdown2", "systemd", "proxmox-default-kernel")
+# The only Debian release on which install_pve.sh is known to work.
+_INSTALLATION_SUITE = "trixie"
 
 
 def check_apt_repositories(context: CheckContext) -> None:
@@ -31,6 +33,21 @@ def check_apt_repositories(context: CheckContext) -> None:
         context.report("missing_ceph_release", ("packages", "ceph"), known=known["ceph"])
     elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.is_valid(release):
         context.report("target_lacks_ceph_release", release, value=stated.ceph_release, known=known["ceph"])
+
+
+def check_installation(context: CheckContext) -> None:
+    """Check that Proxmox VE can be installed with `proxmox_key`."""
+    stated, path = context.description.packages, ("packages", "proxmox_key")
+    if stated.proxmox_key is None or context.target is None or not context.is_valid(path, ("packages", "proxmox")):
+        return
+    if context.target.packages["suite"] != _INSTALLATION_SUITE:
+        context.report("target_lacks_installation", path, "key")
+    elif stated.proxmox is None or stated.proxmox.at == "enterprise":
+        context.report("installation_without_repository", path, "key")
+    elif armor_public_keys(stated.proxmox_key.data) is None:
+        context.report("invalid_openpgp_key", path)
+    elif stated.proxmox.at == "no-subscription" and not find_mail_domain(stated.proxmox_key.data):
+        context.report("signing_key_without_domain", path)
 
 
 def check_packages(context: CheckContext) -> None:

@@ -123,6 +123,15 @@ class Packages(Table):
         default=None,
         unmanaged=True,
     )
+    proxmox_key: SourceFile | None = declare_toml_key(
+        SOURCE_FILE,
+        "The file with that repository's public OpenPGP key, in the description's folder. It allows `pvegen apply` to "
+        'install Proxmox VE on nodes with plain Debian 13. `proxmox` must be "no-subscription" or a mirror.',
+        "`install_pve.sh`, and from there `/usr/share/keyrings/proxmox-archive-keyring.gpg`",
+        '"files/proxmox-release-trixie.gpg"',
+        default=None,
+        derived="no installation",
+    )
     ceph: Any = declare_toml_key(
         own.SOURCE,
         'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',

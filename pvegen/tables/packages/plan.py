@@ -56,6 +56,15 @@ def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
     ]
 
 
+def plan_installation_repositories(view: View, target: Target, proxmox_domain: str) -> list[dict[str, Any]]:
+    """Return the repositories for install_pve.sh. Plain Debian has no file from which to read Proxmox's domain."""
+    return [
+        source | {"text": source["text"].replace(_SERVERS["no-subscription"], f"http://download.{proxmox_domain}")}
+        for source in plan_apt_repositories(view, target)
+        if source["kind"] != "ceph"
+    ]
+
+
 def _plan_further_repositories(
     target: Target, components: list[str], backports: str, repositories: list[Repository]
 ) -> Step:

@@ -28,11 +28,6 @@ fail() {
     exit 1
 }
 
-# hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
-hide_credentials() {
-    sed -u 's|://[^ ]*@|://(hidden)@|g'
-}
-
 # format_command ACTION: prints the command line for it.
 format_command() {
     say "sh update.sh $1${source_dir:+ $source_dir}"

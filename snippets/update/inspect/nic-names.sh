@@ -5,11 +5,6 @@
 link_dir=/usr/local/lib/systemd/network
 link_prefix=$link_dir/90-pvegen-
 
-# format_link_file NAME MATCH: the policy keeps the alternative names that 99-default.link would have set.
-format_link_file() {
-    say '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
-}
-
 # list_nics: prints "NAME MAC" with the permanent address. udev cannot safely assign a kernel name such as eth0.
 list_nics() {
     for nic in /sys/class/net/*; do

@@ -1,0 +1,39 @@
+"""Template values for install_pve.sh, which installs Proxmox VE on plain Debian."""
+
+from __future__ import annotations
+
+import base64
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.targets import Target
+
+INSTALL = "install_pve.sh"
+
+
+def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, Any]]:
+    """Return {file name: template values}, or nothing unless the description allows the installation."""
+    key = view.description.packages.proxmox_key
+    if key is None:
+        return {}
+    from pvegen import openpgp
+    from pvegen.tables.packages.plan import plan_installation_repositories
+
+    values = {
+        "cluster": view.description.cluster.name,
+        "suite": target.packages["suite"],
+        "debian": target.release["pattern"].partition(".")[0],
+        "keyring": target.packages["key"],
+        "key": base64.encodebytes(openpgp.convert_to_binary(key.data)).decode(),
+        "fingerprints": " ".join(openpgp.list_fingerprints(key.data)),
+        "sources": plan_installation_repositories(view, target, openpgp.find_mail_domain(key.data)),
+        "nodes": "".join(map(_format_node, view.nodes)),
+    }
+    return {INSTALL: values}
+
+
+def _format_node(node: NodeView) -> str:
+    """Return the node's line for list_described_nodes."""
+    address = node.main.address.ip if node.main.address else node.host
+    fields = (node.name, node.fqdn, address, node.host or address, node.node.mac, node.node.machine_id)
+    return " ".join(str(field or "-") for field in fields) + "\n"

@@ -1,0 +1,152 @@
+# --- The commands that change the node
+
+# run_apply: installs in a systemd unit, which outlives the login, and shows its progress.
+run_apply() {
+    if [ "$(get_due_action)" = apply ]; then
+        if ! systemctl is-active -q "$unit"; then start_installation_unit; fi
+        process=$(systemctl show -p MainPID --value "$unit")
+        if [ "${process:-0}" -gt 0 ]; then
+            tail -n +1 -f --pid="$process" "$run_dir/output"
+        else
+            cat "$run_dir/output"
+        fi
+        if [ ! -e "$state_dir/installed" ]; then
+            [ -d "$state_dir" ] || refuse 'The installation has not started.'
+            fail "The installation is unfinished. The same command continues it. APT's output is in $log."
+        fi
+    fi
+    print_next_command
+}
+
+# start_installation_unit: the unit runs a copy, because this file may be replaced or unmounted meanwhile.
+start_installation_unit() {
+    require_supported_system
+    write_file "$run_dir/install_pve.sh" 600 <"$0"
+    write_file "$run_dir/output" 600 </dev/null
+    systemd-run -q --collect --unit="$unit" /bin/sh "$run_dir/install_pve.sh" install --node "$node" \
+        ${may_rename:+--rename} ${approved_plan:+--plan "$approved_plan"} || exit 1
+}
+
+# run_install: the work of that unit. After an interruption, each stage is either skipped or repeated.
+run_install() {
+    exec >>"$run_dir/output" 2>&1
+    [ "$(get_due_action)" = apply ] || return 0
+    select_node
+    create_work_dir
+    if [ -d "$state_dir" ]; then prepare_apt; else begin_installation; fi
+    if [ ! -e "$state_dir/configured" ]; then
+        announce 'Configuring the names and the network'
+        enable_boot_unit
+        save_root_keys
+        install_staged_files
+        if [ "$(get_host_name)" != "$node" ]; then run_logged hostname "$node"; fi
+        mark_stage configured
+    fi
+    pin_running_kernel || exit 1
+    if [ ! -e "$state_dir/ifupdown2" ]; then
+        announce 'Installing ifupdown2'
+        install_ifupdown2
+        mark_stage ifupdown2
+    fi
+    announce 'Installing Proxmox VE'
+    install_proxmox_ve
+    mark_stage installed
+}
+
+# begin_installation: checks and downloads everything, and then creates $state_dir in one step. It contains:
+#   node            the node's name
+#   network         the running network before any change, see list_network_records
+#   files/          the files to install
+#   packages        the names of the packages to install
+#   install_pve.sh  this script, for the boot unit and the console
+begin_installation() {
+    if needs_rename && [ -z "$may_rename" ]; then
+        refuse "This host is named $(get_host_name). To rename it to $node, add --rename."
+    fi
+    prepare_installation
+    if [ -n "$approved_plan" ] && [ "$approved_plan" != "$(compute_plan_checksum)" ]; then
+        refuse 'The node or its repositories have changed since the plan was made. Review a new plan.'
+    fi
+    write_file "$log" 600 </dev/null
+    announce 'Downloading the packages'
+    # shellcheck disable=SC2046 # package names
+    run_logged call_apt get -y --download-only install $(cat "$work_dir/state/packages")
+    write_file "$work_dir/state/install_pve.sh" 600 <"$0"
+    rm -rf "$state_dir.new"
+    run_logged cp -R "$work_dir/state" "$state_dir.new"
+    chmod 700 "$state_dir.new"
+    sync -f "$state_dir.new"
+    run_logged mv "$state_dir.new" "$state_dir"
+    sync -f "$state_dir"
+}
+
+# mark_stage NAME: records in which boot a stage was finished, once its changes are on the disk.
+mark_stage() {
+    sync -f /etc /usr /var /boot
+    write_file "$state_dir/$1" </proc/sys/kernel/random/boot_id
+}
+
+announce() {
+    say "$1 ..." | tee -a "$log"
+}
+
+# run_logged COMMAND...: ends the script with the last lines of its output if it fails.
+run_logged() {
+    say "+ $*" >>"$log"
+    "$@" >>"$log" 2>&1 || fail "$(tail -n 12 "$log" | hide_credentials)"
+}
+
+run_reboot() {
+    require_finished_packages
+    start_kernel_trial || exit 1
+    if has_encrypted_root; then
+        say "The root file system is encrypted. Reboot the node within $boot_trial_minutes minutes, and unlock it."
+        say "Then run there: sh $state_dir/install_pve.sh confirm"
+        exit 2
+    fi
+    print_marker trial "$boot_trial_minutes"
+    if [ -z "${PVEGEN_MARKERS:-}" ]; then
+        say "Rebooting. Log in within $boot_trial_minutes minutes, and run: sh $state_dir/install_pve.sh confirm"
+    fi
+    systemctl reboot
+}
+
+run_confirm() {
+    require_finished_packages
+    [ "$(get_due_action)" = confirm ] || refuse "$(print_reboot_reason)"
+    wait_until 20 is_network_complete || refuse "$(explain_missing_settings "$(list_missing_settings)")"
+    # pve-manager's installation succeeds even if its daemons fail.
+    for daemon in pve-cluster pvedaemon pveproxy; do
+        wait_until 180 systemctl is-active -q "$daemon" ||
+            refuse "$daemon is not running. See: journalctl -b -u $daemon"
+    done
+    # The boot unit may have acted in the meantime.
+    [ "$(get_due_action)" = confirm ] || refuse "$(print_reboot_reason)"
+    remove_saved_root_keys
+    confirm_kernel || exit 1
+    remove_boot_unit
+    rm -rf "$state_dir.new"
+    run_logged mv "$state_dir" "$state_dir.new"
+    rm -rf "$state_dir.new" "$run_dir"
+    sync -f /etc /var /root
+    say "Proxmox VE is installed, and runs the kernel $(uname -r)."
+    if [ -z "${PVEGEN_MARKERS:-}" ]; then
+        print_web_login_advice
+        say "Next: sh $node.sh"
+    fi
+}
+
+require_finished_packages() {
+    [ "$(get_due_action)" != apply ] || refuse "Proxmox VE is not installed yet. First run: sh $0 apply"
+}
+
+# wait_until SECONDS COMMAND...: repeats the command until it succeeds, and returns whether it has.
+wait_until() {
+    seconds_left=$1
+    shift
+    until "$@"; do
+        [ "$seconds_left" -gt 0 ] || return 1
+        seconds_left=$((seconds_left - 1))
+        sleep 1
+    done
+}

@@ -1,0 +1,19 @@
+# --- Writing files
+
+# write_file PATH [MODE] <CONTENT: replaces the file atomically. The temporary name is hidden from patterns like
+# interfaces.d/*.
+write_file() {
+    temporary=${1%/*}/.pvegen-new
+    if mkdir -p "${1%/*}" && (umask 077 && cat >"$temporary") && chmod "${2:-644}" "$temporary" &&
+        sync "$temporary" && mv -f "$temporary" "$1" && sync "${1%/*}"; then return 0; fi
+    rm -f "$temporary"
+    fail "Cannot write $1. Make sure that its file system is writable and not full."
+}
+
+# install_staged_files: keeps each original in $backup_dir.
+install_staged_files() {
+    list_staged_files "$state_dir" | while read -r path; do
+        if [ -e "$path" ] && [ ! -e "$backup_dir$path" ]; then write_file "$backup_dir$path" 600 <"$path"; fi
+        write_file "$path" <"$state_dir/files$path"
+    done || exit 1
+}
