@@ -26,6 +26,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
         "keyring": target.packages["key"],
         "key": base64.encodebytes(openpgp.convert_to_binary(key.data)).decode(),
         "fingerprints": " ".join(openpgp.list_fingerprints(key.data)),
+        "is_mirror": view.description.packages.proxmox.at != "no-subscription",
         "sources": plan_installation_repositories(view, target, openpgp.find_mail_domain(key.data)),
         "nodes": "".join(map(_format_node, view.nodes)),
     }

@@ -45,7 +45,15 @@ stage_apt_files() {
     if [ ! -e "$keyring" ]; then print_signing_key | stage_file "$keyring" || exit 1; fi
     # APT rejects a second entry with another key. The node script replaces an existing one if it differs.
     if ! list_repositories | cut -f 8 | grep -q -x proxmox; then
+{% if is_mirror %}
+        # A mirror may have a key of its own, which that package lacks. Node scripts keep an equivalent entry.
+        mirror_key=/etc/apt/keyrings/proxmox-mirror.gpg
+        print_signing_key | stage_file "$mirror_key" || exit 1
+        print_described_source proxmox | sed "s,^Signed-By: .*,& $mirror_key," |
+            stage_file "$sources_dir/proxmox-mirror.sources" || exit 1
+{% else %}
         print_described_source proxmox | stage_file "$sources_dir/pvegen-proxmox.sources" || exit 1
+{% endif %}
     fi
     # dpkg keeps this file instead of pve-manager's, whose repository would make every update fail.
     say '# The enterprise repository needs a subscription.' | stage_file "$sources_dir/pve-enterprise.sources" || exit 1

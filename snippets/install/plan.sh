@@ -82,7 +82,7 @@ print_file_change() {
     elif ! cmp -s "$1" "$work_dir/state/files$1"; then
         say '' "$1"
     fi
-    [ "$1" = "$keyring" ] || diff -N -U 0 "$1" "$work_dir/state/files$1" | sed -n '3,$s/^[-+]/  & /p'
+    [ "${1##*.}" = gpg ] || diff -N -U 0 "$1" "$work_dir/state/files$1" | sed -n '3,$s/^[-+]/  & /p'
 }
 
 print_plan_notes() {

@@ -192,12 +192,10 @@ def test_a_node_without_pve_is_refused(make: Make) -> None:
     box.run("rm /usr/bin/pveversion /usr/bin/pvecm").check()
     remove_packages(box, "pve-manager", "pve-cluster")
     box.run("rm /usr/lib/systemd/system/pve-cluster.service").check()
-    run = assert_refused(
-        box, "needs Proxmox VE 4 and ALT * in /etc/altlinux-release; found: ", "packages are not installed: ",
-        "unit pve-cluster does not exist",
-    )  # fmt: skip
-    assert "is not installed yet" in get_help(run, "needs Proxmox VE 4")
-    assert "apt-get install pve-manager pve-cluster" in get_help(run, "packages are not installed")
+    run = assert_refused(box, "Proxmox VE is not installed")
+    assert "proxmox_key" in get_help(run, "Proxmox VE is not installed")
+    box.run("mkdir /var/lib/pvegen-install").check()
+    assert_refused(box, "unfinished or unconfirmed")
 
 
 @pytest.mark.core

@@ -39,6 +39,7 @@ def assert_composes(example: dict[str, Any], target: str) -> None:
 @pytest.mark.parametrize("page", ["network.md", "rented.md"])
 def test_network_examples_compose_on_every_target(page: str, target: str) -> None:
     for example in read_examples(page):
+        example.pop("packages", None)  # test_installation_key.py checks that example
         if not targets.load_builtin_target(target).network["vlan_aware"]:
             example.get("network", {}).pop("vlan_aware", None)
         assert_composes(example, target)

@@ -127,7 +127,8 @@ class Packages(Table):
         SOURCE_FILE,
         "The file with that repository's public OpenPGP key, in the description's folder. It allows `pvegen apply` to "
         'install Proxmox VE on nodes with plain Debian 13. `proxmox` must be "no-subscription" or a mirror.',
-        "`install_pve.sh`, and from there `/usr/share/keyrings/proxmox-archive-keyring.gpg`",
+        "`install_pve.sh`, and from there `/usr/share/keyrings/proxmox-archive-keyring.gpg`; for a mirror also "
+        "`/etc/apt/keyrings/proxmox-mirror.gpg`",
         '"files/proxmox-release-trixie.gpg"',
         default=None,
         derived="no installation",

@@ -1,0 +1,43 @@
+"""install_pve.sh in builds and bundles."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.installation_support import DESCRIPTION, KEY, build_script
+
+from pvegen.build import build_clusters
+from pvegen.bundle.contents import read_build_folder, read_manifest
+from pvegen.bundle.start import render_start_here
+from pvegen.compose.installation import INSTALL
+from pvegen.output import collapsed
+
+
+@pytest.mark.not_quick
+def test_only_the_key_adds_the_script_and_it_leaves_the_node_scripts_unchanged(tmp_path: Path) -> None:
+    shutil.copy(KEY, tmp_path)
+    folder, node_scripts = tmp_path / "dist/rented", set()
+    for has_key in (True, False):
+        text = DESCRIPTION if has_key else DESCRIPTION.replace("proxmox_key", "# ")
+        build_clusters(
+            [workstation.load_view_from_text(text, tmp_path)], folder.parent, check=False, lint=False, snippets=None
+        )
+        _, files = read_build_folder(folder)
+        guides = (render_start_here(read_manifest("", files)), files["RUNBOOK.md"].decode())
+        assert {INSTALL in files, (folder / INSTALL).exists(), *(f"sh {INSTALL}" in one for one in guides)} == {has_key}
+        node_scripts.add(files["pve1.sh"])
+    assert len(node_scripts) == 1
+
+
+@pytest.mark.not_quick
+def test_the_public_repository_is_in_the_domain_of_the_key() -> None:
+    script = build_script(DESCRIPTION.replace("http://10.0.0.9/pve", "no-subscription"))
+    assert "\nURIs: http://download.example.org/debian/pve\n" in script
+
+
+def test_the_git_attributes_of_releases_without_the_script_are_recognized() -> None:
+    lines = collapsed.render_gitattributes(["pve1"]).splitlines(keepends=True)
+    assert collapsed.is_built_gitattributes(b"".join(line for line in lines if INSTALL.encode() not in line), ["pve1"])

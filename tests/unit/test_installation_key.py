@@ -1,0 +1,64 @@
+"""The checks of `proxmox_key`, and what is read from its file."""
+
+from __future__ import annotations
+
+import random
+import re
+from pathlib import Path
+
+import pytest
+from helpers.installation_support import DESCRIPTION, FINGERPRINT, KEY
+from helpers.workstation import ROOT
+
+from pvegen import openpgp
+from pvegen.describe.load import load_description
+
+BINARY = openpgp.convert_to_binary(KEY.read_bytes())
+ANONYMOUS = BINARY.replace(b"vendor@", b"vendor ")
+MIRROR = "http://10.0.0.9/pve"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "key", "codes"),
+    [
+        (MIRROR, "no-subscription", BINARY, []),
+        (MIRROR, MIRROR, ANONYMOUS, []),
+        ("pve-9", "pve-8", BINARY, ["PVE729"]),
+        (MIRROR, "enterprise", BINARY, ["PVE730"]),
+        ("proxmox =", "system =", BINARY, ["PVE730"]),
+        (MIRROR, MIRROR, b"<html>", ["PVE727"]),
+        (MIRROR, "no-subscription", ANONYMOUS, ["PVE731"]),
+        (MIRROR, "no-subscription", BINARY + BINARY.replace(b".org", b".net"), ["PVE731"]),
+    ],
+    ids=["public", "mirror", "pve-8", "enterprise", "no repository", "no key", "no domain", "two domains"],
+)
+def test_the_key_needs_debian_13_and_a_repository(
+    tmp_path: Path, old: str, new: str, key: bytes, codes: list[str]
+) -> None:
+    (tmp_path / KEY.name).write_bytes(key)
+    (tmp_path / "cluster.toml").write_text(DESCRIPTION.replace(old, new))
+    found = load_description(str(tmp_path / "cluster.toml")).diagnostics
+    assert [one.code for one in found if not one.is_warning] == codes
+
+
+def test_the_examples_of_the_guide_form_a_description_that_allows_the_installation(tmp_path: Path) -> None:
+    examples = re.findall(r"(?ms)^```toml\n(.*?)^```$", (ROOT / "docs/rented.md").read_text("utf-8"))
+    (tmp_path / "proxmox-release-trixie.gpg").write_bytes(BINARY)
+    (tmp_path / "cluster.toml").write_text("".join(examples))
+    view = load_description(str(tmp_path / "cluster.toml")).view
+    assert view and view.description.packages.proxmox_key
+
+
+def test_the_fingerprint_is_the_one_in_the_keys_own_signature() -> None:
+    assert openpgp.list_fingerprints(KEY.read_bytes()) == [FINGERPRINT]
+    assert bytes.fromhex(FINGERPRINT) in BINARY
+
+
+def test_a_damaged_key_is_rejected_or_has_a_fingerprint_and_a_plain_domain() -> None:
+    chance = random.Random(1)
+    for _ in range(200):
+        at = chance.randrange(80)
+        damaged = BINARY[:at] + chance.randbytes(1) + BINARY[at + 1 :]
+        if openpgp.armor_public_keys(damaged):
+            assert openpgp.list_fingerprints(damaged)
+            assert set(openpgp.find_mail_domain(damaged)) <= set("abcdefghijklmnopqrstuvwxyz0123456789.-")
