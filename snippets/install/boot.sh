@@ -101,7 +101,7 @@ print_default_block() {
 # BEGIN pvegen-default
 menuentry 'Linux $1 (default until the installation is confirmed)' --unrestricted --id pvegen-default {
 $(print_entry_commands "$1")
-}
+ }
 set default=pvegen-default
 set fallback=0
 # END pvegen-default
@@ -118,7 +118,7 @@ $(print_entry_commands "$1" "$2")
     boot
     sleep 10
     reboot
-}
+ }
 insmod datehook
 set pvegen_now="\$YEAR-\$MONTH-\$DAY-\$HOUR-\$MINUTE"
 for pvegen_minute in $(list_trial_minutes | paste -s -d ' ' -); do

@@ -58,6 +58,7 @@ run_install() {
 #   network         the running network before any change, see list_network_records
 #   files/          the files to install
 #   packages        the names of the packages to install
+#   lists/          APT's package lists
 #   install_pve.sh  this script, for the boot unit and the console
 begin_installation() {
     if needs_rename && [ -z "$may_rename" ]; then
@@ -73,8 +74,8 @@ begin_installation() {
     run_logged call_apt get -y --download-only install $(cat "$work_dir/state/packages")
     write_file "$work_dir/state/install_pve.sh" 600 <"$0"
     rm -rf "$state_dir.new"
-    run_logged cp -R "$work_dir/state" "$state_dir.new"
-    chmod 700 "$state_dir.new"
+    run_logged cp -R -p "$work_dir/state" "$state_dir.new"
+    run_logged cp -R -p "$work_dir/lists" "$state_dir.new"
     sync -f "$state_dir.new"
     run_logged mv "$state_dir.new" "$state_dir"
     sync -f "$state_dir"

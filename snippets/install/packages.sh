@@ -23,8 +23,10 @@ prepare_apt() {
     for kind in $source_kinds; do
         print_described_source "$kind" | sed "s,$keyring,$work_dir/key.gpg," >"$work_dir/sources/$kind.sources"
     done
-    find /var/lib/apt/lists -maxdepth 1 -type f -exec cp -p -t "$work_dir/lists" '{}' +
-    output=$(call_apt get --error-on=any update 2>&1) ||
+    # With its saved lists and downloads, an installation that has begun also finishes without the repositories.
+    if [ -d "$state_dir" ]; then known_lists=$state_dir/lists; else known_lists=/var/lib/apt/lists; fi
+    find "$known_lists" -maxdepth 1 -type f -exec cp -p -t "$work_dir/lists" '{}' +
+    output=$(call_apt get --error-on=any update 2>&1) || [ -d "$state_dir" ] ||
         refuse "$(say "$output" | grep '^[EW]:' | hide_credentials)" \
             "APT cannot read all repositories. Check proxmox and proxmox_key in [packages], and the node's own sources."
 }

@@ -166,11 +166,16 @@ def test_an_existing_mail_server_keyring_and_repository_stay(server: DebianTree)
 
 
 @pytest.mark.parametrize("stage", ["ifupdown2$", "ifupdown2 proxmox-ve"])
-def test_a_second_run_repairs_dpkg_and_finishes(server: DebianTree, stage: str) -> None:
+def test_a_second_run_repairs_dpkg_and_finishes_offline(server: DebianTree, stage: str) -> None:
     server.write("failing", f"-y install {stage}\n")
     assert server.run("main install")[0] == 1 and not (server.root / "proxmox_install_mode").exists()
     assert server.run("main reboot")[0] == 78
-    for path, text in {"failing": "", "calls": "", "statuses": "unpacked \n", "pve-manager": "unpacked\n"}.items():
+    for path, text in {
+        "failing": "update\n",
+        "calls": "",
+        "statuses": "unpacked \n",
+        "pve-manager": "unpacked\n",
+    }.items():
         server.write(path, text)
     install(server)
     assert server.list_calls("--configure -a|-y install.*")[:2] == ["--configure -a", "-y install --fix-broken"]
