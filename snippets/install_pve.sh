@@ -5,6 +5,7 @@
 #   sh install_pve.sh reboot   boots Proxmox's kernel on trial
 #   sh install_pve.sh confirm  after that reboot: keeps Proxmox's kernel, and ends the installation
 #   --rename                   allows apply to change the host name
+#   --force                    allows reboot although the node has running guests or is in a cluster
 #   --node NAME                refuses any other node; by default, the server's address selects the node
 # Exit status: 0 done, 2 the installation is pending, 1 failed, 78 refused.
 set -u

@@ -19,6 +19,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
     from pvegen import openpgp
     from pvegen.tables.packages.plan import plan_installation_repositories
 
+    firewall = view.description.firewall
     values = {
         "cluster": view.description.cluster.name,
         "suite": target.packages["suite"],
@@ -28,6 +29,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
         "fingerprints": " ".join(openpgp.list_fingerprints(key.data)),
         "is_mirror": view.description.packages.proxmox.at != "no-subscription",
         "sources": plan_installation_repositories(view, target, openpgp.find_mail_domain(key.data)),
+        "has_firewall": bool(firewall.management) and firewall.enable is not False,
         "nodes": "".join(map(_format_node, view.nodes)),
     }
     return {INSTALL: values}

@@ -1,9 +1,12 @@
 # --- Keeping the node reachable until the confirmation
 
 network_unit=pvegen-install-network.service
+network_timeout=/etc/systemd/system/networking.service.d/pvegen-install.conf
 root_keys=/root/.ssh/authorized_keys
 
 enable_boot_unit() {
+    # Without a time limit, a hanging ifup would hold up both this unit and sshd.
+    say '[Service]' 'TimeoutStartSec=5min' | write_file "$network_timeout" || exit 1
     write_file "/etc/systemd/system/$network_unit" <<END
 [Unit]
 Description=Restore the network during the installation of Proxmox VE
@@ -22,7 +25,9 @@ END
 remove_boot_unit() {
     [ -e "/etc/systemd/system/$network_unit" ] || return 0
     run_logged systemctl disable --now "$network_unit"
-    rm -f "/etc/systemd/system/$network_unit"
+    rm -f "$network_timeout" "/etc/systemd/system/$network_unit"
+    rmdir --ignore-fail-on-non-empty "${network_timeout%/*}"
+    systemctl daemon-reload
 }
 
 # run_boot_unit: records what the network configuration has failed to bring up, which prevents the confirmation.

@@ -40,6 +40,7 @@ run_install() {
         save_root_keys
         install_staged_files
         if [ "$(get_host_name)" != "$node" ]; then run_logged hostname "$node"; fi
+        query_interfaces text | write_file "$state_dir/interfaces" 600 || exit 1
         mark_stage configured
     fi
     pin_running_kernel || exit 1
@@ -99,6 +100,10 @@ run_logged() {
 
 run_reboot() {
     require_finished_packages
+    if [ -z "$force" ] && is_in_use; then
+        refuse 'This node has running guests or is in a cluster, so it is not rebooted automatically.' \
+            "When it can go down, run there: sh $state_dir/install_pve.sh reboot --force"
+    fi
     start_kernel_trial || exit 1
     if has_encrypted_root; then
         say "The root file system is encrypted. Reboot the node within $boot_trial_minutes minutes, and unlock it."

@@ -46,6 +46,11 @@ list_host_obstacles() {
     fi
 }
 
+# is_in_use: returns whether somebody has gone on without the confirmation.
+is_in_use() {
+    [ -e /etc/pve/corosync.conf ] || for tool in qm pct; do "$tool" list; done 2>/dev/null | grep -q -w running
+}
+
 get_host_name() {
     uname -n | cut -d . -f 1
 }

@@ -19,14 +19,15 @@ print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
 
-# read_arguments ARGUMENT...: sets $action, $may_rename, $wanted_node and $approved_plan.
+# read_arguments ARGUMENT...: sets $action, $may_rename, $force, $wanted_node and $approved_plan.
 read_arguments() {
-    action=plan may_rename='' wanted_node='' approved_plan=''
+    action=plan may_rename='' force='' wanted_node='' approved_plan=''
     while [ "$#" != 0 ]; do
         case $1 in
             # The script's systemd units call "install" and "restore-network". pvegen uses "web-login" and --plan.
             plan | apply | reboot | confirm | install | restore-network | web-login) action=$1 ;;
             --rename) may_rename=yes ;;
+            --force) force=yes ;;
             --node | --plan)
                 [ -n "${2:-}" ] || exit_with_usage "$1 needs a value."
                 if [ "$1" = --node ]; then wanted_node=$2; else approved_plan=$2; fi
@@ -63,6 +64,8 @@ print_reboot_reason() {
         say 'The node has not rebooted since the installation.'
     elif [ -s "$run_dir/restored" ]; then
         explain_missing_settings "$(cat "$run_dir/restored")"
+    elif [ "$(systemctl show -p Result --value networking.service)" = timeout ]; then
+        say 'networking.service hung at boot. See: journalctl -b -u networking'
     elif ! runs_proxmox_kernel; then
         say "The node runs Debian's kernel $(uname -r)."
         if has_kernel_trial; then

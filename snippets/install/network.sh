@@ -25,6 +25,7 @@ list_restorable_records() {
 
 # list_missing_settings: prints the saved records of the addresses and gateways that the node lacks now.
 list_missing_settings() {
+    if is_network_reconfigured; then return 0; fi
     while read -r record_kind record_nic record_value; do
         case $record_kind in
             address) ip -o address show up to "${record_value%/*}" | grep -q . ;;
@@ -32,6 +33,12 @@ list_missing_settings() {
             *) true ;;
         esac || say "$record_kind $record_nic $record_value"
     done <"$state_dir/network"
+}
+
+# is_network_reconfigured: returns whether the administrator has set up another network, which outdates the records.
+is_network_reconfigured() {
+    [ -e "$state_dir/interfaces" ] && ! query_interfaces text | cmp -s - "$state_dir/interfaces" &&
+        ip -4 route show default | grep -q .
 }
 
 is_network_complete() {

@@ -91,7 +91,11 @@ print_plan_notes() {
     fi
     if uses_networkd; then say 'systemd-networkd is masked.'; fi
     if installs_postfix "$work_dir/state"; then say 'Postfix listens only on loopback.'; fi
-    say 'The ports 111, 3128 and 8006 are open to everyone until the step "firewall" of a described [firewall].'
+{% if has_firewall %}
+    say 'The ports 111, 3128 and 8006 are open to everyone until the step "firewall" is applied.'
+{% else %}
+    say 'The ports 111, 3128 and 8006 are open to everyone, and stay so until you enable a [firewall].'
+{% endif %}
     say 'One reboot.'
     describe_boot_changes
     say "The installation cannot be rolled back. The original files are kept in $backup_dir."

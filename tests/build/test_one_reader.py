@@ -74,7 +74,7 @@ SOURCES = {
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh""",
             HANDLES: """membership/membership.sh membership/membership.change.sh dead_cluster.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
-                update/inspect/cluster.sh pvegen/remote/programs/greet.sh
+                update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
                 membership/stub.step.sh node/services.step.sh""",
             "edits it, and checks the result with the shared reader": f"{CHANGE}/links.sh",
             "sends it to the workstation": "pvegen/probe/probe.sh pvegen/remote/programs/members.sh",

@@ -25,7 +25,7 @@ MAC = "52:54:00:00:00:01"
 ADDRESS = "2: ens3    inet 10.0.0.5/24 brd 10.0.0.255 scope global ens3\\       valid_lft forever preferred_lft forever"
 SIMULATION = "Remv ifupdown [0.8]\nInst proxmox-ve (9.0 pve [all])\nInst lvm2 [2.03] (2.03-pmx pve [amd64])\n"
 _TOOLS = """awk base64 cat chmod cmp cp cut diff find fold grep ls mkdir mktemp mv paste readlink rm sed sha256sum sort
-    tail tee touch tr uniq wc"""
+    rmdir tail tee touch tr uniq wc"""
 # tests/shell/test_kernel_trial.py tests the real functions.
 _BOOT_FUNCTIONS = """
 list_boot_obstacles() { grub obstacles; }

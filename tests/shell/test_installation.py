@@ -53,7 +53,7 @@ def test_the_plan_shows_packages_key_files_and_reboot_and_changes_nothing(server
         f"Signing key: {FINGERPRINT}", "Install (1): proxmox-ve", "Upgrade (1): lvm2", "Remove (1): ifupdown",
         "  - 127.0.1.1 pve1", "  + 10.0.0.5 pve1.example.org pve1", f"  + MACAddress={MAC}", "One reboot.",
     }  # fmt: skip
-    assert "8006 are open" in plan and "reserved" not in plan and INTERFACES not in plan
+    assert "8006 are open to everyone, and stay" in plan and "reserved" not in plan and INTERFACES not in plan
 
 
 def test_a_node_with_proxmox_ve_is_left_alone(server: DebianTree) -> None:
@@ -221,6 +221,19 @@ def test_it_reboots_only_with_a_trial_and_an_unencrypted_root(server: DebianTree
         server.mock("lsblk", lsblk)
         assert server.run("main reboot")[0] == status
         assert bool(server.list_calls("systemctl reboot")) == (status == 0)
+
+
+def test_a_node_that_is_used_without_the_confirmation_keeps_running_and_its_new_network(server: DebianTree) -> None:
+    install(server)
+    server.write(INTERFACES, "auto ens3\niface ens3 inet static\n address 10.0.0.6/24\n gateway 10.0.0.1\n")
+    server.write("addresses", ADDRESS.replace("10.0.0.5/", "10.0.0.6/"))
+    server.run("main restore-network")
+    server.mock("pct", "echo 100 running web")
+    assert server.run("main reboot")[0] == 78
+    server.mock("pct", ":")
+    server.write("etc/pve/corosync.conf")
+    assert server.run("main reboot")[0] == 78 and not server.list_calls("replace|grub trial|reboot")
+    assert server.run("main reboot --force")[0] == 0 and server.list_calls("systemctl reboot")
 
 
 def test_the_hosts_file_gets_one_address_for_the_node_and_keeps_other_names(server: DebianTree) -> None:
