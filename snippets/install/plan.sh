@@ -82,7 +82,9 @@ print_file_change() {
     elif ! cmp -s "$1" "$work_dir/state/files$1"; then
         say '' "$1"
     fi
-    [ "${1##*.}" = gpg ] || diff -N -U 0 "$1" "$work_dir/state/files$1" | sed -n '3,$s/^[-+]/  & /p'
+    [ "${1##*.}" != gpg ] || return 0
+    # Removed comments are omitted, because generated files have dozens.
+    diff -N -U 0 "$1" "$work_dir/state/files$1" | sed -n '/^-#/d; 3,$s/^[-+]/  & /p'
 }
 
 print_plan_notes() {

@@ -76,6 +76,7 @@ def test_only_an_answer_renames_a_host(user: User) -> None:
     assert result.status == 1 and "named debian" in result.lines[-1] and list_changing_calls(user) == []
     result = user.type("apply --node pve2", "yes", "no")
     assert list_changing_calls(user)[0] == "apply --plan abc --rename pve2"
+    assert any("debian is renamed to pve2" in line for line in result.lines)
     assert result.status == 4 and "Nothing was changed" not in result.lines[-1]
 
 

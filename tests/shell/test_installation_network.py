@@ -21,6 +21,7 @@ route 4 default via 172.31.1.1 dev ens3 proto dhcp src 10.0.0.5 metric 100
 route 4 10.0.1.0/24 dev ens3 proto kernel scope link src 10.0.1.5
 route 4 10.9.0.0/16 via 172.31.1.1 dev ens3 proto static
 route 4 172.31.1.1 dev ens3 proto dhcp scope link src 10.0.0.5 metric 100
+route 4 198.51.100.53 via 172.31.1.1 dev ens3 proto dhcp src 10.0.0.5 metric 100
 route 4 local 10.0.0.5 dev ens3 table local proto kernel scope host src 10.0.0.5
 rule 0:\tfrom all lookup local
 route 6 fd00::/64 dev ens3 proto ra metric 100 expires 590sec pref medium

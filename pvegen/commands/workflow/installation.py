@@ -43,6 +43,9 @@ class Installation:
         for name in self._names:
             print(self._format_plan(name))
         print_wrapped(installation_message("rest_follows"))
+        for name, plan in self._plans.items():
+            if "rename" in plan.markers:
+                print_wrapped(installation_message("renames", node=name, name=plan.markers["rename"]))
         return None
 
     def save_plans(self, folder: Path) -> Outcome:
