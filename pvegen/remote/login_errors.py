@@ -15,6 +15,8 @@ _NEW_HOST_KEY = re.compile(r"fingerprint for the (\w+) key sent by the remote ho
 _ACCEPTED_KEY_FILE = re.compile(r"Server accepts key: (.+) \S+ SHA256:\S+( explicit| authenticator)*\s*$", re.MULTILINE)
 # ssh knows no address of a connection through a proxy. If the proxy fails, ssh reports only that it has ended.
 _PROXY_ENDED = re.compile(r"^(\w+_exchange_identification: |.* UNKNOWN port 65535).*\s*", re.MULTILINE)
+# cloud-init forces this answer for root's keys.
+_CLOUD_USER = re.compile(r'Please login as the user "([a-z_][a-z0-9_-]*)"')
 
 
 def diagnose_login(name: str, ssh: Ssh, result: CommandResult) -> str:
@@ -27,6 +29,8 @@ def diagnose_login(name: str, ssh: Ssh, result: CommandResult) -> str:
         return _explain_changed_host_key(name, ssh, result.trace)
     if result.status == LOST and (key_file := _find_locked_key(result.trace)):
         return run_message("key_locked", node=name, file=shlex.quote(key_file))
+    if result.status and (account := _CLOUD_USER.search(result.out)):
+        return run_message("cloud_user", node=name, user=account[1], host=ssh.destination.rpartition("@")[2])
     if result.status not in (0, LOST) and not is_root_destination(ssh.destination):
         why = last_line or result.out.strip().rpartition("\n")[2]
         return run_message("no_sudo", node=name, destination=ssh.destination, why=why)

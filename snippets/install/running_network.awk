@@ -52,7 +52,8 @@ function read_route(family, route,    target, name, router, origin) {
     origin = find_word_after(route, "proto")
     if (origin == "kernel" && router == "") return
     # networkd adds such routes to DNS and NTP servers. They would outlive a later change of the gateway.
-    if (origin == "dhcp" && target !~ /\// && (family in Gateway) && Gateway[family] == name " " router) return
+    if (origin == "dhcp" && target !~ /\// && (family in Gateway) && Gateway[family] == name " " router &&
+        !is_connected(name, target)) return
     if (!(name in IsPlain) || !has_only_known_options(route)) {
         print "unsupported the route", route
     } else if (target == "default" && router != "" && !(family in Gateway)) {

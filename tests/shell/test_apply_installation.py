@@ -70,6 +70,11 @@ def test_a_declined_plan_or_a_refusal_installs_no_node(user: User) -> None:
     assert result.status == 1 and "pve2  Secure Boot" in result.lines and list_changing_calls(user) == []
 
 
+def test_a_cloud_image_that_rejects_root_names_the_option_for_its_user(user: User) -> None:
+    user.host.install_program("ssh", """#!/bin/sh\necho 'Please login as the user "debian" rather'; exit 142\n""")
+    assert any("--user debian" in line for line in user.type("plan").lines)
+
+
 def test_only_an_answer_renames_a_host(user: User) -> None:
     set_action(user, "plan", "echo pvegen-rename debian")
     result = user.type("apply --yes")
