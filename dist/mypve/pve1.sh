@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89be3e4ef50ddb0c8a5f28492a328ca79af8c40940c741a8ace1e0f3f0b3701a'
+digest='f3294c6608a6bfb13db28be523045fb17d3ea94e37e7d13e409f02ff93b1f8d5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1410,7 +1410,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 8e4f50807c7a7c074b596a75a877ca50949c5087332d629fc6e6a876296912c1
+# RUNTIME 0.8.0 etcnet 9fba8b4c6ed2977d364c426c2d03c9a8e7b3b3c06d1fcf1c8d89d043d9bdc476
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3302,7 +3302,13 @@ need_this_host() {
     if [ "$(id -u)" != 0 ]; then refuse 'this script must be run as root'; fi
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
-    if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
+    if [ "$here" = "$node" ]; then return 0; fi
+    set -- "this script is for $node, but this host is $here"
+    # A new Debian server still has the name that its provider chose.
+    if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
+        refuse "$1. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+    fi
+    refuse "$1"
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
@@ -9438,9 +9444,23 @@ need_release() {
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
-        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
+        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"
+}
+
+# need_proxmox_ve: ends the run unless Proxmox VE is installed, because the advice of all other checks would mislead.
+need_proxmox_ve() {
+    if [ -d /var/lib/pvegen-install ]; then
+        need_failed --fault 'need.unconfirmed' 'the installation of Proxmox VE is unfinished or unconfirmed' 'Finish it with /var/lib/pvegen-install/install_pve.sh, or keep proxmox_key in [packages] and run: pvegen apply'
+    elif [ -z "$pve_version" ]; then
+        need_failed --fault 'need.no_proxmox' 'Proxmox VE is not installed' 'Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+    else
+        return 0
+    fi
+    subtest_end
+    refuse "requirements not met: $bad; nothing was changed"
 }
 
 # read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is

@@ -653,11 +653,6 @@ fail() {
     exit 1
 }
 
-# hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
-hide_credentials() {
-    sed -u 's|://[^ ]*@|://(hidden)@|g'
-}
-
 # format_command ACTION: prints the command line for it.
 format_command() {
     say "sh update.sh $1${source_dir:+ $source_dir}"
@@ -2030,11 +2025,6 @@ get_next_kernel() {
 link_dir=/usr/local/lib/systemd/network
 link_prefix=$link_dir/90-pvegen-
 
-# format_link_file NAME MATCH: the policy keeps the alternative names that 99-default.link would have set.
-format_link_file() {
-    say '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
-}
-
 # list_nics: prints "NAME MAC" with the permanent address. udev cannot safely assign a kernel name such as eth0.
 list_nics() {
     for nic in /sys/class/net/*; do
@@ -2491,6 +2481,11 @@ classify_apt_sources() {
 # list_apt_entries NAME [FILE]: prints the records of read_apt_sources, each preceded by NAME.
 list_apt_entries() {
     read_apt_sources "$@" | path=$1 awk '{ print ENVIRON["path"] "\t" $0 }'
+}
+
+# hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
+hide_credentials() {
+    sed -u 's|://[^ ]*@|://(hidden)@|g'
 }
 
 # ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
@@ -2959,6 +2954,12 @@ list_reboot_reasons() {
         $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
         $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
         END { if (!is_named && (is_rebuilt || first != last)) print "/boot" }'
+}
+
+# format_link_file NAME MATCH: prints a systemd link file that pins the name of a NIC. The policy keeps the alternative
+# names that 99-default.link would have set.
+format_link_file() {
+    printf '%s\n' '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.

@@ -43,15 +43,15 @@ run_boot_unit() {
 # restore_network: sets the saved addresses and gateways that are missing, and returns whether all are there now.
 restore_network() {
     list_missing_settings | while read -r setting saved_nic value; do
-        read -r _ _ saved_mac saved_mtu <<END
-$(select_records "nic $saved_nic" <"$state_dir/network")
-END
-        device=$(list_network_records | awk -v mac="$saved_mac" '$1 == "nic" && $3 == mac { print $2; exit }')
+        device=$(find_saved_nic "$saved_nic")
         if [ -z "$device" ]; then continue; fi
-        ip link set dev "$device" mtu "$saved_mtu"
+        ip link set dev "$device" mtu "$(select_records "nic $saved_nic" <"$state_dir/network" | cut -d ' ' -f 4)"
         ip link set dev "$device" up
         case $setting:$value in
-            address:*) ip address replace "$value" dev "$device" ;;
+            address:*)
+                for holder in $(list_holders address "$value"); do ip address del "$value" dev "$holder"; done
+                ip address replace "$value" dev "$device"
+                ;;
             gateway:fe80:*) ip route replace default via "$value" dev "$device" ;;
             *) ip route replace default via "$value" dev "$device" onlink ;;
         esac
@@ -69,7 +69,7 @@ restore_dns_servers() {
 # save_root_keys: pve-cluster moves root's keys to /etc/pve (setup_ssh_keys in PVE::Cluster::Setup), which is empty if
 # pmxcfs fails. By default, sshd also reads authorized_keys2.
 save_root_keys() {
-    if [ -s "$root_keys" ] && [ ! -e "${root_keys}2" ]; then
+    if [ -s "$root_keys" ] && [ ! -s "${root_keys}2" ]; then
         write_file "$state_dir/root-keys" 600 <"$root_keys"
         write_file "${root_keys}2" 600 <"$root_keys"
     fi

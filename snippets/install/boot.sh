@@ -47,8 +47,10 @@ has_grub_clock() {
     [ -f "/boot/grub/$1/datehook.mod" ]
 }
 
+# has_encrypted_root: any other volume for whose passphrase the boot waits counts too (crypttab(5)).
 has_encrypted_root() {
-    lsblk --inverse -n -r -o TYPE "$(findmnt -n --nofsroot -o SOURCE /)" 2>/dev/null | grep -q -x crypt
+    awk '/^[ \t]*[^# \t]/ && $3 ~ /^(none|-)?$/ && $4 !~ /noauto|nofail/' /etc/crypttab 2>/dev/null | grep -q . ||
+        lsblk --inverse -n -r -o TYPE "$(findmnt -n --nofsroot -o SOURCE /)" 2>/dev/null | grep -q -x crypt
 }
 
 runs_proxmox_kernel() {
@@ -79,7 +81,7 @@ is_kernel_bootable() {
 describe_boot_changes() {
     echo "Until the confirmation, $boot_custom keeps Debian's kernel as GRUB's default."
     if has_encrypted_root; then
-        echo "The root file system is encrypted, so you must reboot the node yourself to try Proxmox's kernel."
+        echo "A disk is encrypted, so you must reboot the node yourself to try Proxmox's kernel."
     else
         echo "Proxmox's kernel boots on trial. Without a confirmation in $boot_trial_minutes minutes, the node reboots."
     fi

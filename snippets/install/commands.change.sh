@@ -57,6 +57,7 @@ run_install() {
 # begin_installation: checks and downloads everything, and then creates $state_dir in one step. It contains:
 #   node            the node's name
 #   network         the running network before any change, see list_network_records
+#   routes          the targets of its routes, if the static configuration stays
 #   files/          the files to install
 #   packages        the names of the packages to install
 #   lists/          APT's package lists
@@ -106,7 +107,7 @@ run_reboot() {
     fi
     start_kernel_trial || exit 1
     if has_encrypted_root; then
-        say "The root file system is encrypted. Reboot the node within $boot_trial_minutes minutes, and unlock it."
+        say "A disk is encrypted. Reboot the node within $boot_trial_minutes minutes, and unlock it."
         say "Then run there: sh $state_dir/install_pve.sh confirm"
         exit 2
     fi
@@ -128,6 +129,7 @@ run_confirm() {
     done
     # The boot unit may have acted in the meantime.
     [ "$(get_due_action)" = confirm ] || refuse "$(print_reboot_reason)"
+    warn_of_lost_routes
     remove_saved_root_keys
     confirm_kernel || exit 1
     remove_boot_unit

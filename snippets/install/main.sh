@@ -66,8 +66,8 @@ print_reboot_reason() {
         explain_missing_settings "$(cat "$run_dir/restored")"
     elif [ "$(systemctl show -p Result --value networking.service)" = timeout ]; then
         say 'networking.service hung at boot. See: journalctl -b -u networking'
-    elif ! runs_proxmox_kernel; then
-        say "The node runs Debian's kernel $(uname -r)."
+    elif [ "$(uname -r)" != "$(find_proxmox_kernel)" ]; then
+        say "The node runs the earlier kernel $(uname -r)."
         if has_kernel_trial; then
             say "Proxmox's kernel did not boot, or was not confirmed in time. See the console, and: journalctl -b -1"
         fi

@@ -25,20 +25,47 @@ list_restorable_records() {
 
 # list_missing_settings: prints the saved records of the addresses and gateways that the node lacks now.
 list_missing_settings() {
-    if is_network_reconfigured; then return 0; fi
-    while read -r record_kind record_nic record_value; do
-        case $record_kind in
-            address) ip -o address show up to "${record_value%/*}" | grep -q . ;;
-            gateway) { ip -4 route show default && ip -6 route show default; } | grep -q -F "via $record_value " ;;
-            *) true ;;
-        esac || say "$record_kind $record_nic $record_value"
-    done <"$state_dir/network"
+    grep -E '^(address|gateway) ' "$state_dir/network" | while read -r record_kind record_nic record_value; do
+        # NICs can swap their names, so a setting does not count on another one. It does on a new bridge.
+        list_holders "$record_kind" "$record_value" | grep -q -v -x -F -e "$(list_other_nics "$record_nic")" ||
+            is_superseded "$record_value" || say "$record_kind $record_nic $record_value"
+    done
 }
 
-# is_network_reconfigured: returns whether the administrator has set up another network, which outdates the records.
-is_network_reconfigured() {
-    [ -e "$state_dir/interfaces" ] && ! query_interfaces text | cmp -s - "$state_dir/interfaces" &&
-        ip -4 route show default | grep -q .
+# list_holders address|gateway VALUE: prints the interfaces that have it.
+list_holders() {
+    if [ "$1" = address ]; then
+        ip -o address show up to "${2%/*}" | awk '{ print $2 }'
+    else
+        { ip -4 route show default && ip -6 route show default; } | sed -n "s/.*via $2 dev \([^ ]*\).*/\1/p"
+    fi
+}
+
+# find_saved_nic NAME: prints the present name of that NIC, by its MAC address.
+find_saved_nic() {
+    list_network_records | awk -v mac="$(select_records "nic $1" <"$state_dir/network" | cut -d ' ' -f 3)" '
+        $1 == "nic" && $3 == mac && !found++ { print $2 }'
+}
+
+# list_other_nics NAME: prints the present names of all NICs but that saved one, or nothing if it was replaced.
+list_other_nics() {
+    list_network_records | awk -v own="$(find_saved_nic "$1")" '$1 == "nic" && own != "" && $2 != own { print $2 }'
+}
+
+# is_superseded ADDRESS: returns whether the administrator has deleted it from the configuration, and the new one works.
+is_superseded() {
+    grep -q -s -w -F -e "${1%/*}" "$state_dir/interfaces" && ! query_interfaces text | grep -q -w -F -e "${1%/*}" &&
+        ping -c 1 -W 2 "$(ip -4 route show default | awk 'NR == 1 { print $3 }')" >/dev/null 2>&1
+}
+
+# list_route_targets: this includes the networks of VLANs and bonds, which the boot unit does not restore.
+list_route_targets() {
+    { ip -o -4 route show && ip -o -6 route show; } | awk '!/ expires / { print $1 }' | sort -u
+}
+
+warn_of_lost_routes() {
+    lost=$(grep -s -v -x -F -e "$(list_route_targets)" "$state_dir/routes" | paste -s -d ' ' -)
+    [ -z "$lost" ] || say "Warning: the routes to $lost are gone since the reboot. See: journalctl -b -u networking"
 }
 
 is_network_complete() {
@@ -95,6 +122,13 @@ list_network_obstacles() {
     if [ "$(say "$records" | select_records address | grep -c -F " $address/")" != 1 ]; then
         say "The address $address must be on one plain NIC, not on a bridge, bond or VLAN. Add those afterwards."
     fi
+    main_nic=$(list_holders address "$address")
+    if say "$records" | grep -q -x -F -e "unsupported the changed MAC address of $main_nic"; then
+        say "$main_nic does not use its permanent MAC address, by which it would be restored. Remove that setting."
+    fi
+    if [ -n "$(ip -4 route show default)" ] && ! say "$records" | grep -q -E '^gateway [^ ]+ [0-9.]+$'; then
+        say 'The default route could not be restored after a power cut. Use one gateway, on a plain NIC.'
+    fi
     if [ -e /etc/network/interfaces.new ]; then
         say 'Proxmox VE would activate /etc/network/interfaces.new at the next boot. Remove that file.'
     fi
@@ -112,7 +146,8 @@ list_unwritable_settings() {
     say "$records" | sed -n 's/^unsupported //p'
     query_interfaces keywords | sort -u | grep -v -x -E -e '|loopback|manual|static|dhcp|auto|hostname|dns(-.*)?' \
         -e 'address|netmask|network|broadcast|pointopoint|gateway|metric|mtu' | sed 's/^/the ifupdown option /'
-    query_interfaces hooks | grep -v -x -E '[^ ]+ [^ ]+ (ip (-[46] )?)?(route|addr|address) [^;&|]*([|][|] true)?' |
+    query_interfaces hooks | sed -E 's, (/usr)?/s?bin/, ,' |
+        grep -v -x -E '[^ ]+ [^ ]+ (ip (-[46] |-f inet6? )?)?(route|addr|address) [^;&|]*([|][|] true)?' |
         awk '{ print "a command of " $1 " in the ifupdown option " $2 }'
 }
 

@@ -35,6 +35,7 @@ prepare_installation() {
     [ -z "$obstacles" ] || refuse "$obstacles"
     say "$node" >"$work_dir/state/node" && list_wanted_packages >"$work_dir/state/packages" &&
         list_restorable_records >"$work_dir/state/network" || exit 1
+    if ! needs_static_file; then list_route_targets >"$work_dir/state/routes"; fi
     stage_name_files
     stage_network_files
     stage_apt_files

@@ -17,6 +17,8 @@ $1 == "address" && !has_word(Words, "temporary") { read_address($3, $5) }
 $1 == "route" { read_route($2, drop_first_word(drop_first_word(Words))) }
 $1 == "rule" && Words !~ /: from all lookup (local|main|default)$/ { print "unsupported the routing", Words }
 
+END { for (Number = 1; Number <= Count; Number++) print "nic", Nic[Number], Mac[Nic[Number]], Mtu[Nic[Number]] }
+
 # ip prints the kind of a virtual device at the start of its third line. A veth is the NIC of a container.
 function read_link(name,    lines, kind, mac, permanent) {
     sub(/[@:].*/, "", name)
@@ -27,7 +29,9 @@ function read_link(name,    lines, kind, mac, permanent) {
     if (mac == "" || kind != "" && kind !~ /^(altname|alias|vf|veth|.*_slave)$/) return
     if (kind == "veth" && has_word(Words, "master")) return
     permanent = has_word(Words, "permaddr") ? find_word_after(Words, "permaddr") : mac
-    print "nic", name, permanent, find_word_after(Words, "mtu")
+    Nic[++Count] = name
+    Mac[name] = permanent
+    Mtu[name] = find_word_after(Words, "mtu")
     if (has_word(Words, "master")) return
     IsPlain[name] = 1
     if (permanent != mac) print "unsupported the changed MAC address of", name
@@ -51,6 +55,11 @@ function read_route(family, route,    target, name, router, origin) {
     router = find_word_after(route, "via")
     origin = find_word_after(route, "proto")
     if (origin == "kernel" && router == "") return
+    # dhcpcd sets the MTU of a lease on its routes instead of the link.
+    if (origin == "dhcp" && find_word_after(route, "mtu") ~ /^[0-9]+$/) {
+        Mtu[name] = find_word_after(route, "mtu")
+        route = drop_pair(route, "mtu")
+    }
     # networkd adds such routes to DNS and NTP servers. They would outlive a later change of the gateway.
     if (origin == "dhcp" && target !~ /\// && (family in Gateway) && Gateway[family] == name " " router &&
         !is_connected(name, target)) return
@@ -61,7 +70,7 @@ function read_route(family, route,    target, name, router, origin) {
         print "gateway", name, router (origin == "ra" ? " dynamic" : "")
         if (has_word(route, "mtu") || has_other_source(name, route)) print_route(family, drop_pair(route, "metric"))
     } else if (target == "default" && (family in Gateway)) {
-        if (Gateway[family] == name " " router) return
+        if (Gateway[family] == name " " router || origin == "ra") return
         # The gateway gets the default metric, and must stay preferred.
         if (find_word_after(route, "metric") + 0 > (family == 4 ? 0 : 1024)) print_route(family, route)
         else print "unsupported the route", route

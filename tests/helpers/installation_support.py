@@ -57,7 +57,19 @@ _PROGRAMS = {
         'route replace'*) shift 2; echo "$*" >>routes ;;
     esac""",
     **dict.fromkeys(
-        ("apt-cache", "debconf-set-selections", "findmnt", "grub", "lsblk", "passwd", "postconf", "sleep", "sync"), ":"
+        (
+            "apt-cache",
+            "debconf-set-selections",
+            "findmnt",
+            "grub",
+            "lsblk",
+            "passwd",
+            "ping",
+            "postconf",
+            "sleep",
+            "sync",
+        ),
+        ":",
     ),
 }
 
@@ -100,6 +112,7 @@ class DebianTree:
             "addresses": f"{ADDRESS}\n",
             "routes": "default via 10.0.0.1 dev ens3 onlink\n",
             "proc/sys/kernel/random/boot_id": "first\n",
+            "boot/vmlinuz-6.14.8-2-pve": "",
             "etc/debian_version": "13.1\n",
             "etc/hostname": "pve1\n",
             "etc/hosts": "127.0.0.1 localhost\n127.0.1.1 pve1\n",

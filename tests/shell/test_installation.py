@@ -76,6 +76,8 @@ def test_a_node_with_proxmox_ve_is_left_alone(server: DebianTree) -> None:
         ("addresses", ADDRESS.replace("10.0.0.5/", "10.0.0.55/"), "does not have the described address"),
         ("uname-n", "debian\n", "add --rename"),
         ("links", format_link(kind="bond mode 802.3ad") + "\n", "one plain NIC"),
+        ("links", format_link(mac=f"02:00:00:00:00:09 permaddr {MAC}") + "\n", "permanent MAC"),
+        ("routes", "default via 10.7.0.1 dev vlan7\n", "default route could not"),
         ("active", "NetworkManager.service\n", "NetworkManager manages"),
         (INTERFACES, "# address 10.0.0.5\n", "Neither"),
         (INTERFACES, f"{DHCP} post-up /usr/bin/tunnel hunter2\n", "a command of ens3 in the ifupdown option post-up\n"),
@@ -148,7 +150,9 @@ def test_a_cloud_image_is_converted_in_a_safe_order(server: DebianTree) -> None:
 
 def test_an_included_dhcp_stanza_is_replaced_and_its_dns_servers_survive_the_client(server: DebianTree) -> None:
     server.write(INTERFACES, "source interfaces.d/*\n")
-    included = server.write(f"{INTERFACES}.d/50-cloud-init", f"{DHCP} post-up route add default gw 10.0.0.1 || true\n")
+    included = server.write(
+        f"{INTERFACES}.d/50-cloud-init", f"{DHCP} post-up /sbin/route add default gw 10.0.0.1 || true\n"
+    )
     install(server)
     assert "iface" not in included.read_text() and "dhcp" in server.read(f"var/backups/pvegen-install{included}")
     server.write("etc/resolv.conf", "# generated\n")
@@ -186,8 +190,8 @@ def test_a_second_run_repairs_dpkg_and_finishes_offline(server: DebianTree, stag
 def test_only_a_working_boot_of_proxmoxs_kernel_is_confirmed(server: DebianTree) -> None:
     install(server)
     assert "has not rebooted" in server.run("main confirm")[1]
-    server.boot("6.12.0-amd64")
-    assert "Debian's kernel" in server.run("main confirm")[1]
+    server.boot("6.14.5-1-pve")
+    assert "earlier kernel" in server.run("main confirm")[1]
     server.boot("6.14.8-2-pve")
     for path, reason in (("active", "not running"), ("routes", "gateway ens3"), ("root/.ssh/authorized_keys", "keys")):
         working = server.read(path)
@@ -200,16 +204,17 @@ def test_only_a_working_boot_of_proxmoxs_kernel_is_confirmed(server: DebianTree)
         assert not list(server.root.glob(pattern))
 
 
-def test_the_boot_unit_restores_a_renamed_nic_and_prevents_the_confirmation(server: DebianTree) -> None:
+def test_the_boot_unit_finds_a_nic_whose_name_another_has_taken_and_prevents_the_confirmation(
+    server: DebianTree,
+) -> None:
     install(server)
     server.boot("6.14.8-2-pve")
     server.run("main restore-network")
     assert not server.list_calls("^ip .*(set|replace)")
     server.write("links", f"{format_link(mac='52:54:00:00:00:02')}\n{format_link('ens3np0')}\n")
-    server.write("addresses")
-    server.write("routes")
     assert server.run("main restore-network")[0] == 0
     assert server.list_calls("replace (.*)") == ["10.0.0.5/24 dev ens3np0", "default via 10.0.0.1 dev ens3np0 onlink"]
+    assert server.list_calls("address del (.*)") == ["10.0.0.5/24 dev ens3"]
     status, output = server.run("main confirm")
     assert status == 78 and "address ens3 10.0.0.5/24" in output
 
@@ -221,6 +226,9 @@ def test_it_reboots_only_with_a_trial_and_an_unencrypted_root(server: DebianTree
         server.mock("lsblk", lsblk)
         assert server.run("main reboot")[0] == status
         assert bool(server.list_calls("systemctl reboot")) == (status == 0)
+    for entry, status in (("swap UUID=1 /dev/urandom swap", 0), ("data UUID=2 none luks", 2)):
+        server.write("etc/crypttab", f"# name\n{entry}\n")
+        assert server.run("main reboot")[0] == status
 
 
 def test_a_node_that_is_used_without_the_confirmation_keeps_running_and_its_new_network(server: DebianTree) -> None:
@@ -228,12 +236,24 @@ def test_a_node_that_is_used_without_the_confirmation_keeps_running_and_its_new_
     server.write(INTERFACES, "auto ens3\niface ens3 inet static\n address 10.0.0.6/24\n gateway 10.0.0.1\n")
     server.write("addresses", ADDRESS.replace("10.0.0.5/", "10.0.0.6/"))
     server.run("main restore-network")
+    server.mock("ping", "false")
+    assert server.run("list_missing_settings")[1] == "address ens3 10.0.0.5/24\n", "unless the new one does not work"
     server.mock("pct", "echo 100 running web")
     assert server.run("main reboot")[0] == 78
     server.mock("pct", ":")
     server.write("etc/pve/corosync.conf")
     assert server.run("main reboot")[0] == 78 and not server.list_calls("replace|grub trial|reboot")
     assert server.run("main reboot --force")[0] == 0 and server.list_calls("systemctl reboot")
+
+
+def test_the_routes_that_a_kept_configuration_has_lost_are_named(server: DebianTree) -> None:
+    default = server.read("routes")
+    server.write("routes", f"{default}10.7.0.0/24 dev vlan7 proto kernel\n")
+    install(server)
+    assert server.run("warn_of_lost_routes")[1] == ""
+    server.write("routes", default)
+    server.boot("6.14.8-2-pve")
+    assert "routes to 10.7.0.0/24 are gone" in server.run("main confirm")[1]
 
 
 def test_the_hosts_file_gets_one_address_for_the_node_and_keeps_other_names(server: DebianTree) -> None:

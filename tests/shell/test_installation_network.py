@@ -26,6 +26,7 @@ route 4 local 10.0.0.5 dev ens3 table local proto kernel scope host src 10.0.0.5
 rule 0:\tfrom all lookup local
 route 6 fd00::/64 dev ens3 proto ra metric 100 expires 590sec pref medium
 route 6 default nhid 7 via fe80::1 dev ens3 proto ra metric 100 expires 1790sec pref medium
+route 6 default via fe80::2 dev ens3 proto ra metric 100 expires 1790sec pref medium
 """
 STATIC = """auto lo
 iface lo inet loopback
@@ -60,7 +61,12 @@ def test_addresses_gateways_routes_and_the_mtu_become_static(awk: str) -> None:
 
 def test_a_peer_becomes_a_route() -> None:
     records = read_records(f"{NIC}address 2: ens3 inet 10.0.0.5 peer 10.0.0.1/32 scope global ens3\n")
-    assert records.splitlines()[1:] == ["address ens3 10.0.0.5/32", "route ens3 4 10.0.0.1"]
+    assert records.splitlines()[:-1] == ["address ens3 10.0.0.5/32", "route ens3 4 10.0.0.1"]
+
+
+def test_the_mtu_of_a_lease_moves_from_its_routes_to_the_nic() -> None:
+    records = read_records(f"{NIC}address {ADDRESS}\nroute 4 default via 10.0.0.1 dev ens3 proto dhcp mtu 1450\n")
+    assert records.splitlines()[1:] == ["gateway ens3 10.0.0.1", f"nic ens3 {MAC} 1450"]
 
 
 def test_the_port_of_a_bond_is_identified_by_its_permanent_address() -> None:
@@ -98,4 +104,4 @@ def test_a_random_route_is_kept_unless_the_address_provides_it(seed: int) -> Non
     ]
     routes = "".join(f"route 4 {target} dev ens3 proto dhcp scope link\n" for target in targets)
     records = read_records(f"{NIC}address 2: ens3 inet {own}\n{routes}").splitlines()
-    assert records[2:] == [f"route ens3 4 {target}" for target in targets if not target.subnet_of(own.network)]
+    assert records[1:-1] == [f"route ens3 4 {target}" for target in targets if not target.subnet_of(own.network)]

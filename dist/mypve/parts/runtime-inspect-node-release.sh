@@ -5,9 +5,23 @@ need_release() {
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
-        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, or Proxmox VE is not installed yet, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
+        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"
+}
+
+# need_proxmox_ve: ends the run unless Proxmox VE is installed, because the advice of all other checks would mislead.
+need_proxmox_ve() {
+    if [ -d /var/lib/pvegen-install ]; then
+        need_failed --fault 'need.unconfirmed' 'the installation of Proxmox VE is unfinished or unconfirmed' 'Finish it with /var/lib/pvegen-install/install_pve.sh, or keep proxmox_key in [packages] and run: pvegen apply'
+    elif [ -z "$pve_version" ]; then
+        need_failed --fault 'need.no_proxmox' 'Proxmox VE is not installed' 'Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+    else
+        return 0
+    fi
+    subtest_end
+    refuse "requirements not met: $bad; nothing was changed"
 }
 
 # read_pve_version: sets $pve_version as pveversion shows it, which takes a second to start. Before version 8 that is

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='89be3e4ef50ddb0c8a5f28492a328ca79af8c40940c741a8ace1e0f3f0b3701a'
+digest='f3294c6608a6bfb13db28be523045fb17d3ea94e37e7d13e409f02ff93b1f8d5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d7f813d3f818f802c588b0975b8d01e1eaa094017933b768b3034087daf3371c'
+digest='0c3d02ee06eaf2e236a9b2862de04f19727c357e3810f1d306f5259ee9529191'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -119,7 +119,13 @@ need_this_host() {
     if [ "$(id -u)" != 0 ]; then refuse 'this script must be run as root'; fi
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
-    if [ "$here" != "$node" ]; then refuse "this script is for $node, but this host is $here"; fi
+    if [ "$here" = "$node" ]; then return 0; fi
+    set -- "this script is for $node, but this host is $here"
+    # A new Debian server still has the name that its provider chose.
+    if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
+        refuse "$1. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+    fi
+    refuse "$1"
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2dc5c23e48f82366380fcef959cb43ad1fb42c34355c5bb5a619ce443425f988'
+digest='ae75b2fb592cdd27ef4f450f1be3ae755d1231387856511c6afdb2194b915a2b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='79ba7d1c773aaeed1272806d172eff526de6d6913c72a8a8b435cd07d25d3126'
+digest='20a7880a77bfbdd5bd681904791d8d18e4e7ca3ef3eb963673bd1a964cc80beb'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

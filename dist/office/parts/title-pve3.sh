@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0eeb87bc245ed98fb5344396ae776196f8d3241743326e814ea07eeee2090454'
+digest='e3ed771963715b1fd0aec4bb979b6ba2340650c0a677b2d65648200271de5c77'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
