@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f3294c6608a6bfb13db28be523045fb17d3ea94e37e7d13e409f02ff93b1f8d5'
+digest='1709db0b7bac9deb435d3e24877ec0e84365689b5471a99ffed9bc894816e912'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1410,7 +1410,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 9fba8b4c6ed2977d364c426c2d03c9a8e7b3b3c06d1fcf1c8d89d043d9bdc476
+# RUNTIME 0.8.0 etcnet 6af01e9fe0dfda3b820df7eb5d1897073c940612371e8f5788d16e9e27668b23
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8957,7 +8957,10 @@ print_unreachable_routes() {
 # one, and addresses and routes on it that no network file configures.
 note_possible_users() {
     possible=$({
+        # netplan has no effect, because need_no_rival refuses both of its back ends.
+        if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+            --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
             /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*

@@ -3,6 +3,7 @@
 network_unit=pvegen-install-network.service
 network_timeout=/etc/systemd/system/networking.service.d/pvegen-install.conf
 root_keys=/root/.ssh/authorized_keys
+blocked_key='command="echo .Please login as the user'
 
 enable_boot_unit() {
     # Without a time limit, a hanging ifup would hold up both this unit and sshd.
@@ -64,6 +65,14 @@ restore_dns_servers() {
     if [ -e "$state_dir/files/etc/resolv.conf" ] && ! grep -q -s '^nameserver' /etc/resolv.conf; then
         write_file /etc/resolv.conf <"$state_dir/files/etc/resolv.conf"
     fi
+}
+
+# remove_blocked_root_keys: cloud-init lists the user's keys for root with a command that ends the login. A cluster
+# shares that file, so these lines would lock the same keys out of the other nodes (ssh_merge_keys).
+remove_blocked_root_keys() {
+    has_blocked_root_keys || return 0
+    write_file "$backup_dir$root_keys" 600 <"$root_keys"
+    grep -v -e "$blocked_key" "$backup_dir$root_keys" | write_file "$root_keys" 600 || exit 1
 }
 
 # save_root_keys: pve-cluster moves root's keys to /etc/pve (setup_ssh_keys in PVE::Cluster::Setup), which is empty if

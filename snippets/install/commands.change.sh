@@ -37,6 +37,7 @@ run_install() {
     if [ ! -e "$state_dir/configured" ]; then
         announce 'Configuring the names and the network'
         enable_boot_unit
+        remove_blocked_root_keys
         save_root_keys
         install_staged_files
         if [ "$(get_host_name)" != "$node" ]; then run_logged hostname "$node"; fi
@@ -127,6 +128,8 @@ run_confirm() {
         wait_until 180 systemctl is-active -q "$daemon" ||
             refuse "$daemon is not running. See: journalctl -b -u $daemon"
     done
+    # The next plan would list the services that are still starting.
+    wait_until 120 has_finished_booting
     # The boot unit may have acted in the meantime.
     [ "$(get_due_action)" = confirm ] || refuse "$(print_reboot_reason)"
     warn_of_lost_routes

@@ -51,6 +51,14 @@ is_in_use() {
     [ -e /etc/pve/corosync.conf ] || for tool in qm pct; do "$tool" list; done 2>/dev/null | grep -q -w running
 }
 
+has_finished_booting() {
+    [ "$(systemctl is-system-running)" != starting ]
+}
+
+has_blocked_root_keys() {
+    grep -q -s -e "$blocked_key" "$root_keys"
+}
+
 get_host_name() {
     uname -n | cut -d . -f 1
 }

@@ -93,6 +93,7 @@ print_plan_notes() {
         say "The running network becomes static. The address $address must be reserved for this server."
     fi
     if uses_networkd; then say 'systemd-networkd is masked.'; fi
+    if has_blocked_root_keys; then say "The keys that cloud-init has blocked are deleted from $root_keys."; fi
     if installs_postfix "$work_dir/state"; then say 'Postfix listens only on loopback.'; fi
 {% if has_firewall %}
     say 'The ports 111, 3128 and 8006 are open to everyone until the step "firewall" is applied.'

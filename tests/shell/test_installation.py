@@ -116,6 +116,9 @@ def test_a_cloud_image_is_converted_in_a_safe_order(server: DebianTree) -> None:
     (server.root / INTERFACES).unlink()
     server.write("active", "systemd-networkd.service\n")
     server.write("etc/cloud/cloud.cfg")
+    keys = server.read("root/.ssh/authorized_keys")
+    blocked = """no-X11-forwarding,command="echo 'Please login as the user debian';exit 142" ssh-rsa AAAAB3\n"""
+    server.write("root/.ssh/authorized_keys", blocked + keys)
     for path in ("uname-n", "etc/hostname"):
         server.write(path, "debian\n")
     server.write("run/systemd/resolve/resolv.conf", "nameserver 10.0.0.2\nsearch .\n")
@@ -139,6 +142,7 @@ def test_a_cloud_image_is_converted_in_a_safe_order(server: DebianTree) -> None:
     ]
     assert server.list_calls("in install mode: -q -y (.*)") == ["install ifupdown2"]
     assert server.list_calls("postconf -e (.*)") == ["inet_interfaces=loopback-only"]
+    assert server.read("root/.ssh/authorized_keys") == server.read("root/.ssh/authorized_keys2") == keys
     assert not resolver.is_symlink() and resolver.read_text() == "nameserver 10.0.0.2\n"
     assert "\taddress 10.0.0.5/24\n\tgateway 10.0.0.1\n" in server.read(INTERFACES)
     assert (server.read("etc/hostname"), server.read("etc/cloud/cloud-init.disabled")) == ("pve1\n", "")

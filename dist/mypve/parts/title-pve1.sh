@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f3294c6608a6bfb13db28be523045fb17d3ea94e37e7d13e409f02ff93b1f8d5'
+digest='1709db0b7bac9deb435d3e24877ec0e84365689b5471a99ffed9bc894816e912'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c3d02ee06eaf2e236a9b2862de04f19727c357e3810f1d306f5259ee9529191'
+digest='fcf86f16710325f5f04a9b6d61b7976f87a1c5df30ebd17a5af2261d546589b9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

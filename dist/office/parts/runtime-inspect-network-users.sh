@@ -236,7 +236,10 @@ print_unreachable_routes() {
 # one, and addresses and routes on it that no network file configures.
 note_possible_users() {
     possible=$({
+        # netplan has no effect, because need_no_rival refuses both of its back ends.
+        if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
         grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+            --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
             --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
             /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20a7880a77bfbdd5bd681904791d8d18e4e7ca3ef3eb963673bd1a964cc80beb'
+digest='80c407ef622d1ff8c4c7df497322c18f48aa404bbd1ff87fed81aa27ed9549c5'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
