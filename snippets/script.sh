@@ -39,6 +39,7 @@ case $- in
         {!# Restart with an empty environment: the caller's variables and functions could clash with ours. #!}
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
+                ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
                 /bin/sh "$0" "$@"
         fi
         {!# The busybox shell prefers its built-in cp, sed and others, which lack options that we need. #!}

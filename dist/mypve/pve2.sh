@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fcf86f16710325f5f04a9b6d61b7976f87a1c5df30ebd17a5af2261d546589b9'
+digest='b493275843045f2eda2ccd8d8217faf6e882a1a3f1840e6a268c8ee4f00a98fe'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -49,6 +49,7 @@ case $- in
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
+                ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
                 /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
@@ -1707,7 +1708,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.8.0 etcnet 6af01e9fe0dfda3b820df7eb5d1897073c940612371e8f5788d16e9e27668b23
+# RUNTIME 0.8.0 etcnet b0d6d7ebc009e863b22e0c0ce76ea3541855cf35ccbc5a90ec85e580aaca4e8c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5455,9 +5456,7 @@ need_own_cluster() {
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
-        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
-            test "${1:-$known_as}" = "$known_as"
+        need_member_address "$known_as" "${1:-$known_as}"
     fi
 }
 
@@ -5469,6 +5468,13 @@ refuse_other_members() {
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
+}
+
+# need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
+need_member_address() {
+    need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
+        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address, or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
+        test "$1" = "$2"
 }
 
 # Advice for a node that has been removed from its cluster.
@@ -7456,7 +7462,15 @@ need_unused_address() {
     broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
-    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    announced_address=$(get_member_address "$node")
+    # change.sh sets the variable once it has prepared the cluster.
+    if [ "$1" = "${announced_address:-$own_now}" ] && [ "$2" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
+        if [ "$1" != "$2" ] && [ -n "$other_nodes" ]; then
+            need_member_address "$1" "$2"
+            return 0
+        fi
+        broken="this node uses that address in cluster $member_cluster"
+    fi
     if [ -n "$broken" ] && [ "$1" = "$2" ]; then
         old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \

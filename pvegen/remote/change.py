@@ -12,6 +12,7 @@ from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
 from pvegen.probe.corosync import parse_corosync_conf
 from pvegen.remote import run_error, run_message
+from pvegen.remote.address_change import read_old_addresses
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
 from pvegen.runbook.change.running import compare_with_running_cluster, find_removed_node_leftovers
@@ -28,12 +29,14 @@ class ManualChange(NamedTuple):
     - `removed_nodes`: the nodes that leave permanently.
     - `blocks_apply`: whether the node scripts must wait until the change is done.
     - `network_steps`: if a corosync link is added, the script step that configures each node's new address.
+    - `readdressed_nodes`: the members that get a new address, on which `change.sh` runs the node script.
     """
 
     script: bytes
     removed_nodes: tuple[str, ...]
     blocks_apply: bool
     network_steps: Mapping[str, str]
+    readdressed_nodes: tuple[str, ...]
 
 
 def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -> ManualChange | None:
@@ -51,7 +54,8 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
         if name in fresh and state.get("online"):
             raise run_error("other_machine", node=name, member=member.name)
     view = derive_cluster_settings(converted.description)
-    parts = compare_with_running_cluster(configuration, members, view, fresh)
+    unused = {name: old.address for name, old in read_old_addresses(member, cluster.nodes).items() if not old.users}
+    parts = compare_with_running_cluster(configuration, members, view, fresh, unused)
     targets, target = Targets(None), converted.description.cluster.target
     if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:
         parts = [part for part in parts if part.kind != "links"]
@@ -71,6 +75,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
         removed_nodes,
         blocks_apply,
         network_steps if new_links else {},
+        tuple(step.node for step in all_steps if step.kind == "readdress"),
     )
 
 
@@ -78,6 +83,8 @@ def deliver_manual_change(change: ManualChange, members: Sequence[Node]) -> str:
     """Copy change.sh to the members and to the nodes that leave. Return its output, or "" if no step is left."""
     for node in members:
         node.upload(_CHANGE_SCRIPT, change.script)
+        if node.name in change.readdressed_nodes:
+            node.upload_script()
     result = members[0].ssh.run(build_remote_command("change", file=_CHANGE_SCRIPT))
     if result.status == 0:
         return ""

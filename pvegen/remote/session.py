@@ -15,6 +15,7 @@ from pvegen.messages.errors import UserError
 from pvegen.node_output.plans.parser import SavedPlan, parse_plan
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, parse_receipt
 from pvegen.remote import run_error, run_message
+from pvegen.remote.address_change import retry_at_old_addresses
 from pvegen.remote.advice import Advice
 from pvegen.remote.change import ManualChange, deliver_manual_change, find_manual_change, refuse_second_cluster
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
@@ -193,6 +194,12 @@ class Session:
             return True
 
         run_parallel(log_in, nodes, 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes), self._disconnect_all)
+        # A single step does not wait for the manual steps of an address change.
+        if "--only" not in self._options:
+            self._logins |= retry_at_old_addresses(
+                [self._logins[node.name] for node in nodes],
+                lambda node: check_login(node, self._make_node_printer(node), may_be_joining=False),
+            )
         if self._monitor:
             self._monitor.finish_logins()
         needed = {node.name for node in self._nodes}

@@ -90,13 +90,7 @@ print_firewall_files() {
 # print_corosync_addresses: prints the addresses in corosync.conf. They count as the cluster's even if the description
 # lacks them, as it does while a node or link is being removed.
 print_corosync_addresses() {
-    printf '%s' "$corosync_links" | while read -r _ _ link_address; do
-        case $link_address in
-            *:*) echo "$link_address" ;;
-            *[!0-9.]*) getent ahosts "$link_address" | awk '$2 == "STREAM" { print $1 }' ;;
-            *) echo "$link_address" ;;
-        esac
-    done
+    printf '%s' "$corosync_links" | while read -r _ _ link_address; do resolve_host "$link_address"; done
 }
 
 # list_firewall_records KIND: prints the records of that kind, without it.

@@ -142,8 +142,7 @@ list_peers() {
 # list_node_logins NODE: prints the logins that Proxmox VE makes between this node and that one. Migration and
 # replication use their own networks (get_ssh_info in PVE/SSHInfo.pm).
 list_node_logins() {
-    for login_network in main $(sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' \
-        /etc/pve/datacenter.cfg 2>/dev/null | sort -u); do
+    for login_network in main $(list_transfer_networks); do
         printf '%s\n' "$1,to,$login_network"
         if [ "$1" != "$node" ]; then printf '%s\n' "$1,from,$login_network"; fi
     done

@@ -57,8 +57,7 @@ need_own_cluster() {
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need {{ check("cluster.address", cluster=v("$cluster"), address=v("$known_as")) }} {{ m("cluster.address_do", wanted=v("${1:-}")) }} \
-            test "${1:-$known_as}" = "$known_as"
+        need_member_address "$known_as" "${1:-$known_as}"
     fi
 }
 
@@ -70,6 +69,12 @@ refuse_other_members() {
     else
         need_failed {{ fault("cluster.more_members", node=v("$node"), nodes=v("$member_nodes")) }} {{ m("cluster.more_members_do") }}
     fi
+}
+
+# need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
+need_member_address() {
+    need {{ check("cluster.address", cluster=v("$cluster"), address=v("$1")) }} {{ m("cluster.address_do", wanted=v("$2")) }} \
+        test "$1" = "$2"
 }
 
 # Advice for a node that has been removed from its cluster.

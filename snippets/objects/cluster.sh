@@ -172,15 +172,6 @@ decode_escapes() {
         $_ = letters($_, "[89A-F][0-9A-F]")'
 }
 
-# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
-# spaces.
-print_section() {
-    awk -v section="$2" '
-        { sub(/#.*/, ""); $1 = $1 }
-        /^\[/ { inside = tolower($0) == tolower(section) }
-        inside && /./' "$(existing "/etc/pve/$1")"
-}
-
 # works COMMAND...: returns whether the command succeeds, and discards its output.
 works() {
     "$@" >/dev/null 2>&1

@@ -115,3 +115,9 @@ awk_obstacles='
     Key ~ /^(amd-sev|intel-tdx)$/ || Key == "vga" && get_property($0, "clipboard") == "vnc" { report_offline(Key) }
     END { if (is_replicated[GuestId] && !has_replica[GuestId, node]) report_offline("replication") }
 '
+
+# list_transfer_networks: prints the networks that datacenter.cfg sets for migration and replication.
+list_transfer_networks() {
+    sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' /etc/pve/datacenter.cfg 2>/dev/null |
+        sort -u
+}

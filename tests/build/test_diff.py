@@ -261,7 +261,7 @@ def test_a_changed_node_address_is_reported_with_its_effects(project: Path) -> N
     edit_description(project, ("10.0.0.252/24", "10.0.0.62/24"))
     lines = run_diff(project).splitlines()
     change = '    node[pve2].address: "10.0.0.252/24" → "10.0.0.62/24"'
-    assert lines[2].startswith("Risk: refused on a cluster member")
+    assert lines[2].startswith("Risk: needs manual steps on a cluster member")
     assert lines[3:5] == ["  pve2: join (pvecm add)", change]
     assert lines[6].startswith("Risk: the link drops")
     assert lines[7:9] == ["  pve2: bridge (network)", change]

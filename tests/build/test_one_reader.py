@@ -42,8 +42,7 @@ SOURCES = {
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
-            "reads how guests migrate from datacenter.cfg, which has no sections": """guard/logins.host.sh
-                guard/real-logins.host.sh""",
+            "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
             PRINTS: f"{CHANGE}/clean.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",
@@ -71,7 +70,7 @@ SOURCES = {
         {
             FEEDS: f"""membership/creating.sh membership/joining.sh
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh
-                update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh""",
+                update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh""",
             HANDLES: """membership/membership.sh membership/membership.change.sh dead_cluster.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh

@@ -93,7 +93,7 @@ def test_the_change_script_adds_and_removes_a_link(formed_cluster: Nodes, tmp_pa
         view = load_description(tmp_path / "cluster.toml").view
         assert view is not None
         parts = compare_with_running_cluster(
-            pve1.read("/etc/pve/corosync.conf"), pve1.read("/etc/pve/.members"), view, ()
+            pve1.read("/etc/pve/corosync.conf"), pve1.read("/etc/pve/.members"), view, (), {}
         )
         made = [step for one in build_change_steps(parts, {}) for step in one]
         for box in (pve1, pve2):

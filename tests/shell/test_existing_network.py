@@ -33,7 +33,7 @@ expect_network_at_boot networking systemd-networkd
 )
 def test_a_changed_prefix_length_is_not_called_a_new_address(new: str, fault: str) -> None:
     commands = f"""
-network_interfaces=eth0 own_now='' again=pve1.sh
+network_interfaces=eth0 node=pve1 own_now='' again=pve1.sh
 ip() {{ echo '2: eth0 inet 10.0.0.5/24 scope global'; }}
 print_broken_references() {{ :; }}
 print_unreachable_routes() {{ echo 'a route'; }}

@@ -104,3 +104,26 @@ def test_a_leaving_node_gets_the_new_change_script_from_a_member(folder: Path) -
     done = admin_host.run("apply")
     assert done.returncode == 4 and "scp" not in done.stdout
     assert read_change_script(admin_host, "pve3") == read_change_script(admin_host, "pve1")
+
+
+def test_a_member_is_reached_at_its_old_address_unless_corosync_uses_that(folder: Path) -> None:
+    """The description has no links, so only the running corosync.conf can allow the change."""
+    admin_host = set_up_cluster(folder, describe_cluster(1, 2, 3).replace("10.0.0.2/", "10.0.0.52/"), 3)
+    first, second = map(admin_host.get_node_folder, NODES[:2])
+    done = admin_host.run("apply")
+    assert done.returncode == 1 and "corosync link 0 (10.0.0.2)" in done.stderr
+    assert not (first / "root/change.sh").exists()
+
+    configuration, members = first / "etc/pve/corosync.conf", first / "etc/pve/.members"
+    configuration.write_text(configuration.read_text().replace("10.0.0.", "10.1.0."))
+    assert admin_host.run("apply").returncode == 4 and (second / "root/pve2.sh").exists()
+    script = read_change_script(admin_host, "pve2")
+    assert "readdress pve2 10.0.0.2 10.0.0.52 script" in script and "out pve2" not in script
+
+    # The cluster has the new address, but the last steps are still to be done.
+    (folder / "10.0.0.52").symlink_to(second)
+    members.write_text(members.read_text().replace("10.0.0.2", "10.0.0.52"))
+    (first / "etc/pve/nodes/pve2").mkdir(parents=True)
+    (first / "etc/pve/nodes/pve2/pvegen-address").write_text("10.0.0.2 10.0.0.52\nchanged\n")
+    assert admin_host.run("apply").returncode == 4 and read_change_script(admin_host, "pve2") == script
+    assert admin_host.list_calls() == {name: [] for name in NODES}

@@ -44,6 +44,7 @@ case $- in
         if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
+                ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
                 /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi

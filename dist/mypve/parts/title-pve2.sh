@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='fcf86f16710325f5f04a9b6d61b7976f87a1c5df30ebd17a5af2261d546589b9'
+digest='b493275843045f2eda2ccd8d8217faf6e882a1a3f1840e6a268c8ee4f00a98fe'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -61,9 +61,7 @@ need_own_cluster() {
     else
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need --fault "cluster.address|cluster=$cluster|address=$known_as" "this node has the address $known_as in cluster $cluster, which differs from the description" \
-        "this node has the address $known_as in cluster $cluster" "The description says ${1:-}. This script does not change a member's address, because the node would lose contact with its cluster. Describe the current address, or let the node leave and rejoin. To get the steps, run on your workstation: pvegen diff --runbook change" \
-            test "${1:-$known_as}" = "$known_as"
+        need_member_address "$known_as" "${1:-$known_as}"
     fi
 }
 
@@ -75,6 +73,13 @@ refuse_other_members() {
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
+}
+
+# need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
+need_member_address() {
+    need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
+        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address, or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
+        test "$1" = "$2"
 }
 
 # Advice for a node that has been removed from its cluster.

@@ -52,7 +52,15 @@ need_unused_address() {
     broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
-    if [ "$1" = "$own_now" ] && is_member; then broken="corosync.conf: this node uses that address in cluster $member_cluster"; fi
+    announced_address=$(get_member_address "$node")
+    # change.sh sets the variable once it has prepared the cluster.
+    if [ "$1" = "${announced_address:-$own_now}" ] && [ "$2" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
+        if [ "$1" != "$2" ] && [ -n "$other_nodes" ]; then
+            need_member_address "$1" "$2"
+            return 0
+        fi
+        broken="this node uses that address in cluster $member_cluster"
+    fi
     if [ -n "$broken" ] && [ "$1" = "$2" ]; then
         old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \

@@ -14,7 +14,6 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
         rules = [one.assess_new_node for one in list_diff_rules() if one.assess_new_node]
         return _assess_new_members(edit) + [step for rule in rules for step in rule(edit)]
     if edit.path[2:] in (("address",), ("hosts_address",)):
-        # The node's address is part of the corosync configuration.
         node = edit.old.description.node[int(edit.path[1])].name
         return edit.set_risk("member", lambda step: step.node == node and step.step in _MEMBERSHIP_STEPS)
     return None

@@ -1,6 +1,6 @@
 """Turns the changes between two cluster descriptions into manual operations, called parts.
 
-These are upgrades, nodes that leave or join, corosync link changes, QDevice changes, and removed objects.
+These are upgrades, nodes that leave or join, new addresses, corosync link and QDevice changes, and removed objects.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from pvegen.compose.membership import joins_through_api
 from pvegen.compose.update import can_upgrade_directly
 from pvegen.describe.derivation.views import View
 from pvegen.pve.removal import load_removal_kinds
+from pvegen.runbook.change.addresses import AddressChange, list_unused_addresses, plan_address_changes
 from pvegen.tables.certificate.plan import format_install_command
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
@@ -55,9 +56,13 @@ class RemovedObject(NamedTuple):
 def list_manual_change_operations(old: View, new: View, replaced: Sequence[str]) -> list[Part]:
     """Return the manual operations that take a cluster from the old description to the new one, in dependency order.
 
-    A node whose address changes leaves and joins again, because Proxmox VE cannot change the address of a member.
+    A node with a new address leaves and joins again if corosync or Ceph uses the old one.
     """
+    kept = [node for node in old.nodes if node.name not in replaced]
+    links = {node.name: {link.number: str(link.address) for link in node.links} for node in kept}
+    in_place = plan_address_changes(list_unused_addresses(old), links, new)
     moved = [node.name for node in new.nodes if (was := old.node(node.name)) and was.host_address != node.host_address]
+    moved = [name for name in moved if name not in in_place]
     rejoining = [node.name for node in new.nodes if old.node(node.name) and node.name in {*moved, *replaced}]
     gone = [node.name for node in old.nodes if new.node(node.name) is None]
     found = []
@@ -71,6 +76,8 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     found += plan_node_removals(
         stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved, new
     )
+    if in_place:
+        found.append(build_address_part(in_place))
     if old.is_cluster:
         found += plan_link_changes(_get_link_addresses(old, stay), new, stay)
     members = list(stay)
@@ -113,6 +120,11 @@ def plan_node_removals(
         address = "" if old_address in reused else old_address
         facts = {"address": address, "left": left, "back": name in rejoining, "moved": name in moved}
         yield Part("leaves", {"node": name, "by": stay[0], **facts})
+
+
+def build_address_part(changes: Mapping[str, AddressChange]) -> Part:
+    """Return the manual operation that gives members their new addresses in place."""
+    return Part("addresses", {"names": " and ".join(changes), "changes": list(changes.values())})
 
 
 def plan_qdevice_change(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pvegen.messages import catalogue
+from pvegen.runbook.change.addresses import AddressChange
 from pvegen.runbook.change.parts import LinkChange, Part
 from pvegen.shell.library import insert_library
 
@@ -60,12 +61,11 @@ def build_change_steps(parts: Sequence[Part], network_steps: Mapping[str, str]) 
     """
     steps_by_part: list[list[Step]] = []
     after = 0
+    shared = {"network_steps": network_steps, "changes_links": any(part.kind == "links" for part in parts)}
     for part in parts:
         first = sum(map(len, steps_by_part)) + 1
         steps_by_part.append([])
-        for number, found in enumerate(
-            _STEP_BUILDERS[part.kind]({**part.facts, "network_steps": network_steps}, first), first
-        ):
+        for number, found in enumerate(_STEP_BUILDERS[part.kind]({**part.facts, **shared}, first), first):
             step = Step(number, 0 if part.kind == "things" else after, *found)
             steps_by_part[-1].append(step)
             after = after if step.kind in _OPTIONAL_KINDS else number
@@ -131,6 +131,22 @@ def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
     yield node, _change_message("join", node=node), "join", (node, facts["by"], *facts["opening_steps"])
 
 
+def _list_address_change_steps(facts: dict[str, Any], _: int) -> StepRows:
+    changes: Sequence[AddressChange] = facts["changes"]
+    rows = [(one.node, one.old, one.new, "script" if one.is_managed else "manual") for one in changes]
+    for node, old, new, method in rows:
+        yield node, _change_message("prepare", node=node, old=old, new=new), "prepare", (node, old, new, method)
+    condition = ("have_changed_addresses", *(f"{one.node}={one.new}" for one in changes))
+    yield changes[0].node, _change_message("freeze_addresses"), "freeze", condition
+    for node, old, new, method in rows:
+        yield node, _change_message("readdress", node=node, new=new), "readdress", (node, old, new, method)
+    # The link steps follow. If they suspended HA again, this step would become due again.
+    if not facts["changes_links"]:
+        yield changes[-1].node, _change_message("thaw"), "thaw", ()
+    for one in changes:
+        yield one.node, _change_message("retire", old=one.old), "retire", (one.node, one.old)
+
+
 def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:
     moves: Sequence[LinkChange] = facts["moves"]
     ends = [(node, address) for move in moves for node, address in move.addresses.items()]
@@ -138,7 +154,7 @@ def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:
     start = first + 2 if new else first + 1
     if new:
         yield facts["by"], _change_message("reach"), "reach", tuple(dict.fromkeys(new))
-    yield facts["by"], _change_message("freeze"), "freeze", (str(start + len(moves) - 1),)
+    yield facts["by"], _change_message("freeze"), "freeze", ("is_link_step_done", str(start + len(moves) - 1))
     for move in moves:
         how, stated = ("add", f"+{move.number}") if move.adds else ("remove", f"-{move.number}")
         priority = f":{move.priority}" if move.priority is not None else ""
@@ -170,6 +186,7 @@ def _list_object_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
 _STEP_BUILDERS: dict[str, Callable[[dict[str, Any], int], StepRows]] = {
     "leaves": _list_node_removal_steps,
     "comes": _list_node_join_steps,
+    "addresses": _list_address_change_steps,
     "links": _list_link_change_steps,
     "qdevice": _list_qdevice_steps,
     "admits": _list_admission_steps,

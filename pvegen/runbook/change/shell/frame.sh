@@ -149,6 +149,11 @@ is_reachable() {
     }
 }
 
+# is_address_taken ADDRESS: a firewall may drop the ping, but the neighbour table then still has an entry.
+is_address_taken() {
+    ping -c 1 -W 1 "$1" >/dev/null 2>&1 || ip neigh show to "$1" | grep -q lladdr
+}
+
 # is_another_machine NODE ADDRESS: succeeds if none of the host keys at ADDRESS is known for NODE. The machine there is
 # then the node's replacement.
 is_another_machine() {

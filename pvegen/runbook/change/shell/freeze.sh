@@ -11,9 +11,9 @@ is_ha_suspended() {
     ! has_ha || is_ha_disarmed || ! list_lrm_modes | grep -q -v -x restart
 }
 
-# is_done_freeze LAST: succeeds if HA is suspended, or if LAST, the last link step, is done.
+# is_done_freeze COMMAND...: succeeds if HA is suspended, or if the command finds the steps done that need this.
 is_done_freeze() {
-    [ "$last_link_step" -ge "$1" ] || is_ha_suspended
+    "$@" || is_ha_suspended
 }
 list_blockers_freeze() {
     ha-manager help crm-command 2>&1 | grep -q disarm-ha ||

@@ -26,9 +26,14 @@ are_connected() {
     [ "$up" -ge "$(list_links "$conf" | grep -v "^$host " | tr ' ' '\n' | grep -c =)" ]
 }
 
+# is_link_step_done NUMBER
+is_link_step_done() {
+    [ "$last_link_step" -ge "$1" ]
+}
+
 # is_done_links CHANGE ROW...: CHANGE is +NUMBER[:PRIORITY] or -NUMBER; the rows are the resulting links.
 is_done_links() {
-    [ "$last_link_step" -ge "$number" ]
+    is_link_step_done "$number"
 }
 list_blockers_links() {
     others=$(list_offline_nodes '')
