@@ -43,7 +43,7 @@ class FreshInstallation:
         """Returns {path: (content, mode)} of the files that are unique to this node."""
         files = {
             "/etc/hostname": (f"{self.hostname}\n".encode(), 0o644),
-            "/etc/machine-id": (_generate_machine_id(), 0o444),
+            "/etc/machine-id": (generate_machine_id(), 0o444),
         }
         files |= {path: (text.encode(), 0o644) for path, text in installer.build_files(self).items()}
         made = keys.make(2048).files
@@ -83,7 +83,7 @@ def _list_saved_layers(saved: Path) -> list[Path]:
     return [saved / "upper", *(_list_saved_layers(base.resolve()) if base.is_symlink() else [saved / "own"])]
 
 
-def _generate_machine_id() -> bytes:
+def generate_machine_id() -> bytes:
     return f"{os.urandom(16).hex()}\n".encode()
 
 
@@ -159,7 +159,7 @@ class Lab(Nodes):
         own = folder / "own"
         base = make_base_layers(here.name)
         disk = _list_saved_layers(self._state[name]) if name in self._state else [own]
-        node = Node(name, folder, [*disk, *base], switches, f"{self.folder.name}-{name}")
+        node = Node(name, folder, [*disk, *base], switches, f"{self.folder.name}-{name}", is_real=self.is_real)
         if name not in self._state:
             files = FreshInstallation(name, here, nics, gateway).files() | self._render_root_account(name, base[-1])
             if here.name.startswith("pve-"):

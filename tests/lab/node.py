@@ -19,7 +19,6 @@ from sandbox.machine import PATH
 from sandbox.patience import LONGEST
 from sandbox.waiting import wait_until
 
-from . import real
 from .groups import Group
 
 # $1 the node's folder, $2 its lower layers. An overlay that was just unmounted may stay busy for a moment.
@@ -48,14 +47,17 @@ class NodeFailed(AssertionError):
 class Node(Machine):
     """One node. folder: the directory with all of its data. lowers: its layers, the uppermost first.
 
-    nics: {name: the switch that it is plugged into}.
+    nics: {name: the switch that it is plugged into}. is_real: whether it is to run real Proxmox VE.
     """
 
-    def __init__(self, name: str, folder: Path, lowers: Sequence[Path], nics: Mapping[str, Switch], group: str) -> None:
+    def __init__(
+        self, name: str, folder: Path, lowers: Sequence[Path], nics: Mapping[str, Switch], group: str, *, is_real: bool
+    ) -> None:
         self.name = self.hostname = name
         self.folder = folder
         self.lowers = tuple(lowers)
         self.nics = dict(nics)
+        self._is_real = is_real
         self.boots = 0
         self.group = Group(group)
         self._holder: Holder | None = None
@@ -81,10 +83,10 @@ class Node(Machine):
         assert not self.on, f"{self.name} is on already"
         self.boots += 1
         lowers = ":".join(str(path) for path in self.lowers)
-        hold = _UNIFIED + _HOLD if real.is_real() else _HOLD
+        hold = _UNIFIED + _HOLD if self._is_real else _HOLD
         # /proc/sys and /sys are read-only, apart from the network; facts: "(else /sys/class/net shows the host's interfaces)"
         settings = {"SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"}
-        settings |= {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"} if real.is_real() else {}
+        settings |= {"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"} if self._is_real else {}
         words = ["unshare", "--mount", "--propagation", "private", "--net", "--pid", "--fork", "--kill-child"]
         words += ["--mount-proc", "dash", "-c", hold, "hold", str(self.folder), lowers]
         self._holder = Holder(words)
@@ -240,7 +242,7 @@ class Node(Machine):
 
     def _start_session(self) -> list[str]:
         # PVE::RESTEnvironment::fork_worker fails on a terminal if its process group is outside the PID namespace.
-        return ["setsid", "--ctty", "--wait"] if real.is_real() else []
+        return ["setsid", "--ctty", "--wait"] if self._is_real else []
 
     def enter(self) -> list[str]:
         """Returns the command prefix that runs a command in the node from anywhere, with a login environment."""

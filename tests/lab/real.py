@@ -1,4 +1,4 @@
-"""Real nodes: the root file system with Proxmox VE that PVEGEN_ROOT names, and the tests that run with it."""
+"""Real nodes: the root file systems that PVEGEN_ROOT and PVEGEN_DEBIAN name, and the tests that run with them."""
 
 import functools
 import os
@@ -10,6 +10,7 @@ import pytest
 from sandbox import workdir
 
 VARIABLE = "PVEGEN_ROOT"
+DEBIAN_VARIABLE = "PVEGEN_DEBIAN"
 TARGETS = ("pve-7", "pve-8", "pve-9")
 """The targets whose installer uses ifupdown2, which the lab's network configuration is written for."""
 MOCK_TARGET = "pve-9"
@@ -17,7 +18,7 @@ PACKAGES = ("pve-manager", "pve-cluster", "systemd", "dbus", "ifupdown2", "opens
 
 
 class BadRoot(Exception):
-    """PVEGEN_ROOT does not name a usable root file system."""
+    """PVEGEN_ROOT or PVEGEN_DEBIAN does not name a usable root file system."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,17 @@ def is_real() -> bool:
 def find_root() -> RealRoot | None:
     """Returns the root that PVEGEN_ROOT names, or None if it is not set. Raises BadRoot if it is unusable."""
     return _read_root(Path(os.environ[VARIABLE]).resolve()) if is_real() else None
+
+
+def get_debian_folder() -> Path:
+    """Returns the folder that PVEGEN_DEBIAN names: a plain Debian root, and packages. Raises BadRoot if it lacks one."""
+    folder = Path(os.environ[DEBIAN_VARIABLE]).resolve()
+    for pattern in ("root/etc/debian_version", "debian/*.deb", "proxmox/*.deb"):
+        if not any(folder.glob(pattern)):
+            raise BadRoot(
+                f'{DEBIAN_VARIABLE}={folder} has no {pattern}. See "Plain Debian" in docs/development/lab.md.'
+            )
+    return folder
 
 
 def get_target() -> str:
@@ -96,6 +108,8 @@ def check_root() -> None:
     try:
         if root := find_root():
             os.environ[VARIABLE] = str(root.path)
+        if os.environ.get(DEBIAN_VARIABLE):
+            os.environ[DEBIAN_VARIABLE] = str(get_debian_folder())
     except BadRoot as error:
         raise pytest.UsageError(str(error)) from None
 
@@ -109,6 +123,8 @@ def get_scenario_target(item: pytest.Item) -> str:
 
 def can_run(item: pytest.Item) -> bool:
     """Returns whether a test suits the kind of nodes, mocked or real, that this run has."""
+    if item.get_closest_marker("debian"):
+        return bool(os.environ.get(DEBIAN_VARIABLE))
     if not is_real():
         return item.get_closest_marker("real") is None
     if item.get_closest_marker("mock_only"):

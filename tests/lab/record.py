@@ -47,7 +47,9 @@ def build_properties(item: pytest.Item) -> list[tuple[str, object]]:
         "real": REAL.get(target, ""),
         "standins": "; ".join([*([MOCKS[target]] if target in MOCKS else []), *own]),
     }
-    if root := real.find_root():
+    if item.get_closest_marker("debian"):
+        row |= {"real": "Debian 13, Proxmox VE's packages", "standins": "boot loader, kernel, udev, watchdog"}
+    elif root := real.find_root():
         row |= {"target": root.target, "real": f"Proxmox VE {root.version}", "standins": "; ".join(["watchdog", *own])}
     return [("lab", json.dumps(row))]
 

@@ -36,6 +36,9 @@ class SSHWorkstation:
     def authorize_on(self, box: Machine, address: str) -> None:
         """Authorizes the workstation's key for root on the node, and records the node's host key."""
         box.run("mkdir -p -m 700 /root/.ssh && cat >>/root/.ssh/authorized_keys", stdin=self._public).check()
+        self.record_host_key(box, address)
+
+    def record_host_key(self, box: Machine, address: str) -> None:
         with (self.folder / "known").open("a") as known:
             known.write(f"{address} {box.read(f'{self._nodes.ssh_dir}/ssh_host_rsa_key.pub')}")
 

@@ -18,6 +18,8 @@ pytestmark = pytest.mark.lab
 def test_any(): ...
 @pytest.mark.real
 def test_real(): ...
+@pytest.mark.debian
+def test_debian(): ...
 @pytest.mark.mock_only
 def test_mock(): ...
 @pytest.mark.target("pve-9")
@@ -74,6 +76,16 @@ def test_an_unusable_root_is_refused(monkeypatch: pytest.MonkeyPatch, tmp_path: 
             real.find_root()
 
 
+def test_an_incomplete_debian_folder_is_refused(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setenv(real.DEBIAN_VARIABLE, str(tmp_path))
+    for path in map(Path, ("root/etc/debian_version", "debian/chrony.deb", "proxmox/proxmox-ve.deb")):
+        with pytest.raises(real.BadRoot, match=f"has no {path.parent}/"):
+            real.get_debian_folder()
+        (tmp_path / path.parent).mkdir(parents=True)
+        (tmp_path / path).touch()
+    assert real.get_debian_folder() == tmp_path
+
+
 @pytest.mark.needs("make")
 def test_make_reports_a_bad_root_relative_to_the_caller(tmp_path: Path) -> None:
     pytest_program = f"PYTEST={Path(sys.executable).with_name('pytest')}"
@@ -91,11 +103,18 @@ def test_a_changed_root_has_another_fingerprint(tmp_path: Path) -> None:
 
 @pytest.mark.not_quick
 @pytest.mark.parametrize(
-    ("with_root", "selected"),
-    [(False, "any mock marked parameter[alt-p11] parameter[pve-8]"), (True, "any real parameter[pve-8]")],
-    ids=["mocks", "root"],
+    ("with_root", "debian", "selected"),
+    [
+        (False, "", "any mock marked parameter[alt-p11] parameter[pve-8]"),
+        (True, "", "any real parameter[pve-8]"),
+        (True, "folder", "any real debian parameter[pve-8]"),
+    ],
+    ids=["mocks", "root", "debian"],
 )
-def test_unsuitable_scenarios_are_deselected(tmp_path: Path, with_root: bool, selected: str) -> None:
+def test_unsuitable_scenarios_are_deselected(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, with_root: bool, debian: str, selected: str
+) -> None:
+    monkeypatch.setenv(real.DEBIAN_VARIABLE, debian)
     (tmp_path / "test_scenarios.py").write_text(SCENARIOS)
     (tmp_path / "conftest.py").write_text("from lab.real import select as pytest_collection_modifyitems\n")
     root = make_root(tmp_path / "root") if with_root else ""
