@@ -100,6 +100,15 @@ def test_a_node_that_does_not_reboot_is_not_confirmed(user: User, monkeypatch: p
     assert list_changing_calls(user)[-1] == "reboot pve2"
 
 
+def test_ctrl_c_says_that_the_installation_continues(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    def interrupt(*_: object) -> int:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(installer.Installer, "install", interrupt)
+    result = user.type("apply --yes")
+    assert result.status == 130 and "keeps running on pve2" in result.lines[-2]
+
+
 def test_a_node_on_trial_is_only_confirmed_even_after_a_lost_connection(user: User) -> None:
     set_action(user, "plan", "echo pvegen-next confirm; exit 2")
     set_action(user, "confirm", "rm on-confirm; exit 255")

@@ -79,7 +79,11 @@ class Installation:
     def install(self, plan_folder: Path | None) -> Outcome | None:
         """Install one node at a time, and stop at the first that is not confirmed. Saved plans approve nothing more."""
         for name, plan in self._plans.items():
-            status = self._create_installer(name).install(plan)
+            try:
+                status = self._create_installer(name).install(plan)
+            except KeyboardInterrupt:
+                print_wrapped(installation_message("continues", node=name))
+                raise
             if status == PENDING:
                 return Outcome(installation_message("reboot_manually", node=name), errors.EXIT_CHANGES)
             if status:
