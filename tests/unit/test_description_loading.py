@@ -99,7 +99,7 @@ def test_encoding_and_line_endings_do_not_affect_the_report(tmp_path: Path, save
 @pytest.mark.parametrize("code", ["PVE007", "PVE008", "PVE155", "PVE668", "PVE843"])
 def test_retired_code_is_still_explained(code: str) -> None:
     """Reports from earlier versions contain it."""
-    assert "Earlier versions" in catalogue.load_catalogue().get_diagnostic_texts(code).explain
+    assert "is not reported" in catalogue.load_catalogue().get_diagnostic_texts(code).explain
 
 
 def test_missing_file_is_reported(tmp_path: Path) -> None:
