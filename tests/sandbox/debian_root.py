@@ -3,6 +3,7 @@
 import os
 import shutil
 import subprocess
+import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -22,7 +23,7 @@ class RootBuildError(Exception):
     """A root file system cannot be built. The message states the cause and the fix."""
 
 
-def build_root_once(path: Path, packages: Sequence[str], finish: Callable[[Path], None]) -> Path:
+def build_root_once(path: Path, packages: Sequence[str], finish: Callable[[Path], None], suite: str = SUITE) -> Path:
     """Returns PATH, after installing the packages there and calling FINISH if it does not exist yet."""
     with workdir.hold_lock(path.name):
         if path.exists():
@@ -34,24 +35,32 @@ def build_root_once(path: Path, packages: Sequence[str], finish: Callable[[Path]
             )
         new = path.with_suffix(".new")
         shutil.rmtree(new, ignore_errors=True)
-        bootstrap(new, packages)
+        bootstrap(new, packages, suite=suite)
         finish(new)
         new.rename(path)
     return path
 
 
-def bootstrap(directory: Path, packages: Sequence[str], *options: str) -> None:
+def bootstrap(directory: Path, packages: Sequence[str], *options: str, suite: str = SUITE) -> None:
     """Installs the packages into DIRECTORY with mmdebstrap, from the machine's own APT repositories.
 
     Raises RootBuildError and removes DIRECTORY if that fails.
     """
     words = [*ISOLATED, "mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}"]
-    words += [*options, SUITE, str(directory)]
-    words += [source for source in SOURCES if os.path.exists(source) and os.path.getsize(source)]
-    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as folder:
+        words += [*options, suite, str(directory), *_copy_sources(Path(folder), suite)]
+        done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode != 0:
         shutil.rmtree(directory, ignore_errors=True)
         raise RootBuildError(f"mmdebstrap could not build the root file system:\n{done.stderr.strip()}")
+
+
+def _copy_sources(folder: Path, suite: str) -> list[str]:
+    """Copies the machine's APT source files into FOLDER, adapted to the Debian release, and returns their paths."""
+    sources = [Path(source) for source in SOURCES if os.path.exists(source) and os.path.getsize(source)]
+    for source in sources:
+        (folder / source.name).write_text(source.read_text().replace(SUITE, suite))
+    return [str(folder / source.name) for source in sources]
 
 
 def remove_files(root: Path, patterns: Sequence[str]) -> None:
