@@ -6,7 +6,7 @@ core    The variants that are marked `core`, all variants of the quick tier's te
 ci      One variant of every other test function, unless it needs a booted lab or is marked `weekly`.
 weekly  All remaining tests.
 
-Tests in the virtual machine (docs/development/lab-vm.md) are in no tier: they run only when their path is given.
+Tests with the marker `vm` (docs/development/lab-vm.md) are in no tier: they run only when their path is given.
 """
 
 from __future__ import annotations
