@@ -468,7 +468,7 @@ def test_a_different_runtime_is_reported_separately_from_description_changes(pro
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
     shown = run_diff(project)
     assert "describe the same cluster" in shown and "node-specific code" not in shown
-    assert f"built by pvegen 0.0.9, and this is pvegen {__version__}. Its changelog, CHANGELOG.md," in shown
+    assert f"built by pvegen 0.0.9, and this is pvegen {__version__}. CHANGELOG.md in" in shown
     report = json.loads(run_diff(project, "--format", "json"))
     assert (report["hands_changed"], report["chapters_changed"]) == (False, [])
     assert (report["built_otherwise"], report["own_parts_changed"]) == (["pve2.sh"], [])

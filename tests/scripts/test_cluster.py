@@ -256,7 +256,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
             assert not [words for words in box.calls() if "StrictHostKeyChecking" in str(words)]
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("K7")
 def test_ids_and_votes_are_those_of_the_description() -> None:
     own = ["nodeid = 7", "nodeid = 3\nvotes = 2"]

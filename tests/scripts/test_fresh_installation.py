@@ -101,7 +101,7 @@ def formed_cluster() -> Iterator[Nodes]:
         yield nodes
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("B26")
 def test_a_join_keeps_all_authorized_keys(formed_cluster: Nodes) -> None:
     """A join discards the node's /etc/pve, including the file to which its authorized_keys links."""

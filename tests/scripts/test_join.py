@@ -457,7 +457,7 @@ def test_following_the_messages_completes_a_half_finished_join() -> None:
         assert_joined(nodes)
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("K5")
 def test_a_hanging_pvecm_times_out_and_the_next_run_completes_the_join() -> None:
     with restore_pair("alt-p11") as nodes:
@@ -474,7 +474,7 @@ def test_a_hanging_pvecm_times_out_and_the_next_run_completes_the_join() -> None
         assert_joined(nodes)
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("K8")
 def test_a_join_succeeds_if_the_working_directory_is_etc_pve() -> None:
     with restore_pair("alt-p11") as nodes:
@@ -526,7 +526,7 @@ def test_a_node_that_belongs_to_another_cluster_is_refused() -> None:
         assert support.diff_snapshots(before, support.take_snapshot(box, skip=[support.LOG])) == []
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("B8")
 def test_a_node_removed_from_another_cluster_joins_after_the_suggested_reset() -> None:
     """The message names the leftovers of the old cluster and gives the commands that remove them."""

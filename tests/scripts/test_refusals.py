@@ -220,7 +220,7 @@ def test_packages_count_as_missing_when_rpm_is_missing(make: Make) -> None:
     box = make(support.TEXTS["alt-p11"], held=HELD)
     box.run("rm /usr/bin/rpm").check()
     # The version of Proxmox VE also comes from the package database.
-    assert_refused(box, "needs Proxmox VE", "packages are not installed")
+    assert_refused(box, "Proxmox VE is not installed")
 
 
 @pytest.mark.core("alt-p11-NetworkManager")
@@ -656,7 +656,7 @@ def test_a_managed_path_that_is_not_a_regular_file_is_refused(make: Make, path: 
 # Where nothing can be written -------------------------------------------------------------------------------------
 
 
-@pytest.mark.weekly
+@pytest.mark.core("alt-p11")
 @pytest.mark.trap("B3")
 @pytest.mark.parametrize("system", support.TEXTS)
 def test_a_read_only_root_file_system_is_refused(make: Make, system: str) -> None:

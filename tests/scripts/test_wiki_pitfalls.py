@@ -314,7 +314,8 @@ INITIAL_STATES: dict[str, tuple[str, dict[str, dict[str, str]]]] = {
 BOOTED = {"N1 a vmbr0 of the installer that runs", "N4 dhcp on the port"}
 
 
-@pytest.mark.weekly
+@pytest.mark.core("N1 an empty vmbr0")
+@pytest.mark.core("N1 a vmbr0 of the installer")
 @pytest.mark.trap("N1", "N2", "N4", "N5", "N6", "N9", "N10")
 @pytest.mark.parametrize("name", INITIAL_STATES)
 def test_the_etcnet_bridge_is_configured_from_each_initial_state(make: Make, name: str) -> None:
@@ -380,7 +381,7 @@ def test_a_bridge_that_moves_to_a_nic_of_another_network_is_refused(make: Make) 
     assert box.read(f"{IFACES}/vmbr0/ipv4address") == "10.0.0.251/24 broadcast +\n"
 
 
-@pytest.mark.weekly
+@pytest.mark.core
 @pytest.mark.trap("N3")
 def test_an_address_added_to_the_port_later_is_moved_to_the_bridge(make: Make) -> None:
     """N3: `mv` would overwrite the bridge's own address with it."""

@@ -181,7 +181,7 @@ def test_bundles_are_the_same_with_and_without_parts(repository: Repository) -> 
     repository.pvegen("bundle", "-o", "without.tar")
     repository.run("cmp with.tar without.tar")
     assert "nothing changes on any node" in repository.pvegen("diff", "--exit-code")
-    assert "/root/pve1.sh" in repository.pvegen("run", "check", "--dry-run")
+    assert "/root/pve1.sh" in repository.pvegen("run", "apply", "--dry-run")
     assert "step_names" in repository.pvegen("trace", "dist/small/pve1.sh:names")
 
 
