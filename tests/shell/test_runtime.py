@@ -150,6 +150,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
             names = {chapter.name for chapter in script.chapters}
             assert ("admission" in names) == ("\n#   admit " in script.head)
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
+            defined = {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
             for chapter in script.chapters:
                 # Without network code, the firewall brings the awk functions for addresses itself.
                 is_own_awk = chapter.name == "firewall" and "awk_addresses=" not in script.runtime.text
@@ -160,7 +161,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
                     if function
                     for name in script.runtime.calls[function]
                 }
-                assert called <= {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
+                assert called <= defined
     assert {len(found) for found in texts.values()} == {1}
     written = {name for name, _ in texts if not name.startswith("shared-")}
     assert written == {layout.get_stem(path) for path in layout.list_shell_files("chapter")} - {FOR_SITES}
