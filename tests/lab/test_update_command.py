@@ -19,6 +19,9 @@ NEW_USER = '\n[[user]]\nname = "anna@pve"\n'
 
 def test_a_rolling_reboot_fits_in_40_lines_and_survives_other_commands(lab: MakeLab, tmp_path: Path) -> None:
     nodes = prepare(lab, tmp_path)
+    # The lab masks logind. Unlike on a server, each `systemctl reboot` would then print two warnings.
+    for node in nodes.node.values():
+        node.run("systemctl unmask systemd-logind && systemctl start systemd-logind").check()
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
 
     def run(command: str, status: int, given: str = "") -> None:
