@@ -216,7 +216,7 @@ def test_a_node_without_brctl_is_refused(make: Make) -> None:
     assert_refused(box, "commands are missing: brctl")
 
 
-def test_packages_count_as_missing_when_rpm_is_missing(make: Make) -> None:
+def test_a_node_without_rpm_is_refused(make: Make) -> None:
     box = make(support.TEXTS["alt-p11"], held=HELD)
     box.run("rm /usr/bin/rpm").check()
     # The version of Proxmox VE also comes from the package database.
