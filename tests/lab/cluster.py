@@ -8,7 +8,7 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Self
 
 from sandbox import Switch, keys, waiting, workdir
 from sandbox import network as installer
@@ -117,7 +117,7 @@ class Lab(Nodes):
         self.node: dict[str, Node] = {}
         self.is_real = real.is_real()
 
-    def __enter__(self) -> "Lab":
+    def __enter__(self) -> Self:
         with ExitStack() as stack:
             self._stack = stack
             self.folder = Path(tempfile.mkdtemp(prefix=f"{os.getpid()}-", dir=workdir.get_folder("nodes")))
@@ -131,6 +131,9 @@ class Lab(Nodes):
             self.start(*self._names)
             self._stack = stack.pop_all()
         return self
+
+    def __getitem__(self, name: str) -> Node:
+        return self.node[name]
 
     # Set-up -----------------------------------------------------------------------------------------------------
 

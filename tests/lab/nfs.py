@@ -57,7 +57,7 @@ def start_nfs_server(lab: Lab) -> Iterator[Node]:
     with ExitStack() as stack:
         disk = stack.enter_context(disks.make_disk(lab.folder / "nfs.disk"))
         layers = [folder / "own", addons.install_packages(root, PACKAGES), root]
-        server = _Server("nfs", folder, layers, {"eth0": lab.switch}, f"{lab.folder.name}-nfs")
+        server = _Server("nfs", folder, layers, {"eth0": lab.switch}, f"{lab.folder.name}-nfs", is_real=False)
         stack.callback(server.discard)
         system.write_files(folder / "own", {"/etc/ganesha/lab.conf": (config.encode(), 0o644)})
         (folder / "own/etc/systemd/system").mkdir(parents=True)

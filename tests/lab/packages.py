@@ -50,9 +50,9 @@ def rebuild(folder: Path, root: Path, name: str, version: str, changes: Mapping[
         (top / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
         (top / path.lstrip("/")).write_text(text)
     scripts = {
-        kind: path.read_text()
+        kind: script.read_text()
         for kind in ("preinst", "postinst", "prerm", "postrm")
-        if (path := info / f"{name}.{kind}").exists()
+        if (script := info / f"{name}.{kind}").exists()
     }
     kept = (info / f"{name}.conffiles").read_text().split()
     return _pack(top, name, version, scripts, "", [path for path in kept if (top / path.lstrip("/")).exists()])

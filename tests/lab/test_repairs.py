@@ -11,7 +11,8 @@ from scripts.scheduled_check_support import WATCH, run_scheduled_check
 
 from pvegen import targets
 from pvegen.compose.auxiliary import DEAD_CLUSTER, plan_auxiliary_scripts
-from pvegen.runbook.change import SCRIPT, render_change_runbook
+from pvegen.runbook.change import render_change_runbook
+from pvegen.runbook.change.steps import SCRIPT
 
 from . import real, states
 from .cluster import Lab

@@ -241,7 +241,7 @@ def describe(lab: Lab, target: str) -> None:
 
 def update(lab: Lab, node: str, *words: str, **options: object) -> Result:
     """Runs `sh update.sh WORD...` on NODE, and answers its questions with yes."""
-    return lab[node].run(["sh", "/root/update.sh", *words], **{"timeout": 900, "stdin": "yes\n", **options})  # type: ignore[arg-type]
+    return lab[node].run(["sh", "/root/update.sh", *words], **{"timeout": 900, "stdin": "yes\n", **options})
 
 
 def begin_packages(lab: Lab, node: str, then: str = "") -> None:

@@ -10,7 +10,7 @@ from typing import Any
 from faults.sample import EVERY
 from nodes.node import Node
 from nodes.words import parse_spec
-from sandbox.systems import SYSTEMS
+from sandbox.system_definitions import SYSTEMS
 from scripts.nodes import description
 
 from . import nfs, three_nodes

@@ -18,4 +18,4 @@ def read_prebuilt_scripts(text: str) -> dict[str, str]:
 
 def use_prebuilt_scripts() -> None:
     """Makes all test helpers use the prebuilt scripts instead of building them."""
-    support.build = read_prebuilt_scripts  # type: ignore[assignment]
+    support.build = read_prebuilt_scripts

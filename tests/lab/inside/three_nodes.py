@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 from faults.sample import EVERY, pick
-from sandbox.systems import SYSTEMS
+from sandbox.system_definitions import SYSTEMS
 from scripts.nodes import Nodes, description
 
 from .trunk import Trunk

@@ -8,7 +8,8 @@ import tarfile
 from pathlib import Path
 
 from sandbox import Saved, workdir
-from sandbox.systems import SYSTEMS, load_system
+from sandbox.system_definitions import SYSTEMS
+from sandbox.systems import load_system
 
 PARTS = (
     "tests/lab/__init__.py", "tests/lab/inside", "tests/sandbox", "tests/mocks",
