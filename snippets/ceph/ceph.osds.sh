@@ -2,7 +2,7 @@
 # in this order (ceph_volume/devices/lvm/prepare.py, prepare; create.py, create). A power cut may end it anywhere.
 
 # want_ceph_disk DISK [OPTION...]: creates an OSD on the disk and keeps it running. A disk with anything else on it is
-# refused. The options are those of "pveceph osd create".
+# refused. The options are those of "pveceph osd create". $osd_devices lists the other disks that they name.
 want_ceph_disk() {
     ceph_disk=$1 thing={{ m("ceph.osd", disk=v("$1")) }}
     if [ "$phase" = need ]; then
@@ -11,7 +11,7 @@ want_ceph_disk() {
     fi
     can_use_ceph || return 0
     if [ "$call" = apply ] && ! has_ceph_data; then stop_unless_disk_is_empty "$1" Ceph; fi
-    irreversible with_planned_disk "$1" make_so has_ceph_data pveceph osd create "$@"
+    irreversible with_planned_disks "$1 ${osd_devices:-}" make_so has_ceph_data pveceph osd create "$@"
     # An interrupted run may leave an OSD that is formatted but not started.
     if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
     for running_volume in $(list_osd_volumes); do
@@ -23,7 +23,9 @@ want_ceph_disk() {
 # need_usable_disk: requires that $ceph_disk is empty, or holds only OSDs of this Ceph that can start.
 need_usable_disk() {
     osd_volumes=$(list_osd_volumes) osd_erase=$(format_erase_command "$ceph_disk")
-    if [ -n "$osd_volumes" ]; then
+    if [ -n "$osd_volumes" ] && ! printf '%s\n' "$osd_volumes" | grep -q -v -E -e '^(db|wal):'; then
+        need_failed {{ fault("ceph.shared_device", disk=v("$ceph_disk")) }} {{ m("ceph.shared_device_do", disk=v("$ceph_disk")) }}
+    elif [ -n "$osd_volumes" ]; then
         # Without an answer the volumes' tags decide. The disk is then not touched.
         read_osd_map
         for osd_volume in $osd_volumes; do
@@ -52,15 +54,17 @@ need_usable_volume() {
     if is_osd_of_other_node; then
         need_failed {{ fault("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
     elif [ -z "$osd_cluster" ]; then
-        # Without tags, only Ceph knows whether the volume is in use.
+        # Without tags, only Ceph knows whether the volume is in use. The name of a DB or WAL volume identifies no OSD.
+        if [ "$osd_role" != block ]; then return 0; fi
         if [ -z "$osd_map" ] && has_ceph_monitor; then return 0; fi
         if [ -n "$osd_state" ] && ! is_word new "$osd_state"; then return 0; fi
         refuse_unfinished_osd "${osd_state%% *}"
     elif is_word new "$osd_state" && ! is_osd_formatted; then
         refuse_unfinished_osd "${osd_state%% *}"
-    elif [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$osd_state" ]; }; then
-        osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}
-        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$osd_erase")) }}; fi
+    elif is_old_osd; then
+        old_osd_repair=$osd_erase$(format_device_cleanup)
+        osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}
+        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}; fi
         need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$(advise_on_osd "$osd_help")"
     else
         return 0
@@ -68,21 +72,55 @@ need_usable_volume() {
     return 1
 }
 
+# is_old_osd: returns whether the parsed volume's OSD belongs to another Ceph, or has been removed from this one.
+is_old_osd() {
+    [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$(get_osd_state)" ]; }
+}
+
 # refuse_unfinished_osd ID: names the repair for a volume that holds no usable OSD. ID is empty if Ceph does not know
 # it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
     osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; $osd_erase"
+    osd_repair=$osd_repair$(format_device_cleanup)
     osd_help={{ m("ceph.unfinished_do", repair=v("$osd_repair")) }}
     need_failed {{ fault("ceph.unfinished", disk=v("$ceph_disk")) }} "$(advise_on_osd "$osd_help")"
 }
 
+# format_device_cleanup: prints "; COMMAND" for each DB and WAL volume of the OSD $osd_uuid. Other OSDs share the disks
+# of these volumes, so those are never erased.
+format_device_cleanup() {
+    list_ceph_volumes '' | grep -E -e "^(db|wal):[0-9]+:$osd_uuid:" | while read -r removed_volume; do
+        parse_osd_volume "$removed_volume"
+        printf '; %s' "$(format_volume_removal)"
+    done
+}
+
+# format_volume_removal: prints the commands that remove the parsed volume. They fail while an OSD uses it. Unlike
+# "ceph-volume lvm zap", they leave the volume group usable, and do not unmount a newer OSD with the same ID.
+format_volume_removal() {
+    osd_mapping=$(get_crypt_mapping)
+    printf '%s\n' "${osd_mapping:+cryptsetup close $osd_mapping && }lvremove -y $osd_path"
+}
+
+# get_crypt_mapping: prints the name of the parsed volume's dm-crypt mapping, which stays open when its OSD stops.
+get_crypt_mapping() {
+    lsblk -n -r -o NAME,TYPE "$osd_path" 2>/dev/null | awk '$2 == "crypt" { print $1 }'
+}
+
+# is_osd_volume_open: returns whether an OSD or another program uses the parsed volume, and sets $osd_mapping.
+is_osd_volume_open() {
+    osd_mapping=$(get_crypt_mapping)
+    if [ -n "$osd_mapping" ]; then is_disk_claimed "/dev/mapper/$osd_mapping"; else is_disk_claimed "$osd_path"; fi
+}
+
 # advise_on_osd ADVICE: prints the advice to erase $ceph_disk, unless the parsed volume is open or is not its only user.
 advise_on_osd() {
-    if is_disk_claimed "$osd_path"; then
+    if is_osd_volume_open; then
         printf '%s\n' {{ m("disks.in_use_do", disk=v("$ceph_disk"), users=v("$osd_path")) }}
     else
-        advise_on_disk "$ceph_disk" "$1" "${osd_path##*/}"
+        # zap closes the mapping (ceph_volume/devices/lvm/zap.py, unmount_lv).
+        advise_on_disk "$ceph_disk" "$1" "${osd_path##*/}${osd_mapping:+|$osd_mapping}"
     fi
 }
 
@@ -100,11 +138,17 @@ is_osd_of_other_node() {
     [ -n "$osd_owner" ]
 }
 
-# list_osd_volumes: prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of ceph-volume on $ceph_disk. A volume that
-# is not tagged yet, or whose OSD "pveceph osd destroy" has removed, has only its name: osd-block-UUID.
+# list_osd_volumes: prints the records of list_ceph_volumes for $ceph_disk.
 list_osd_volumes() {
+    list_ceph_volumes "$ceph_disk"
+}
+
+# list_ceph_volumes DISK|'': prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of an OSD on the disk, or on all
+# disks. A volume that is not tagged yet, or whose OSD "pveceph osd destroy" has removed, has only its name:
+# osd-ROLE-UUID. That is the OSD's UUID only for the role "block".
+list_ceph_volumes() {
     lvs --noheadings --separator ';' -o devices,lv_name,lv_path,lv_tags 2>/dev/null |
-        awk -F ';' -v OFS=: -v device="$(readlink -f "$ceph_disk")(" '
+        awk -F ';' -v OFS=: -v device="$(readlink -f "$1" || printf %s "$1")(" '
             function get_tag(name) {
                 if (!match($4, "ceph[.]" name "=[^,]*")) return ""
                 return substr($4, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
@@ -114,6 +158,7 @@ list_osd_volumes() {
                 print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), get_tag("cluster_fsid"), $3
                 next
             }
+            $2 ~ /^osd-(db|wal)-/ { print ($2 ~ /^osd-db/ ? "db" : "wal"), "", "", "", $3 }
             sub(/^osd-block-/, "", $2) { print "block", "", $2, "", $3 }'
 }
 

@@ -34,9 +34,29 @@ step_ceph() {
 {% if disks %}
     # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
 {% endif %}
+{% if osd_devices %}
+    # It also adds a volume to each DB and WAL device, and formats one that is empty.
+    need_distinct_disks \
+{% for disk in disks + osd_devices[:-1] %}
+        {{ disk }} \
+{% endfor %}
+        {{ osd_devices[-1] }}
+{% endif %}
 {% for disk in disks %}
 {% if disk in osds %}
+{% if osds[disk].devices %}
+    want_osd_with_devices {{ [disk] + osds[disk].options }} \
+{% for one in osds[disk].devices[:-1] %}
+        {{ one.options }} \
+{% endfor %}
+        {{ osds[disk].devices[-1].options }}
+{% for one in osds[disk].devices %}
+    expect_osd_device {{ disk }} {{ one.role }} \
+        {{ [one.device] + ([one.size] if one.size else []) }}
+{% endfor %}
+{% else %}
     want_ceph_disk {{ [disk] + osds[disk].options }}
+{% endif %}
 {% if osds[disk].crush_device_class %}
     expect_osd_class {{ disk }} {{ osds[disk].crush_device_class }}
 {% endif %}

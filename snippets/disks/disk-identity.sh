@@ -2,6 +2,19 @@
 # The identity of the disks that a plan formats. A name such as /dev/sdb may lead to another disk after a reboot.
 # CHAPTER disk-identity {{ digest }}
 
+# need_distinct_disks DISK...: requires that no two of these names lead to the same disk.
+need_distinct_disks() {
+    if [ "$phase" != need ]; then return 0; fi
+    while [ "$#" -gt 1 ]; do
+        disk=$1
+        shift
+        for other_disk in "$@"; do
+            if [ "$(readlink -f "$disk")" != "$(readlink -f "$other_disk")" ]; then continue; fi
+            need_failed {{ fault("disks.same", disk=v("$disk"), other=v("$other_disk")) }} {{ m("disks.same_do") }}
+        done
+    done
+}
+
 # describe_disks DISK...: prints a detail of a change for each disk or partition, for a plan.
 describe_disks() {
     for planned_disk in "$@"; do
@@ -25,9 +38,10 @@ print_disk_model() {
         NR == 1 { print format("model", $1) ", " format("serial number", $2) ($3 == "" ? "" : ", WWN " $3) }'
 }
 
-# with_planned_disk DISK COMMAND...: runs a command that calls change_thing, and binds its change to the disk.
-with_planned_disk() {
-    if [ -n "$is_planning$plan_from" ]; then thing_details=$(describe_disks "$1"); fi
+# with_planned_disks DISKS COMMAND...: runs a command that calls change_thing, and binds its change to the disks.
+with_planned_disks() {
+    # shellcheck disable=SC2086 # split into words on purpose
+    if [ -n "$is_planning$plan_from" ]; then thing_details=$(describe_disks $1); fi
     shift
     "$@"
     thing_details=''

@@ -31,6 +31,9 @@ list_disk_users() {
     disk_devices=$(list_disk_devices "$1")
     {
         printf '%s\n' "$disk_devices"
+        # pveceph gives these types to the partitions that it adds to a shared disk (createosd in PVE::API2::Ceph::OSD).
+        lsblk -n -r -o NAME,PARTTYPE "$1" 2>/dev/null |
+            awk '$2 ~ /^(30cd0809-c2b2|5ce17fce-4087)-/ { print "DB or WAL partition " $1 " of an OSD" }'
         for disk_part in $(lsblk -n -r -p -o KNAME "$1" 2>/dev/null); do
             # The volumes of stopped guests and of other nodes are inactive, so they are no holders.
             # The names of hidden volumes are in brackets (_lvname_disp in LVM's report.c).

@@ -3,19 +3,6 @@
 # a pool, on empty disks only. An existing pool is never recreated, and no disk is ever wiped.
 # CHAPTER local-pools {{ digest }}
 
-# need_distinct_disks DISK...: requires that no two of these names lead to the same disk.
-need_distinct_disks() {
-    if [ "$phase" != need ]; then return 0; fi
-    while [ "$#" -gt 1 ]; do
-        disk=$1
-        shift
-        for other_disk in "$@"; do
-            if [ "$(readlink -f "$disk")" != "$(readlink -f "$other_disk")" ]; then continue; fi
-            need_failed {{ fault("disks.same", disk=v("$disk"), other=v("$other_disk")) }} {{ m("disks.same_do") }}
-        done
-    done
-}
-
 # select_local_pool KIND NAME DISKS: sets the variables of the pool that the other functions work on. KIND is the
 # last part of its path in the API. The file $pool_record exists while the pool is being created, and lists its disks.
 select_local_pool() {

@@ -59,7 +59,7 @@ WITH_POOLS = (
 WITH_CEPH = workstation.describe_small_cluster(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
     '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
-    '[[node.osd]]\ndev = "/dev/disk/by-id/ata-one"\n'
+    '[[node.osd]]\ndev = "/dev/disk/by-id/ata-one"\ndb_dev = "/dev/disk/by-id/nvme-db"\nwal_dev = "/dev/disk/by-id/nvme-wal"\n'
 )
 WITH_OPTIONS = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
     '[datacenter]\ntag_style_shape = "full"\n[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\n'

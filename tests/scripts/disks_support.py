@@ -25,7 +25,7 @@ sys.exit(command.run({name!r}, {module}.{name}))
 """
 _BLOCK_MOCKS = {
     "blockdevices": ("sbin/wipefs", "bin/lsblk", "lib/standin/dd"),
-    "lvm": ("sbin/lvs", "sbin/vgs", "sbin/pvs", "sbin/vgremove"),
+    "lvm": ("sbin/lvs", "sbin/vgs", "sbin/pvs", "sbin/lvremove", "sbin/vgremove"),
 }
 # A sandbox cannot open device files. /usr/sbin comes first in the PATH.
 _DD = '#!/bin/sh\ncase $* in *=/dev/disk/*) exec /usr/lib/standin/dd "$@" ;; *) exec /bin/dd "$@" ;; esac\n'

@@ -108,7 +108,7 @@ def test_updating_a_mapping_keeps_a_percent_sign_in_its_description(box: Sandbox
 
 def test_another_disk_under_the_same_name_is_refused(box: Sandbox) -> None:
     plan = make_plan(box, "--only", "disks")
-    assert f"\ndisk {get_disk_path('a')}: model QEMU HARDDISK, serial number sda, size {1 << 30} bytes\n" in plan
+    assert f"\ndisk {get_disk_path('a')}: model QEMU HARDDISK, serial number sda, size {100 << 30} bytes\n" in plan
     box.run(f"ln -sf ../../sdb {get_disk_path('a')}").check()
     [failure] = apply_plan(box, "--only", "disks").expect(78).tap.failures()
     assert "serial number sdb" in failure.yaml["diff"] and read_mock_disk(box, "b") == {}

@@ -123,7 +123,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     files += '[[file]]\npath = "/etc/relay"\nsecret = true\n[[file]]\npath = "/etc/job"\nabsent = true\n'
     files += '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
     files += '[[user]]\nname = "ben@pve"\ngroups = ["existing"]\n'
-    options = '[[node.osd]]\ndev = "/dev/disk/by-id/ata-A"\nencrypted = true\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
+    options = '[[node.osd]]\ndev = "/dev/disk/by-id/ata-A"\nencrypted = true\ndb_dev = "/dev/disk/by-id/ata-B"\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     options += '[[storage]]\nid = "pbs"\ntype = "pbs"\nserver = "10.0.0.8"\ndatastore = "a"\nusername = "a@pbs"\nencrypt = true\n'
     for view in (
         workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + options, tmp_path),

@@ -28,7 +28,9 @@ UNDESCRIBABLE = {
     "zfs property": ([*TANK, "disk zfs-extra tank property encryption"], ["tank", "encryption"]),
     "dataset": ([*TANK, "disk zfs-extra tank dataset tank/old files"], ["tank/old files"]),
     "module option": (["disk zfs-option zfs_arc_max"], ["zfs_arc_max"]),
-    "db device": ([*CEPH, OSD, f"ceph volume db 0 {A} ceph-2 0 -"], ["osd.0", "db", A]),
+    "db device": ([*CEPH, OSD, f"ceph volume db 0 {A} fast 0 -"], ["osd.0", "db", A]),
+    "db on a data disk": ([*CEPH, OSD, f"ceph volume db 0 {B} ceph-1 0 - 9"], ["osd.0", "db", B]),
+    "wal beside its db": ([*CEPH, OSD, *(f"ceph volume {role} 0 {A} ceph-2 0 - 9" for role in ("db", "wal"))], ["wal", A]),
     "two osds": ([*CEPH, OSD, f"ceph volume block 1 {B} ceph-1 0 -"], ["osd.1", B]),
     "system group": ([*CEPH, f"ceph volume block 0 {B}-part3 pve 0 -"], ["osd.0", "pve"]),
     "unstable name": ([*CEPH, OSD, "ceph volume block 1 /dev/vdb ceph-2 0 -"], ["/dev/vdb"]),
@@ -81,6 +83,18 @@ def test_an_osd_with_settings_is_described_with_its_present_class() -> None:
         None,
         [{"dev": B, "crush_device_class": "nvme", "encrypted": True}],
     )
+
+
+def test_db_and_wal_devices_are_described_with_the_sizes_of_their_volumes() -> None:
+    """Older probes print no size."""
+    second, wal = "/dev/disk/by-id/ata-C", "/dev/disk/by-id/nvme-D"
+    lines = [*CEPH, OSD, f"ceph volume block 1 {second} ceph-3 0 - 3726", f"ceph volume wal 1 {wal} ceph-4 0 - 2"]
+    lines += [f"ceph volume db 0 {A} ceph-2 0 -", f"ceph volume db 1 {A} ceph-2 0 - 372"]
+    assert tomllib.loads(import_and_validate(extend_facts(*lines)))["node"][0]["osd"] == [
+        {"dev": B, "db_dev": A},
+        {"dev": second, "db_dev": A, "db_dev_size": 372, "wal_dev": wal, "wal_dev_size": 2},
+    ]
+    assert list_comments(lines) == list_comments([])
 
 
 @pytest.mark.parametrize("seed", range(15))

@@ -54,8 +54,8 @@ def test_each_example_composes_by_itself(page: str) -> None:
 
 @pytest.mark.not_quick
 def test_ceph_examples_compose_into_one_cluster() -> None:
-    cluster, disk, pools, file_system = read_examples("ceph.md")
-    cluster["node"][0] |= disk["node"]
+    cluster, disk, db_device, pools, file_system = read_examples("ceph.md")
+    cluster["node"][0]["osd"] = disk["node"]["osd"] + db_device["node"]["osd"]
     cluster["node"] += [
         {
             "name": f"pve{number}",

@@ -181,7 +181,9 @@ class Node(Table):
         '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
     )
-    osd: tuple[Osd, ...] = declare_table_array(Osd, "A Ceph OSD with a device class or encryption.")
+    osd: tuple[Osd, ...] = declare_table_array(
+        Osd, "A Ceph OSD with a device class, encryption, or a DB or WAL device."
+    )
     zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
         "Limit of the memory that ZFS uses as a cache (the ARC).",
@@ -222,6 +224,11 @@ class Node(Table):
     def osd_disks(self) -> tuple[str, ...]:
         """The disks of all OSDs: those of `ceph_disks` and of [[node.osd]]."""
         return (*self.ceph_disks, *(osd.dev for osd in self.osd))
+
+    @property
+    def osd_devices(self) -> tuple[str, ...]:
+        """The DB and WAL devices of the OSDs, without repetitions."""
+        return tuple(dict.fromkeys(device for osd in self.osd for device in osd.get_devices().values()))
 
     @property
     def pool_mount_points(self) -> set[str]:

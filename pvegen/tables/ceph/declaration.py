@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from pvegen.tables.ceph import checks, plan, probe, risks, runbook
+from pvegen.tables.ceph import checks, checks_osds, plan, probe, risks, runbook
 from pvegen.tables.declaration import Declaration, Planner, Probe
 from pvegen.tables.diff_rules import DiffRules
 
 DECLARATION = Declaration(
-    checks=(checks.check_ceph,),
+    checks=(
+        checks.check_ceph,
+        checks_osds.check_osd_devices,
+    ),
     planners=(Planner("cluster", plan.plan_ceph_steps),),
     assess_risk=risks.assess,
     probes=(Probe("ceph", probe.import_table),),

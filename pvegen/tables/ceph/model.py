@@ -119,6 +119,11 @@ class CephPool(Table):
         return {key: getattr(self, key) for key in self.list_explicit_keys() if key != "name"}
 
 
+OSD_DEVICE_KEYS = ("db_dev", "wal_dev")
+"""The keys of an OSD's further devices. KEY_size is the size of its volume there."""
+VOLUME_SIZE = kinds.make_integer_value_type(1, 65536, "GiB")
+
+
 class Osd(Table):
     """An OSD with settings. Its keys are the parameters of `pveceph osd create`."""
 
@@ -145,6 +150,39 @@ class Osd(Table):
         "true",
         "a new OSD is not encrypted",
     )
+    db_dev: str | None = _declare_setting(
+        own.CEPH_DISK,
+        "A faster disk for the OSD's database and write-ahead log (WAL). Several OSDs can share it, and **all of them "
+        "are lost with it**. It must be empty, or hold only DB and WAL volumes of this Ceph cluster.",
+        "`--db_dev`",
+        '"/dev/disk/by-id/nvme-Micron_7450_22403BC4"',
+        "a new OSD has its database on `dev`",
+    )
+    db_dev_size: int | None = _declare_setting(
+        VOLUME_SIZE,
+        "Size of the OSD's volume on `db_dev`. Ceph's option `bluestore_block_db_size` is not used.",
+        "`--db_dev_size`",
+        "200",
+        "10% of `dev` for a new OSD",
+    )
+    wal_dev: str | None = _declare_setting(
+        own.CEPH_DISK,
+        "A disk for the WAL alone, with the same rules as `db_dev`. It is useful only if it is faster than that.",
+        "`--wal_dev`",
+        '"/dev/disk/by-id/nvme-INTEL_SSDPF21Q400GB_PHAL1203"',
+        "a new OSD has its WAL with its database",
+    )
+    wal_dev_size: int | None = _declare_setting(
+        VOLUME_SIZE,
+        "Size of the OSD's volume on `wal_dev`. Ceph's option `bluestore_block_wal_size` is not used.",
+        "`--wal_dev_size`",
+        "4",
+        "1% of `dev` for a new OSD",
+    )
+
+    def get_devices(self) -> dict[str, str]:
+        """Returns the described DB and WAL devices by their keys."""
+        return {key: getattr(self, key) for key in OSD_DEVICE_KEYS if getattr(self, key)}
 
 
 class CephFs(Table):

@@ -43,6 +43,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "daemons": daemons,
         "disks": list(disks),
         "osds": {osd.dev: _plan_osd_settings(osd) for osd in node.node.osd},
+        "osd_devices": list(node.node.osd_devices),
         "size": str(stated.size or ""),
         "min_size": str(stated.min_size or ""),
         "pools": list(stated.pools) if node.name == maker else [],
@@ -71,13 +72,23 @@ def is_on_own_ceph(storage: Storage) -> bool:
 
 
 def _plan_osd_settings(osd: Osd) -> dict[str, Any]:
-    """Return an OSD's described settings, "" for those that are not, and the options of `pveceph osd create`."""
+    """Return an OSD's described settings, "" for those that are not, their options, and its further devices."""
     options = ["--crush-device-class", osd.crush_device_class] if osd.crush_device_class else []
     return {
         "crush_device_class": osd.crush_device_class or "",
         "encrypted": "" if osd.encrypted is None else str(int(osd.encrypted)),
         "options": options + (["--encrypted", "1"] if osd.encrypted else []),
+        "devices": [_plan_osd_device(osd, key) for key in osd.get_devices()],
     }
+
+
+def _plan_osd_device(osd: Osd, key: str) -> dict[str, Any]:
+    """Return the values of `db_dev` or `wal_dev`, with their options of `pveceph osd create`."""
+    device, size = getattr(osd, key), str(getattr(osd, f"{key}_size") or "")
+    options = [f"--{key}", device]
+    if size:
+        options += [f"--{key}_size", size]
+    return {"role": key.removesuffix("_dev"), "device": device, "size": size, "options": options}
 
 
 def _format_pool_setting(key: str, value: Any) -> str:

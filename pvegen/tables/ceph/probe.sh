@@ -21,11 +21,11 @@ print_ceph() {
     fi
 }
 
-# print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS" for each device of each logical volume of
-# this Ceph, and the disks of the older ceph-disk. The tags are those of ceph_volume/devices/lvm/prepare.py.
+# print_ceph_disks: prints "ceph volume ROLE ID DEVICE GROUP ENCRYPTED CLASS GIB" for each device of each logical volume
+# of this Ceph, and the disks of the older ceph-disk. The tags are those of ceph_volume/devices/lvm/prepare.py.
 print_ceph_disks() {
     fsid=$(get_ceph_setting fsid)
-    lvs --noheadings --separator ';' -o devices,vg_name,lv_tags 2>/dev/null | awk -F ';' -v fsid="$fsid" '
+    lvs --noheadings --separator ';' --units b --nosuffix -o devices,vg_name,lv_tags,lv_size 2>/dev/null | awk -F ';' -v fsid="$fsid" '
         function get_tag(name) {
             if (!match($3, "ceph[.]" name "=[A-Za-z0-9_-]+")) return "-"
             return substr($3, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
@@ -33,7 +33,8 @@ print_ceph_disks() {
         get_tag("cluster_fsid") == fsid {
             gsub(/ |[(][0-9]+[)]/, "", $1)
             for (count = split($1, devices, ","); count; count--)
-                print devices[count], get_tag("type"), get_tag("osd_id"), $2, get_tag("encrypted"), get_tag("crush_device_class")
+                print devices[count], get_tag("type"), get_tag("osd_id"), $2, get_tag("encrypted"),
+                    get_tag("crush_device_class"), int($4 / 2 ^ 30)
         }' | sort -u | while read -r device role id rest; do
         fact ceph volume "$role" "$id" "$(get_stable_name "$device")" "$rest"
     done

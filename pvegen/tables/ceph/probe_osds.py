@@ -21,11 +21,12 @@ class _Volume(NamedTuple):
     group: str
     encrypted: str
     device_class: str
+    gib: str = "-"  # Older probes printed no size.
 
 
 def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any], list[str]]:
     """Returns the node's keys for its OSDs, and comments. CEPH has its Ceph facts by their first word."""
-    volumes = [_Volume(*words) for line in ceph.get("volume", ()) if len(words := line.split()) == len(_Volume._fields)]
+    volumes = [_Volume(*words) for line in ceph.get("volume", ()) if len(words := line.split()) in (6, 7)]
     # Older probes printed only "disk".
     disks = list(ceph.get("disk", ()))
     comments = []
@@ -39,11 +40,15 @@ def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any
         if owner := find_other_member(facts, hosts.get(volume.osd, "")):
             comments.append(import_message("osd_of_other_node", node=facts.node, owner=owner, **volume._asdict()))
             continue
+        if volume.role != "block":
+            if not _is_describable_device(volume, volumes):
+                comments.append(import_message("osd_auxiliary", node=facts.node, **volume._asdict()))
+            continue
         differences = list(_list_differences(volume, volumes))
         comments += [import_message(key, node=facts.node, **volume._asdict()) for key in differences]
-        if {"osd_auxiliary", "osd_in_group"}.isdisjoint(differences):
+        if "osd_in_group" not in differences:
             disks.append(volume.device)
-            settings[volume.device] = _get_settings(volume, classes)
+            settings[volume.device] = _get_settings(volume, classes) | _get_device_settings(volume.osd, volumes)
     usable = {disk: is_valid_for_value_type(CEPH_DISK, disk) for disk in disks}
     comments += [import_message("osd_unstable", node=facts.node, device=disk) for disk in usable if not usable[disk]]
     keys = {
@@ -61,13 +66,39 @@ def _get_settings(volume: _Volume, classes: dict[str, str]) -> dict[str, Any]:
     return settings | ({"encrypted": True} if volume.encrypted == "1" else {})
 
 
+def _get_device_settings(osd: str, volumes: list[_Volume]) -> dict[str, Any]:
+    """Returns the keys for an OSD's DB and WAL volumes."""
+    settings: dict[str, Any] = {}
+    for volume in volumes:
+        if volume.osd == osd and _is_describable_device(volume, volumes):
+            settings[f"{volume.role}_dev"] = volume.device
+            if volume.gib.isdigit() and int(volume.gib):
+                settings[f"{volume.role}_dev_size"] = int(volume.gib)
+    return settings
+
+
+def _is_describable_device(volume: _Volume, volumes: list[_Volume]) -> bool:
+    """Returns whether the volume is a DB or WAL volume that `db_dev` or `wal_dev` would create in this form."""
+    if volume.role not in ("db", "wal") or not _has_standard_group(volume, volumes):
+        return False
+    data = [one for one in volumes if one.role == "block" and one.osd == volume.osd]
+    if not data or any(_list_differences(data[0], volumes)):
+        return False
+    others = [one for one in volumes if one.device == volume.device and one != volume]
+    # The WAL of an OSD cannot be described on its DB device.
+    if any(one.role not in ("db", "wal") or (one.osd == volume.osd and one.role == "db") for one in others):
+        return False
+    return is_valid_for_value_type(CEPH_DISK, volume.device)
+
+
+def _has_standard_group(volume: _Volume, volumes: list[_Volume]) -> bool:
+    """Returns whether its group has one disk and a name like ceph-UUID (create_vg in ceph_volume/api/lvm.py)."""
+    return volume.group.startswith("ceph-") and len({one.device for one in volumes if one.group == volume.group}) == 1
+
+
 def _list_differences(volume: _Volume, volumes: list[_Volume]) -> Iterator[str]:
-    """Yields the message key of each way in which the volume differs from one of `pveceph osd create DEVICE`."""
-    if volume.role != "block":
-        yield "osd_auxiliary"
-        return
-    # ceph-volume names its own volume groups ceph-UUID (create_vg in ceph_volume/api/lvm.py).
-    if not volume.group.startswith("ceph-") or len({one.device for one in volumes if one.group == volume.group}) > 1:
+    """Yields the message key of each way in which a data volume differs from one of `pveceph osd create DEVICE`."""
+    if not _has_standard_group(volume, volumes):
         yield "osd_in_group"
     elif any(one.device == volume.device and one.osd != volume.osd for one in volumes):
         yield "osd_shares_disk"

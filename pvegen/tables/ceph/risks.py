@@ -28,7 +28,7 @@ def assess(edit: Edit) -> list[ChangedStep]:
 
 def assess_new_node(edit: Edit) -> list[ChangedStep]:
     """Returns the steps for the Ceph disks of an added node."""
-    return _list_ceph_steps(edit, ("ceph_disks",), "", [edit.now])
+    return _list_ceph_steps(edit, ("osd",), "", [edit.now])
 
 
 def _list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> list[ChangedStep]:
@@ -68,11 +68,31 @@ def _list_risks(path: Path, name: str, old: Script | None, new: Script) -> Itera
             yield "ceph_manual" if now.get(key) else "left"
     elif "osd" in path:
         yield from _list_risks_of_list("ceph_disks", was, now)
-        kept = set(was.get("disks", ())) & set(now.get("disks", ()))
-        if any(was["osds"].get(disk) != now["osds"].get(disk) for disk in kept):
-            yield "ceph_manual"
+        yield from dict.fromkeys(_list_osd_risks(was, now))
     elif not name:
         yield from _list_risks_of_list(key, was, now)
+
+
+def _list_osd_risks(was: Mapping[str, Any], now: Mapping[str, Any]) -> Iterator[str]:
+    """Yields the risks of the settings in [[node.osd]], for new and existing OSDs."""
+    for disk in now.get("disks", ()):
+        before, after = _list_osd_settings(was, disk), _list_osd_settings(now, disk)
+        if disk not in was.get("disks", ()):
+            if now["osds"].get(disk, {}).get("devices"):
+                yield "ceph_osd_device"
+        elif after - before:
+            yield "ceph_manual"
+        elif before - after:
+            yield "left"
+
+
+def _list_osd_settings(values: Mapping[str, Any], disk: str) -> set[tuple[str, str]]:
+    """Returns the name and value of each described setting of the OSD on a disk."""
+    osd = values.get("osds", {}).get(disk, {})
+    settings = {key: osd.get(key) for key in ("crush_device_class", "encrypted")}
+    for one in osd.get("devices", ()):
+        settings |= {one["role"]: one["device"], f"{one['role']} size": one["size"]}
+    return {(key, value) for key, value in settings.items() if value}
 
 
 def _find_table_name(path: Path, new_value: Any, old: Ceph) -> str:

@@ -87,9 +87,15 @@ def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPoo
     named: dict[Path, str] = {}
     if context.is_valid((*node.path, "ceph_disks")):
         named = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
+    shared: set[str] = set()
     for number, osd in enumerate(node.node.osd):
         if context.is_valid((*node.path, "osd", number, "dev")):
             named[*node.path, "osd", number, "dev"] = osd.dev
+        # OSDs may share a DB or WAL device, so only its first use counts.
+        for key, device in osd.get_devices().items():
+            if context.is_valid((*node.path, "osd", number, key)) and device not in shared:
+                named[*node.path, "osd", number, key] = device
+                shared.add(device)
     for path, disk in (named | _list_valid_disks(context, pools)).items():
         identity = disks.identify_disk(disk)
         visible = (use for use in uses if use.node == node.name or identity.is_unique)

@@ -23,7 +23,7 @@ def plan_disks_step(view: View, _: Target, node: NodeView) -> list[Step]:
         "maker": view.nodes[0].name,
         "arc_max": node.node.zfs_arc_max,
         "pools": [_plan_pool(pool) for pool in pools],
-        "distinct": [*disks, *node.node.osd_disks] if disks else [],
+        "distinct": [*disks, *node.node.osd_disks, *node.node.osd_devices] if disks else [],
         "storages": [pool.name for pool in pools if pool.storage],
     }
     return [Step("disks", "disks", values)]

@@ -11,6 +11,7 @@ A disk is a device node, and a JSON file of the same name in /var/lib/standin/di
     unreadable   whether reading it fails
     partlabel    the label of a partition of ceph-disk
     volume, tags, formatted   the stages of an OSD; see cephdisks
+    shared       {name: {"gib": ..., "tags": ...}}: the DB and WAL volumes in its group
 """
 
 import json
@@ -25,6 +26,7 @@ from .settings import die
 
 DISKS = Path("/var/lib/standin/disks")
 BY_ID = Path("/dev/disk/by-id")
+SIZE = 100 << 30
 LOCAL_MAJOR = 60
 """Linux reserves this number for local use, so a mock device never leads to a real one."""
 
@@ -121,7 +123,6 @@ def _list_rows(path: str) -> list[dict[str, str]]:
         rows += [{"NAME": volume + suffix, "TYPE": "lvm"} for suffix in ("_tmeta", "", "_tdata", "")]
     rows = [row for row in rows if not wanted or row["NAME"] == name + wanted]
     return [
-        row
-        | {"KNAME": row["NAME"], "RO": "0", "SIZE": str(1 << 30), "MOUNTPOINT": mounts.get(f"/dev/{row['NAME']}", "")}
+        row | {"KNAME": row["NAME"], "RO": "0", "SIZE": str(SIZE), "MOUNTPOINT": mounts.get(f"/dev/{row['NAME']}", "")}
         for row in rows
     ]

@@ -102,10 +102,15 @@ def _create_daemon(kind: str) -> None:
 
 
 def _create_osd(words: list[str]) -> None:
-    (disk,), _ = command.options(words, set(), USAGE)
+    (disk,), found = command.options(words, {"db_dev", "db_dev_size", "wal_dev", "wal_dev_size"}, USAGE)
     if cephdisks.read_disk(disk):
         die(f"device '{disk}' is already in use\n")
-    cephdisks.create_osd(disk, re.findall(r"fsid = (.*)", SETTINGS.read_text())[0])
+    volumes = [
+        cephdisks.create_shared_volume(found[f"{role}_dev"], role, int(found[f"{role}_dev_size"]))
+        for role in ("db", "wal")
+        if f"{role}_dev" in found
+    ]
+    cephdisks.create_osd(disk, re.findall(r"fsid = (.*)", SETTINGS.read_text())[0], volumes)
 
 
 def _create_pool(words: list[str]) -> None:

@@ -7,10 +7,11 @@ import json
 import subprocess
 import uuid
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from .blockdevices import list_disks, read_disk, write_disk
 from .cephmon import Ceph
+from .lvm import get_free_bytes
 from .settings import die, nodename
 
 INTERRUPT = Path("/var/lib/standin/interrupt-osd-create")
@@ -28,23 +29,65 @@ def systemctl(*words: str) -> None:
     subprocess.run(["systemctl", *words], check=True, stdin=subprocess.DEVNULL)
 
 
-def create_osd(path: str, fsid: str) -> None:
-    """ceph_volume/devices/lvm/prepare.py, prepare; then activate."""
+class SharedVolume(NamedTuple):
+    """A DB or WAL volume."""
+
+    device: str
+    role: str
+    name: str
+
+
+def _end_stage(stage: str) -> None:
+    if INTERRUPT.exists() and INTERRUPT.read_text() == stage:
+        die("interrupted\n")
+
+
+def create_shared_volume(device: str, role: str, gib: int) -> SharedVolume:
+    """$create_part_or_lv of createosd in PVE/API2/Ceph/OSD.pm, which runs before ceph-volume. It sets no tags."""
+    disk = read_disk(device)
+    if "partitions" in disk:
+        raise AssertionError(f"pveceph would add a partition to {device}")
+    if not disk:
+        # lvm_create_volume_group in PVE::Storage::LVMPlugin runs pvcreate, and then vgcreate.
+        write_disk(device, {"other": "LVM2_member"})
+        _end_stage("shared-pv")
+        disk = {"group": f"ceph-{uuid.uuid4()}", "shared": {}, "host": nodename()}
+        write_disk(device, disk)
+        _end_stage("shared-group")
+    if not disk.get("group", "").startswith("ceph-"):
+        die(f"no ceph vg found on '{device}'\n")
+    if get_free_bytes(disk) < gib << 30:
+        die(f"lvcreate '{disk['group']}' error: insufficient free space\n")
+    name = f"osd-{role}-{uuid.uuid4()}"
+    disk["shared"][name] = {"gib": gib, "tags": ""}
+    write_disk(device, disk)
+    _end_stage("shared-volume")
+    return SharedVolume(device, role, name)
+
+
+def create_osd(path: str, fsid: str, volumes: list[SharedVolume]) -> None:
+    """ceph_volume/devices/lvm/prepare.py, prepare; then activate. setup_device tags the DB and WAL volumes first."""
     ceph, osd_uuid = Ceph(), str(uuid.uuid4())
     number = ceph.register_osd(osd_uuid)["id"]
     ceph.save()
+    tags = f"ceph.cluster_fsid={fsid},ceph.osd_fsid={osd_uuid},ceph.osd_id={number},ceph.type="
     stages: dict[str, Any] = {
         "registered": None,
         "group": f"ceph-{uuid.uuid4()}",
         "volume": f"osd-block-{osd_uuid}",
-        "tags": f"ceph.cluster_fsid={fsid},ceph.osd_fsid={osd_uuid},ceph.osd_id={number},ceph.type=block",
+        "shared-tags": None,
+        "tags": f"{tags}block",
         "formatted": True,
     }
     for stage, value in stages.items():
         if value:
             write_disk(path, read_disk(path) | {stage: value, "host": nodename()})
-        if INTERRUPT.exists() and INTERRUPT.read_text() == stage:
-            die("interrupted\n")
+        elif stage == "shared-tags":
+            for volume in volumes:
+                disk = read_disk(volume.device)
+                disk["shared"][volume.name]["tags"] = tags + volume.role
+                write_disk(volume.device, disk)
+        _end_stage(stage)
     activate_osd(str(number), osd_uuid)
 
 
