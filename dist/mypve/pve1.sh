@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='da2f7ecc7b23a623ee6b40ab04aa14120e5b8e26438eeee28fb54df4bf8d32d1'
+digest='854d9182a846d200dfce3f0a1f53bb40c8f559a6d1a49ee25889044b39b8d6ba'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -988,6 +988,40 @@ read_utf8_locale() {
 }
 
 # ---------------------------------------------------------------------------
+# Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node.
+# CHAPTER cluster-state 511f8d3c5977352f5b5cbbe7e4792000b9244031e6dc88aecfc383b996f3f244
+
+# copy_cluster_state FOLDER: copies the pmxcfs database and, on a member, corosync's key and configuration.
+copy_cluster_state() {
+    "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$1/config.db" || return 1
+    if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$1"; fi
+}
+
+# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
+# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
+# would be lost.
+copy_database() {
+    # The copy is good if neither file has changed meanwhile.
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        cp "$1" "$2" || return 1
+        cp "$(existing "$1-wal")" "$2-wal" || return 1
+        if cmp -s "$1" "$2" && cmp -s "$(existing "$1-wal")" "$2-wal"; then
+            sqlite3 "$2" 'PRAGMA journal_mode=DELETE; PRAGMA quick_check' | grep -x ok
+            return
+        fi
+        sleep 1
+    done
+    return 1
+}
+
+# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
+# wrong clock, and count as old.
+sort_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
+    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+
+# ---------------------------------------------------------------------------
 # Required commands that only some descriptions need.
 # CHAPTER commands 436ee8f975c35f2b9aa372f380914da7fef6c320000d20436055811fd8148057
 
@@ -1472,7 +1506,7 @@ get_job_option() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership ebdc4f20089545d3897dca55d506f24316c2c752571069e31aeb5abf4a0899df
+# CHAPTER membership f8688636e6c71ffb0d2e2e276b9b3517c176c558c35e0569ac6692af60dd1adc
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -1601,9 +1635,8 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 copy_cluster_state "$copies/.new" ||
         stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
-    if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
@@ -1614,28 +1647,9 @@ copy_cluster() {
     list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
-# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
-# would be lost.
-copy_database() {
-    # The copy is good if neither file has changed meanwhile.
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        cp "$1" "$2" || return 1
-        cp "$(existing "$1-wal")" "$2-wal" || return 1
-        if cmp -s "$1" "$2" && cmp -s "$(existing "$1-wal")" "$2-wal"; then
-            sqlite3 "$2" 'PRAGMA journal_mode=DELETE; PRAGMA quick_check' | grep -x ok
-            return
-        fi
-        sleep 1
-    done
-    return 1
-}
-
-# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
-# count as old.
+# list_copies_by_age NEW: prints all copies, newest first.
 list_copies_by_age() {
-    # A temporary prefix sorts them: 0 for those, 1 for all others.
-    find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+    find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | sort_copies_by_age "$1"
 }
 
 # ---------------------------------------------------------------------------
@@ -3235,7 +3249,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.9.0 etcnet c1f7397fab9d9e61b9f2f9286184ea95fd2c333820304c5d3eb4c62976d7454c
+# RUNTIME 0.9.0 etcnet e01b353036b03366ac3076c86990d10f545a1ca974a53a6fc1a71068eb5d6a6c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4533,8 +4547,8 @@ print_without_blocks() {
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
-    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
-        failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
+    if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
+        failed --fault 'watch.file' 'a timer of pvegen needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
     if [ -n "$take_back" ]; then
@@ -4552,10 +4566,27 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
-warn_of_ending_watch() {
-    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
-    if ! stays_older && ! is_last_applied; then note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'; fi
+# find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
+find_timers() {
+    timer_steps=''
+    for timer_folder in "$state_dir"/*; do
+        if [ -e "$timer_folder/look" ]; then timer_steps="$timer_steps ${timer_folder##*/}"; fi
+    done
+    [ -n "$timer_steps" ]
+}
+
+# warn_of_ending_timers: warns of each timer that ends if this script is applied.
+warn_of_ending_timers() {
+    if [ "$call" = verify ]; then return 0; fi
+    find_timers
+    for timer_step in $timer_steps; do
+        if is_word "$timer_step" "$step_names" || stays_older || is_last_applied; then continue; fi
+        if [ "$timer_step" = watch ]; then
+            note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'
+        else
+            note_warning "The description no longer has the step $timer_step, so applying it stops the timer pvegen-$timer_step."
+        fi
+    done
 }
 
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
@@ -5112,7 +5143,7 @@ END
     need_database_log
     need_own_store
     need_newest
-    warn_of_ending_watch
+    warn_of_ending_timers
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
     if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
@@ -6580,8 +6611,8 @@ find_revocation() {
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
 # of these steps, which an earlier script may have had.
-earlier_file_steps='mirror packages rrdcached time time-service watch web'
-earlier_unit_steps='time time-service watch'
+earlier_file_steps='copy mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='copy time time-service watch'
 
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {

@@ -92,6 +92,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "certified_joiners": " ".join(list_joiners_with_certificates(view)) if node.creates else "",
         "certificate_nodes": " ".join(list_certificate_nodes(view)),
         "watches": any(step.name == "watch" for step in steps),
+        "has_copies": any(step.name == "copy" for step in steps),
         "others": " ".join(f"{other.name}={other.host or other.name}" for other in view.nodes if other is not node),
         "open_minutes": description.ssh.open_minutes,
         "ssh_dir": target.ssh["config"],

@@ -24,6 +24,7 @@ KINDS = {
     "account": SecretKind("line", "nodes", is_chosen=True),
     "acme": SecretKind("file"),
     "certificate": SecretKind("certificate", "node"),
+    "copies": SecretKind(is_chosen=True),
     "file": SecretKind("file", "nodes"),
     "storage-key": SecretKind("file"),
     "token": SecretKind("token"),

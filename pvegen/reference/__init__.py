@@ -52,6 +52,7 @@ _SUBJECTS = {
     "accounts": "Linux accounts and SSH keys",
     "acme": "ACME",
     "collections": "HA, SDN, notifications and other objects",
+    "copies": "Scheduled copies",
     "engine": "General",
     "exclusive": "Removals",
     "guard": "Protection against harmful changes",

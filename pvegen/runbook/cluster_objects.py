@@ -39,6 +39,8 @@ def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
     names += [f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed"]
     things = [thing for values in steps.values() for thing in values.get("things", ())]
     names += [thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?")]
+    if "copy" in steps:
+        names.append("copies")
     for name in names:
         yield "secret", f"sh {script.node}.sh secret {shlex.quote(name)}", name
     for token in access["tokens"]:

@@ -58,7 +58,7 @@ _QUOTED = re.compile(r"""(?<!\S)#.*|'[^']*'|"[^"$]*\"""")
 _CALLS = {
     "keys": ("has_trust", "call_keys"), "fingerprint": ("fingerprints", "call_fingerprint"),
     "admit": ("admits", "call_admit"), "close": ("admits", "call_close"), "secret": ("secrets", "call_secret"),
-    "watch": ("watches", "call_watch"),
+    "watch": ("watches", "call_watch"), "copy": ("has_copies", "call_copy"),
 }  # fmt: skip
 # The chapter functions that the runtime itself calls, by network manager.
 _OF_MANAGER = {"etcnet": ["want_absent"]}

@@ -13,6 +13,7 @@ from pvegen.tables import (
     ceph,
     certificate,
     collections,
+    copies,
     disks,
     exclusive,
     files,
@@ -53,6 +54,7 @@ class AllTableKeys(
     qdevice.Keys,
     # The firewall must let the ACME server in.
     acme.Keys,
+    copies.Keys,
     watch.Keys,
     # Removals follow all additions, so that a renamed object is never missing.
     exclusive.Keys,

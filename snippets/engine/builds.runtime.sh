@@ -3,7 +3,7 @@
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
-    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
+    if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
         failed {{ fault("watch.file") }} help {{ m("watch.file_do") }}
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
@@ -22,10 +22,27 @@ need_newest() {
     failed {{ fault("need.newest", found=v("$reverted_changes")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
 }
 
-# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
-warn_of_ending_watch() {
-    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
-    if ! stays_older && ! is_last_applied; then note_warning {{ m("watch.will_end") }}; fi
+# find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
+find_timers() {
+    timer_steps=''
+    for timer_folder in "$state_dir"/*; do
+        if [ -e "$timer_folder/look" ]; then timer_steps="$timer_steps ${timer_folder##*/}"; fi
+    done
+    [ -n "$timer_steps" ]
+}
+
+# warn_of_ending_timers: warns of each timer that ends if this script is applied.
+warn_of_ending_timers() {
+    if [ "$call" = verify ]; then return 0; fi
+    find_timers
+    for timer_step in $timer_steps; do
+        if is_word "$timer_step" "$step_names" || stays_older || is_last_applied; then continue; fi
+        if [ "$timer_step" = watch ]; then
+            note_warning {{ m("watch.will_end") }}
+        else
+            note_warning {{ m("timer.will_end", name=v("$timer_step")) }}
+        fi
+    done
 }
 
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the

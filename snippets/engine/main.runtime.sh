@@ -60,7 +60,7 @@ END
     need_database_log
     need_own_store
     need_newest
-    warn_of_ending_watch
+    warn_of_ending_timers
 {% if has_host_code %}
     need_conditions
 {% else %}

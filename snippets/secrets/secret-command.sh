@@ -20,6 +20,7 @@ call_secret() {
         realm/* | user/* | token/*) only=access ;;
         status.cfg/*) only=metrics ;;
         storage-key/*) only=storage ;;
+        copies) only=copy ;;
         account/*) only=accounts ;;
         file/etc/apt/*) only=apt-files ;;
         file/*) only=files ;;

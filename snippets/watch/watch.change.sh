@@ -2,24 +2,8 @@
 
 # begin_watch: installs the script that the timer runs, and the one that removes the watch in a rollback.
 begin_watch() {
-    (umask 077 && mkdir -p "$state_dir/watch") || cannot_write "$state_dir"
-    cat >"$state_dir/watch/look" <<END || cannot_write "$state_dir"
-# Run the check with the last applied script. If that has no watch, remove the watch.
-grep -q '^# CHAPTER watch ' $state_dir/newest.sh
-if [ \$? != 1 ]; then exec /bin/sh $state_dir/newest.sh watch \${*:-now}; fi
-echo {{ m("watch.gone") }}
-/bin/sh $state_dir/watch/end by-itself
-rm -f /etc/systemd/system/pvegen-watch.*
-END
-    cat >"$state_dir/watch/end" <<END || cannot_write "$state_dir"
-systemctl stop pvegen-watch.timer
-systemctl disable pvegen-watch.timer
-[ "\$1" ] || systemctl stop pvegen-watch.service
-systemctl reset-failed pvegen-watch.service
-rm -f "\$(cat $state_dir/watch/metrics)" /etc/pve/local/pvegen-watch
-rm -f /var/lib/systemd/timers/stamp-pvegen-watch.timer /run/pvegen/watch.*
-rm -rf $state_dir/watch
-END
+    write_timer_scripts watch "watch \${*:-now}" {{ m("watch.gone") }} \
+        "rm -f \"\$(cat $state_dir/watch/metrics)\" /etc/pve/local/pvegen-watch"
 }
 
 # wait_for_other_runs: waits for a running check, apply or rollback. That run may have removed the watch, or installed a

@@ -6,41 +6,14 @@
 # want_watch SCHEDULE: ensures that a systemd timer runs verify from the last applied script.
 want_watch() {
     if [ "$phase" = need ]; then
-        if [ "$call" = apply ] && [ ! -e "$state_dir/watch" ]; then
-            need {{ check("watch.file") }} {{ m("watch.file_do") }} test -f "$script_file"
-        fi
-    elif [ -s "$state_dir/watch/end" ] && [ -e "$state_dir/newest.sh" ]; then
+        need_script_file watch
+    elif has_timer_scripts watch; then
         same {{ m("watch.looks", every=v("$1")) }}
     else
         differs {{ fault("watch.not_set_up") }} \
             {{ m("watch.looks", every=v("$1")) }} {{ m("watch.begin") }} '' begin_watch
     fi
-    on_change pvegen-watch.timer
-    # want_content removes the final x.
-    want_content /etc/systemd/system/pvegen-watch.service "[Unit]
-Description=Is this node as described?
-
-[Service]
-Type=oneshot
-ExecStart=/bin/sh $state_dir/watch/look
-x" 644
-    want_content /etc/systemd/system/pvegen-watch.timer "[Unit]
-Description=Is this node as described?
-
-[Timer]
-OnCalendar=$1
-RandomizedDelaySec=15min
-Persistent=true
-
-[Install]
-WantedBy=timers.target
-x" 644
-    settle pvegen-watch.timer systemctl daemon-reload
-    # In check the timer may not be installed yet.
-    if [ "$phase" = need ]; then return 0; fi
-    if [ -e /etc/systemd/system/pvegen-watch.timer ] || will_provide unit pvegen-watch.timer; then
-        want_units required run pvegen-watch.timer
-    fi
+    want_timer watch "$1" 'Is this node as described?'
 }
 
 # describe_begin_watch: describes the scripts that the timer runs, for a plan.

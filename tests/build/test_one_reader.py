@@ -31,6 +31,7 @@ SOURCES = {
             FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
                 collections/ha-guests.sh collections/replication-jobs.sh secrets/notification-secrets.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
+                copies/copy.storage.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
                 firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
@@ -71,7 +72,7 @@ SOURCES = {
             FEEDS: f"""membership/creating.sh membership/joining.sh
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh""",
-            HANDLES: """membership/membership.sh membership/membership.change.sh dead_cluster.sh
+            HANDLES: """membership/membership.sh membership/cluster-state.change.sh dead_cluster.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
                 membership/stub.step.sh node/services.step.sh""",

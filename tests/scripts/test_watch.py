@@ -214,7 +214,7 @@ def test_apply_from_a_pipe_is_refused_when_drift_detection_is_on(alone: Sandbox,
         "/root/other.sh", support.build(build_description(watch=watch).replace("Europe/Moscow", "Asia/Tomsk"))["pve1"]
     )
     piped = alone.run("cat /root/other.sh | sh -s apply --only time")
-    assert piped.status == 78 and "drift detection needs a copy of this script" in piped.stdout
+    assert piped.status == 78 and "needs a copy of this script" in piped.stdout
     assert (run_scheduled_check(alone).status, fetch_mails(alone)) == (0, [])
 
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 import hashlib
 import hmac
 import os
+import re
 import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -106,3 +108,20 @@ def test_no_command_line_or_environment_has_the_secret_or_a_key(
     seen = (tmp_path / "seen").read_text(errors="replace")
     assert seen.count("\0enc\0") == 2
     assert [word for word in (SECRET, *keys) if word in seen] == []
+
+
+def test_the_commands_of_the_reference_open_only_an_intact_copy(tmp_path: Path) -> None:
+    page = (Path(__file__).parents[2] / "docs/reference/copies.md").read_text()
+    (commands,) = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
+    (tmp_path / "secret.txt").write_text(f"{SECRET}\n")
+    (tmp_path / "origin").write_text("mypve pve1\n")
+    archive = subprocess.run(["tar", "-cz", "--remove-files", "origin"], cwd=tmp_path, capture_output=True, check=True)
+    copy = encrypt(tmp_path, archive.stdout)
+
+    (tmp_path / "node.copy").write_bytes(copy[:-1])
+    refused = subprocess.run(["sh", "-c", commands], cwd=tmp_path, capture_output=True, check=False)
+    assert refused.returncode != 0 and b"damaged" in refused.stderr and not (tmp_path / "origin").exists()
+
+    (tmp_path / "node.copy").write_bytes(copy)
+    subprocess.run(["sh", "-c", commands], cwd=tmp_path, capture_output=True, check=True)
+    assert (tmp_path / "origin").read_text() == "mypve pve1\n"

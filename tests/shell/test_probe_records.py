@@ -154,10 +154,12 @@ def test_a_guest_is_lost_if_it_was_deleted_or_replaced(tmp_path: Path) -> None:
         "",
         '[watch]\nevery = "daily"\n[ssh]\nroot_login = "yes"\n',
         '[watch]\nevery = "Sun 03:00"\npatience = 0\ntextfiles = "/srv/m"\n[ssh]\nroot_login = "prohibit-password"\n',
+        '[copies]\nstorage = "nas"\n',
+        '[copies]\nstorage = "nas"\nevery = "Sun 03:00"\nkeep = 3\n',
     ],
 )
-def test_the_watch_and_root_login_of_the_last_script_are_imported(tmp_path: Path, tables: str) -> None:
+def test_the_timers_and_root_login_of_the_last_script_are_imported(tmp_path: Path, tables: str) -> None:
     script = support.build(support.ONE.format(target="pve-9") + tables)["pve1"]
-    facts = run_probe(tmp_path, {f"{STORE}/newest.sh": script}, "print_records; print_watch")
+    facts = run_probe(tmp_path, {f"{STORE}/newest.sh": script}, "print_records; print_watch; print_copies")
     imported = tomllib.loads(import_as_toml(extend_facts(*facts)))
-    assert {name: imported[name] for name in ("watch", "ssh") if name in imported} == tomllib.loads(tables)
+    assert {name: imported[name] for name in ("watch", "copies", "ssh") if name in imported} == tomllib.loads(tables)

@@ -2,8 +2,8 @@
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
 # of these steps, which an earlier script may have had.
-earlier_file_steps='mirror packages rrdcached time time-service watch web'
-earlier_unit_steps='time time-service watch'
+earlier_file_steps='copy mirror packages rrdcached time time-service watch web'
+earlier_unit_steps='copy time time-service watch'
 
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7cdd1e8bba09e2e2199bb3bafa8fe81229a5b8aed252fed8fa62a32b05974623'
+digest='883b46f4b8d27804c257fbd617caf7163e1d88d4a2eab7ea47d6c30787ce44b2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership ebdc4f20089545d3897dca55d506f24316c2c752571069e31aeb5abf4a0899df
+# CHAPTER membership f8688636e6c71ffb0d2e2e276b9b3517c176c558c35e0569ac6692af60dd1adc
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -129,9 +129,8 @@ copy_cluster() {
     last_copy=$(list_copies_by_age "$new_copy" | head -n 1)
     umask 077
     { rm -rf "$copies/.new" && mkdir -p "$copies/.new"; } || cannot_write "$copies"
-    run sqlite3 "${database_copier:-copy_database}" /var/lib/pve-cluster/config.db "$copies/.new/config.db" ||
+    run sqlite3 copy_cluster_state "$copies/.new" ||
         stop 'cannot back up the database of /etc/pve' "Is the disk full? See: df -h. Or is the database damaged? See: sqlite3 $copies/.new/config.db 'PRAGMA quick_check'. Earlier copies stay in $copies."
-    if is_member; then cp /etc/corosync/authkey /etc/corosync/corosync.conf "$copies/.new" || cannot_write "$copies"; fi
     flush_all
     { rm -rf "$new_copy" && mv "$copies/.new" "$new_copy"; } || cannot_write "$copies"
     umask 022
@@ -142,27 +141,8 @@ copy_cluster() {
     list_copies_by_age "$new_copy" | tail -n +6 | xargs -r rm -r
 }
 
-# copy_database PATH COPY: makes a consistent copy of the pmxcfs database and its write-ahead log. Never open the live
-# database with SQLite: pmxcfs holds no locks (main in pmxcfs.c), so SQLite would delete the log, and later changes
-# would be lost.
-copy_database() {
-    # The copy is good if neither file has changed meanwhile.
-    for _ in 1 2 3 4 5 6 7 8 9 10; do
-        cp "$1" "$2" || return 1
-        cp "$(existing "$1-wal")" "$2-wal" || return 1
-        if cmp -s "$1" "$2" && cmp -s "$(existing "$1-wal")" "$2-wal"; then
-            sqlite3 "$2" 'PRAGMA journal_mode=DELETE; PRAGMA quick_check' | grep -x ok
-            return
-        fi
-        sleep 1
-    done
-    return 1
-}
-
-# list_copies_by_age NEW: prints all copies, newest first. Those dated later than NEW were made with a wrong clock, and
-# count as old.
+# list_copies_by_age NEW: prints all copies, newest first.
 list_copies_by_age() {
-    # A temporary prefix sorts them: 0 for those, 1 for all others.
-    find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+    find "${1%/*}" -maxdepth 1 -name '2*' 2>/dev/null | sort_copies_by_age "$1"
 }
 

@@ -3,8 +3,8 @@
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
-    if [ "$call" = apply ] && [ -e "$state_dir/watch" ] && [ ! -f "$script_file" ]; then
-        failed --fault 'watch.file' 'drift detection needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
+    if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
+        failed --fault 'watch.file' 'a timer of pvegen needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
     if [ "$bad" -gt 0 ] || [ "$call" = verify ] || ! is_superseded; then return 0; fi
     if [ -n "$take_back" ]; then
@@ -22,10 +22,27 @@ need_newest() {
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
-# warn_of_ending_watch: warns if applying this script ends drift detection, which follows the last applied script.
-warn_of_ending_watch() {
-    if [ "$call" = verify ] || [ ! -e "$state_dir/watch" ] || is_word watch "$step_names"; then return 0; fi
-    if ! stays_older && ! is_last_applied; then note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'; fi
+# find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
+find_timers() {
+    timer_steps=''
+    for timer_folder in "$state_dir"/*; do
+        if [ -e "$timer_folder/look" ]; then timer_steps="$timer_steps ${timer_folder##*/}"; fi
+    done
+    [ -n "$timer_steps" ]
+}
+
+# warn_of_ending_timers: warns of each timer that ends if this script is applied.
+warn_of_ending_timers() {
+    if [ "$call" = verify ]; then return 0; fi
+    find_timers
+    for timer_step in $timer_steps; do
+        if is_word "$timer_step" "$step_names" || stays_older || is_last_applied; then continue; fi
+        if [ "$timer_step" = watch ]; then
+            note_warning 'The description has no [watch], so applying it ends this node'\''s drift detection.'
+        else
+            note_warning "The description no longer has the step $timer_step, so applying it stops the timer pvegen-$timer_step."
+        fi
+    done
 }
 
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the

@@ -60,7 +60,7 @@ END
     need_database_log
     need_own_store
     need_newest
-    warn_of_ending_watch
+    warn_of_ending_timers
     need_conditions
     if [ -n "$plan_from" ]; then need_plan; fi
     if [ "$bad" -gt 0 ]; then report_pending_revocations; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='406cbc5db3b72886719798e240b20ad618aeb7b876e888d04b52b7ae80a44458'
+digest='81147a644066ba93ccc6f56815b8e74966c0b0c2ebd0eb8ae6c80d7c1ee7266b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

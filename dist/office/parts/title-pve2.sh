@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a8921813384415d2fc9dec21c4d8d30f7f67cdbc8ddb8b0e10cc52b77cf9583e'
+digest='7a5ab1d36b79c3c8ae71728a344696cdafd66d40a7365844cbbb5c759c32503b'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

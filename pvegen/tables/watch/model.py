@@ -7,10 +7,8 @@ from typing import Any, ClassVar
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
 from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.pve.timers import get_period
 
-_HOUR = 3600
-_DAY = 24 * _HOUR
-_INTERVALS = {"hourly": _HOUR, "daily": _DAY, "weekly": 7 * _DAY}
 DEFAULT_PATIENCE = 10
 # The textfile directory of Debian's node_exporter package.
 DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
@@ -59,5 +57,4 @@ class Watch(Table):
     @property
     def seconds(self) -> int:
         """The longest interval between two scheduled checks, in seconds."""
-        every = self.every or "daily"
-        return _INTERVALS.get(every, 7 * _DAY if " " in every else _DAY)
+        return get_period(self.every or "daily")

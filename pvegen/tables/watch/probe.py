@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes
+from pvegen.probe.script_settings import import_script_settings
 from pvegen.tables.watch.model import DEFAULT_PATIENCE, DEFAULT_TEXTFILE_DIRECTORY
 
 _DEFAULTS = {"patience": str(DEFAULT_PATIENCE), "textfiles": DEFAULT_TEXTFILE_DIRECTORY}
@@ -11,8 +12,5 @@ _DEFAULTS = {"patience": str(DEFAULT_PATIENCE), "textfiles": DEFAULT_TEXTFILE_DI
 
 def import_table(context: ImportContext) -> Notes:
     """Adds [watch], with the settings of the first node that has it."""
-    for line in next(filter(None, (facts.lines["watch"] for facts in context.nodes)), []):
-        key, _, value = line.partition(" ")
-        if value != _DEFAULTS.get(key):
-            context.data.setdefault("watch", {})[key] = int(value) if value.isdecimal() else value
+    import_script_settings(context, "watch", _DEFAULTS)
     return {}

@@ -1,0 +1,13 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.copies import checks, plan, probe
+from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+
+DECLARATION = Declaration(
+    checks=(checks.check_copy_storage,),
+    planners=(Planner("last", plan.plan_copies),),
+    secrets=Secrets("objects", plan.list_copy_secrets),
+    probes=(Probe("copies", probe.import_table),),
+)

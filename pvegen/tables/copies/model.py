@@ -1,0 +1,39 @@
+"""The [copies] table."""
+
+from __future__ import annotations
+
+from pvegen.describe.model import kinds
+from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model.declarations import Table, declare_toml_key
+
+DEFAULT_SCHEDULE = "daily"
+DEFAULT_KEEP = 14
+
+
+class Copies(Table):
+    """Each node writes an encrypted copy of `/etc/pve` to a storage on a schedule."""
+
+    storage: str | None = declare_toml_key(
+        own.STORAGE_ID,
+        "A file-based storage that all nodes have, and that is not on the system disk. The table requires it.",
+        "the folder `pvegen-copies` of this storage",
+        '"nas"',
+        default=None,
+        derived="without a `[copies]` table there are no scheduled copies",
+    )
+    every: str | None = declare_toml_key(
+        own.CALENDAR,
+        'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
+        "`/etc/systemd/system/pvegen-copy.timer`: `OnCalendar`",
+        '"03:00"',
+        default=None,
+        derived=f'`"{DEFAULT_SCHEDULE}"`',
+    )
+    keep: int | None = declare_toml_key(
+        kinds.make_integer_value_type(1, 1000),
+        "How many copies each node keeps. It removes only those that its present installation has written.",
+        "the nodes' scripts",
+        "30",
+        default=None,
+        derived=str(DEFAULT_KEEP),
+    )

@@ -1,0 +1,69 @@
+# --- The storage of the copies
+
+# access_copy_storage COMMAND...: prints the command's output and errors, and gives up after a minute. As in
+# pve_answers, a process that a dead server blocks holds neither our lock nor the pipe of this function.
+access_copy_storage() {
+    # shellcheck disable=SC2016 # for the inner shell
+    timeout 60 sh -c 'text=$("$@" 2>&1); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
+        </dev/null 2>/dev/null 7>&- 8>&- 9>&-
+    set -- "$?"
+    if [ "$1" = 124 ]; then printf '%s\n' {{ m("copy.no_answer") }}; fi
+    return "$1"
+}
+
+# find_copy_folder: sets $copy_root to the storage's directory, and $copy_folder to this node's folder in it. Fails,
+# with the reason in $actual, unless the storage is mounted, responds, and is not on the system disk.
+find_copy_folder() {
+    read -r copy_root copy_mount_point <<END
+$(print_storage_paths "$copy_storage")
+END
+    copy_folder=$copy_root/pvegen-copies/$cluster/$node
+    actual={{ m("copy.no_directory") }}
+    [ -n "$copy_root" ] || return 1
+    # This also triggers an automount.
+    actual=$(access_copy_storage stat -f "$copy_root") || return 1
+    if [ -n "$copy_mount_point" ]; then
+        actual=$(access_copy_storage mountpoint "$copy_mount_point") || return 1
+    fi
+    actual=$(access_copy_storage findmnt -n -r -v -o FSTYPE,SOURCE -T "$copy_root") || return 1
+    storage_disks=$(list_disks_of_mount "$actual")
+    system_disks=$(list_disks_of_mount "$(findmnt -n -r -v -o FSTYPE,SOURCE -T /)")
+    actual={{ m("copy.system_disk", path=v("$copy_root")) }}
+    if printf '%s\n' "$storage_disks" | grep -q -x -F -e "$system_disks"; then return 1; fi
+    actual=''
+}
+
+# print_storage_paths ID: prints "DIRECTORY [MOUNT-POINT]" of a file-based storage that is enabled on this node. The
+# mount point is the one that Proxmox VE requires (activate_storage and parse_is_mountpoint of the storage plugins).
+print_storage_paths() {
+    if ! read_storages | awk -v id="$1" -v node="$node" '
+        $1 == id && $4 == 1 && ($5 == "-" || index("," $5 ",", "," node ",")) { is_enabled = 1 }
+        END { exit !is_enabled }'; then
+        return 0
+    fi
+    awk -v id="$1" "$awk_sections"'
+        SectionId == id && !(Key in option) { option[Key] = Value; type = SectionType }
+        END {
+            mount_point = option["is_mountpoint"]
+            if (type ~ /^(nfs|cifs|cephfs|glusterfs)$/) {
+                if (option["path"] == "") option["path"] = "/mnt/pve/" id
+                mount_point = "yes"
+            }
+            if (tolower(mount_point) ~ /^(1|on|yes|true)$/) mount_point = option["path"]
+            print option["path"], (mount_point ~ /^\// ? mount_point : "")
+        }' "$(existing /etc/pve/storage.cfg)"
+}
+
+# list_disks_of_mount "TYPE SOURCE": prints the ZFS pool or the disks of a file system, or else its source. If mounts
+# are stacked, findmnt has listed the visible one last.
+list_disks_of_mount() {
+    set -- "${1##*"$line_break"}"
+    case $1 in
+        'zfs '*) printf '%s\n' "${1%%/*}" ;;
+        *' /dev/'*)
+            printf '%s\n' "$1"
+            lsblk --inverse -n -r -o TYPE,KNAME "${1#* }" 2>/dev/null | grep '^disk '
+            ;;
+        *) printf '%s\n' "$1" ;;
+    esac
+}

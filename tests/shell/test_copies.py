@@ -1,0 +1,280 @@
+"""The step `copy` and the command `copy`, with folders in place of the node's file systems."""
+
+from __future__ import annotations
+
+import io
+import re
+import subprocess
+import tarfile
+from functools import cache
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.copies_support import SECRET
+from helpers.library_support import write_files
+from scripts import support
+
+from pvegen.node_output.secret_kinds import get_secret_kind, list_secret_names
+from pvegen.shell.runtime import END
+
+pytestmark = [pytest.mark.needs("openssl", "perl"), pytest.mark.core]
+
+SINGLE_NODE = support.ONE.format(target="pve-9")
+TABLES = '[copies]\nstorage = "nas"\nkeep = 2\n[[storage]]\nid = "nas"\ntype = "dir"\npath = "/mnt/nas"\n'
+DAY = 86400
+NOW = 1_800_000_000
+INSTALLATION = "0123abcd"
+SECRET_FILE = "pve/priv/pvegen-copies.secret"
+# Each line of output is one result: its ID, or the first word of its kind.
+SETUP = """
+line_break='
+' phase=want step=copy only='' again=pve1.sh state_dir=$T/state stage='' log='' is_planning='' plan_from=''
+new_membership='' changes=0 bad=0 points_todo=0 password_fd=0 subtest=copy change_marks=''
+date() { if [ "$1" = +%s ]; then echo "$now"; else command date "$@"; fi; }
+systemctl() { :; }
+begin_call() { :; }
+take_lock() { :; }
+is_member() { false; }
+pmxcfs_is_up() { true; }
+is_upgrade_under_way() { false; }
+stop_without_quorum() { :; }
+copy_database() { echo database >"$2"; }
+run() { shift; "$@"; }
+point() { echo "$1 ${3:-}"; }
+same() { echo same; }
+changed() { echo changed; }
+failed() { echo "failed $2 $actual"; }
+detail() { :; }
+note() { :; }
+note_warning() { echo warning; }
+stop() { echo "stop $1"; exit 1; }
+actual=''
+"""
+PROGRAMS = {
+    "findmnt": 'case $* in *" /") cat "$T/root-mount" ;; *) cat "$T/storage-mount" ;; esac',
+    "lsblk": 'case $* in *sda? | *pve-*) echo "disk sda" ;; *) echo "disk sdb" ;; esac',
+    "mountpoint": 'grep -q -x -e "$1" "$T/mount-points" || { echo "$1 is not a mountpoint"; exit 1; }',
+    "stat": 'case $* in "-c %d /") echo root ;; "-c %d .") cat "$T/device" ;; *) exec /usr/bin/stat "$@" ;; esac',
+}
+
+
+@cache
+def build_functions() -> str:
+    """Returns the script's functions. The cipher has its own tests, so its key derivation is shortened."""
+    script = support.build(SINGLE_NODE + TABLES)["pve1"]
+    return script.partition("\nset -u\n")[2].removesuffix(END).replace("200_000", "2")
+
+
+class Node:
+    """A single node that has the secret, the timer and a mounted storage."""
+
+    def __init__(self, root: Path) -> None:
+        self.root, self.folder = root, root / "nas/pvegen-copies/alone/pve1"
+        files = {
+            "pve/storage.cfg": f"dir: nas\n\tpath {root}/nas\n",
+            SECRET_FILE: f"{SECRET}\n",
+            "state/copy/installation": f"{INSTALLATION}\n",
+            "state/newest.sh": "the script\n",
+            "nas/dump/backup": "",
+            "root-mount": "ext4 /dev/mapper/pve-root\n",
+            "storage-mount": "ext4 /dev/sdb1\n",
+            "mount-points": "",
+            "device": "storage\n",
+        }
+        write_files(root, files)
+        for name, commands in PROGRAMS.items():
+            self.add_program(name, commands)
+
+    def add_program(self, name: str, commands: str) -> None:
+        write_files(self.root, {f"bin/{name}": f"#!/bin/sh\n{commands}\n"})
+        (self.root / "bin" / name).chmod(0o755)
+
+    def run(self, commands: str, call: str = "apply", now: int = NOW) -> str:
+        functions = build_functions().replace("/etc/pve/", "@/pve/").replace("/run/pvegen", "@/run")
+        functions = functions.replace("/etc/corosync/", "@/corosync/")
+        functions = re.sub(r"@/(?=pve/|run|corosync/)", f"{self.root}/", functions)
+        start = f"set -u; export T={self.root} LC_ALL=C; PATH=$T/bin:$PATH call={call} now={now}"
+        script = f"{start}\n{functions}{SETUP}{commands}\n"
+        done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False, timeout=60)
+        return (done.stdout + done.stderr).strip()
+
+    def verify(self, now: int = NOW) -> str:
+        return self.run("want_recent_copy", "verify", now)
+
+    def list_files(self) -> list[str]:
+        return sorted(path.name for path in self.folder.glob("*"))
+
+    def unpack_newest(self) -> dict[str, bytes]:
+        self.run(f'decrypt_copy {self.folder / self.list_files()[-1]} <"$copy_secret_file" >"$T/archive"')
+        with tarfile.open(fileobj=io.BytesIO((self.root / "archive").read_bytes())) as archive:
+            return {one.name: file.read() for one in archive if (file := archive.extractfile(one))}
+
+
+@pytest.fixture
+def node(tmp_path: Path) -> Node:
+    return Node(tmp_path)
+
+
+def test_apply_makes_the_first_copy_and_no_second(node: Node) -> None:
+    assert node.run("want_recent_copy", "check") == "not ok TODO write"
+    assert node.verify() == "failed copy.none"
+    assert node.run("want_recent_copy; want_recent_copy") == "changed\nsame"
+    assert node.list_files() == [f"2027-01-15T080000Z_{INSTALLATION}.copy"]
+    origin = b"alone pve1 2027-01-15T080000Z\n"
+    assert node.unpack_newest() == {"config.db": b"database\n", "pve1.sh": b"the script\n", "origin": origin}
+    assert {path.stat().st_mode & 0o077 for path in (node.folder, *node.folder.iterdir())} == {0}
+    assert [*(node.root / "run").iterdir()] == [] and not (node.root / "state/copies").exists()
+
+
+def test_a_member_copies_the_corosync_files_too_and_only_with_quorum(node: Node) -> None:
+    write_files(node.root, {"corosync/authkey": "key", "corosync/corosync.conf": "totem"})
+    assert "pve1 has no quorum" in node.run("is_member() { true; }; has_quorum() { false; }; call_copy")
+    assert node.list_files() == []
+    node.run("is_member() { true; }; has_quorum() { true; }; call_copy")
+    assert node.unpack_newest().items() >= {"authkey": b"key", "corosync.conf": b"totem"}.items()
+
+
+def test_only_the_oldest_copies_of_this_installation_are_pruned(node: Node) -> None:
+    others = ["2020-01-01T000000Z_ffffffff.copy", f"2020-01-01T000000Z_{INSTALLATION}.copy.saved", "notes.txt"]
+    own = [f"{year}-01-01T000000Z_{INSTALLATION}.copy" for year in (2021, 2022, 2099)]
+    write_files(node.folder, dict.fromkeys([*others, *own, f".{INSTALLATION}.new"], "old"))
+    node.run("call_copy")
+    assert node.list_files() == sorted([*others, own[1], f"2027-01-15T080000Z_{INSTALLATION}.copy"])
+
+
+def test_each_installation_gets_its_own_id_and_keeps_it(node: Node) -> None:
+    record = node.root / "state/copy/installation"
+    node.run("begin_copies")
+    assert record.read_text() == f"{INSTALLATION}\n"
+    record.unlink()
+    node.run("begin_copies")
+    assert re.fullmatch(f"(?!{INSTALLATION})[0-9a-f]{{8}}\n", record.read_text())
+
+
+def test_verify_fails_when_the_newest_copy_is_older_than_two_periods(node: Node) -> None:
+    node.run("call_copy")
+    assert node.verify(NOW + 2 * DAY) == "same"
+    assert node.verify(NOW + 2 * DAY + 1) == node.verify(NOW - 3 * DAY) == "failed copy.old|hours=48"
+
+
+def test_verify_fails_on_a_changed_or_missing_copy_and_after_a_new_secret(node: Node) -> None:
+    node.run("call_copy")
+    (copy,) = node.folder.iterdir()
+    copy.write_bytes(copy.read_bytes()[:-1])
+    assert node.verify() == "failed copy.damaged"
+    copy.unlink()
+    assert node.verify() == "failed copy.damaged"
+    write_files(node.root, {SECRET_FILE: "another long and varied secret\n"})
+    assert node.verify() == "failed copy.earlier_secret"
+    assert node.run("want_recent_copy; want_recent_copy") == "changed\nsame"
+
+
+SYSTEM_DISK, UNMOUNTED, UNKNOWN = "is on the system disk", "is not a mountpoint", "is not enabled on this node"
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        ({"storage-mount": "ext4 /dev/mapper/pve-root\n"}, SYSTEM_DISK),
+        ({"storage-mount": "ext4 /dev/sda4\n"}, SYSTEM_DISK),
+        ({"storage-mount": "zfs rpool/copies\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, SYSTEM_DISK),
+        ({"storage-mount": "zfs tank/copies\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, ""),
+        ({"storage-mount": "autofs systemd-1\nnfs4 nas:/srv\n"}, ""),
+        ({"device": "root\n"}, SYSTEM_DISK),
+        ({"pve/storage.cfg": "nfs: nas\n\tpath ROOT/nas\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "cifs: nas\n\tpath ROOT/nas\n", "mount-points": "ROOT/nas\n"}, ""),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint yes\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint ROOT\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint ROOT\n", "mount-points": "ROOT\n"}, ""),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas/missing\n"}, "No such file"),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tdisable\n"}, UNKNOWN),
+        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tnodes pve10\n"}, UNKNOWN),
+        ({"pve/storage.cfg": "zfspool: nas\n\tpool tank\n"}, UNKNOWN),
+        ({"pve/storage.cfg": ""}, UNKNOWN),
+        ({SECRET_FILE: ""}, "is waiting for its secret"),
+    ],
+)
+def test_a_copy_needs_the_secret_and_a_mounted_storage_on_another_disk(
+    node: Node, files: dict[str, str], reason: str
+) -> None:
+    write_files(node.root, {name: text.replace("ROOT/nas", f"{node.root}/nas") for name, text in files.items()})
+    for name in ("pve/storage.cfg", "mount-points"):
+        write_files(node.root, {name: (node.root / name).read_text().replace("ROOT", str(node.root))})
+    assert (reason or "The copy of /etc/pve is in") in node.run("call_copy")
+    assert len([*node.root.glob("nas/**/*.copy")]) == (not reason)
+    assert (node.root / "nas/pvegen-copies").exists() == (not reason)
+
+
+def test_an_unusable_storage_is_a_task_of_apply_and_fails_verify(node: Node) -> None:
+    write_files(node.root, {"pve/storage.cfg": ""})
+    assert node.run("want_recent_copy", "check") == "not ok TODO write"
+    assert node.run("want_recent_copy").startswith("not ok TODO mount it")
+    assert node.verify().startswith("failed copy.storage|id=nas")
+
+
+@pytest.mark.parametrize("program", ["stat", "dd"])
+def test_a_storage_that_hangs_ends_the_run(node: Node, program: str) -> None:
+    """The blocked process survives the signal, and must not keep our output open."""
+    node.add_program("timeout", 'shift; case $* in *"$HANGING "*) set -- 1 "$@" ;; *) set -- 60 "$@" ;; esac\nexec /usr/bin/timeout "$@"')  # fmt: skip
+    node.add_program(program, 'trap "" TERM; while [ -e "$T/hanging" ]; do sleep 0.1; done; exit 1')
+    (node.root / "hanging").touch()
+    try:
+        assert "did not respond" in node.run(f"export HANGING={program}; call_copy")
+    finally:
+        (node.root / "hanging").unlink()
+    assert node.list_files() == []
+
+
+@pytest.mark.parametrize(
+    ("program", "commands", "reason"),
+    [
+        ("dd", 'echo half >"${2#of=}"; echo "No space left on device" >&2; exit 1', "No space left"),
+        ("dd", 'echo half >"${2#of=}"', "differ"),
+        (
+            "openssl",
+            'case $* in *" -d "*) cat >/dev/null; echo other ;; *) exec /usr/bin/openssl "$@" ;; esac',
+            "opened",
+        ),
+    ],
+)
+def test_a_bad_copy_gets_no_name_and_prunes_nothing(node: Node, program: str, commands: str, reason: str) -> None:
+    earlier = [f"{year}-01-01T000000Z_{INSTALLATION}.copy" for year in (2021, 2022, 2023)]
+    write_files(node.folder, dict.fromkeys(earlier, "old"))
+    node.add_program(program, commands)
+    result = node.run("want_recent_copy")
+    assert result.startswith("failed copy.failed") and reason in result and "changed" not in result
+    assert (node.list_files(), node.verify()) == (earlier, "failed copy.none")
+    assert [*(node.root / "run").iterdir()] == []
+
+
+@pytest.mark.parametrize(
+    ("secret", "is_accepted"),
+    [
+        ("Zm9yIHRoZSB0ZXN0IG9u", True),
+        ("Zm9yIHRoZSB0ZXN0IG9", False),
+        ("abcdefg" * 5, False),
+        (f"{SECRET} ", False),
+        (f"{SECRET}ü", False),
+    ],
+)
+def test_only_a_strong_secret_replaces_the_present_one(node: Node, secret: str, is_accepted: bool) -> None:
+    result = node.run(f"secret=copies only=copy password='{secret}'; want_copy_secret pve1")
+    assert result == "warning\nchanged" if is_accepted else result.startswith("stop the secret needs")
+    assert (node.root / SECRET_FILE).read_text() == f"{secret if is_accepted else SECRET}\n"
+
+
+def test_a_prompt_asks_twice_and_refuses_a_mistyped_secret(node: Node) -> None:
+    typing = f"secret=copies password_fd='' typed='{SECRET}'; ask_password() {{ password=$typed typed=$second; }}"
+    assert node.run(f"{typing}; second='{SECRET}'; want_copy_secret pve1") == "same"
+    assert "entries differ" in node.run(f"{typing}; second='{SECRET}s'; want_copy_secret pve1")
+
+
+def test_the_workstation_asks_for_one_secret_for_the_cluster_and_has_it_typed_twice() -> None:
+    assert list_secret_names(support.build(SINGLE_NODE + TABLES)["pve1"].encode()) == ["copies"]
+    assert (get_secret_kind("copies").scope, get_secret_kind("copies").is_chosen) == ("cluster", True)
+
+
+def test_a_description_without_the_table_gets_none_of_its_code() -> None:
+    script = support.build(workstation.describe_small_cluster(target="pve-9") + "[watch]\n")["pve1"]
+    assert re.findall(r"pvegen-cop|CHAPTER copy |call_copy|_copy_(?:timer|secret|cipher|storage)", script) == []
