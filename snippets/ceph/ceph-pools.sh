@@ -19,7 +19,11 @@ want_ceph_pool_settings() {
         conditionally plan_unknown_pool "$@"
         want_new_pool "$@" || return 0
     fi
-    want_existing_pool
+    if [ "$(get_pool_setting "$ceph_pool" type)" = replicated ]; then
+        want_existing_pool
+    else
+        report_manual_task {{ fault("ceph.erasure", pool=v("$ceph_pool")) }} {{ m("ceph.erasure_do") }}
+    fi
 }
 
 # wait_for_manager_pool: waits for the pool .mgr if this run may have added what it needs. A manager creates it within
@@ -67,7 +71,7 @@ plan_unknown_pool() {
 list_possible_pool_commands() {
     read_crush_rules
     if [ -n "$new_class" ] && [ -z "$(find_class_rule)" ]; then print_rule_command; fi
-    if [ "$pool_application" = rbd ]; then printf '%s\n' "pveceph pool create $ceph_pool"; fi
+    if [ "$pool_application" = rbd ] && [ -z "${is_erasure_coded:-}" ]; then printf '%s\n' "pveceph pool create $ceph_pool"; fi
     printf 'ceph -c /etc/pve/ceph.conf osd pool %s\n' "application enable $ceph_pool $pool_application"
     # A new size is followed by a min_size, which may be the old one.
     set -- ${new_min_size:+"min_size $new_min_size"}
@@ -119,9 +123,7 @@ want_new_pool() {
 
 # want_existing_pool: changes the settings that differ, if Ceph is ready for that.
 want_existing_pool() {
-    if [ "$(get_pool_setting "$ceph_pool" type)" != replicated ]; then
-        report_manual_task {{ fault("ceph.erasure", pool=v("$ceph_pool")) }} {{ m("ceph.erasure_do") }}
-    elif ! read_pool_rule "$ceph_pool"; then
+    if ! read_pool_rule "$ceph_pool"; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     elif [ "$rule_kind" = custom ] && [ "${new_class:-$rule_class}" != "$rule_class" ]; then
         report_manual_task {{ fault("ceph.custom_rule", pool=v("$ceph_pool"), rule=v("$rule_name"), class=v("$new_class")) }} \

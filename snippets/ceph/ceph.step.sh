@@ -31,6 +31,12 @@ step_ceph() {
     # Runs "pveceph {{ daemon }} create" unless this node has one, and keeps it running.
     want_ceph_daemon {{ daemon }}
 {% endfor %}
+{% for setting in settings %}
+{% if loop.first %}
+    # Runs "ceph config set". Running daemons use the new value at once.
+{% endif %}
+    want_ceph_setting {{ setting }}
+{% endfor %}
 {% if disks %}
     # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
 {% endif %}
@@ -85,6 +91,12 @@ step_ceph() {
     # Runs "pveceph fs create" unless the file system exists.
 {% endif %}
     want_cephfs {{ name }}
+{% endfor %}
+{% for pool in erasure_pools %}
+{% if loop.first %}
+    # Creates a missing pool with its erasure code profile, which can never change.
+{% endif %}
+    want_erasure_coded_pool {{ [pool.name, pool.k, pool.m, pool.device_class] + pool.words }}
 {% endfor %}
 {% for pool in pool_settings %}
 {% if loop.first %}

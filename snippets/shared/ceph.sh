@@ -127,8 +127,41 @@ list_host_osds() {
     ask_ceph osd ls-tree "$1"
 }
 
-# list_crush_rules: prints "ID NAME standard|custom CLASS STEP..." for each CRUSH rule. A standard rule puts each copy
-# on another host of the root "default". CLASS is "-" unless the rule uses exactly one device class.
+# list_erasure_coding: prints "profile NAME K M CLASS FAILURE-DOMAIN" for each erasure code profile, and
+# "pool K M PLUGIN overwrites|- NAME" for each erasure-coded pool (OSDMap::dump; type 3 is pg_pool_t::TYPE_ERASURE).
+list_erasure_coding() {
+    query_ceph osd dump | awk "$awk_ceph_json"'
+        Path[2] == "pools" { pool[Path[3], Path[4]] = Value; count = Path[3] + 1 }
+        Path[2] == "erasure_code_profiles" { profile[Path[3], Path[4]] = Value; is_profile[Path[3]] }
+        function get_option(name, key) { return or_dash(profile[name, key]) }
+        END {
+            for (name in is_profile)
+                print "profile", name, get_option(name, "k"), get_option(name, "m"),
+                    get_option(name, "crush-device-class"), get_option(name, "crush-failure-domain")
+            for (i = 0; i < count; i++) {
+                if (pool[i, "type"] != 3) continue
+                name = pool[i, "erasure_code_profile"]
+                print "pool", get_option(name, "k"), get_option(name, "m"), get_option(name, "plugin"),
+                    (pool[i, "flags_names"] ~ /ec_overwrites/ ? "overwrites" : "-"), pool[i, "pool_name"]
+            }
+        }'
+}
+
+# list_ceph_settings: prints "SECTION NAME VALUE" for each option in the configuration database. The section includes
+# its mask, as in "osd/class:ssd" (MaskedOption::dump). A value may be a secret.
+list_ceph_settings() {
+    query_ceph config dump | awk "$awk_ceph_json"'
+        { field[Path[2], Path[3]] = Value; count = Path[2] + 1 }
+        END {
+            for (i = 0; i < count; i++)
+                print field[i, "section"] (field[i, "mask"] == "" ? "" : "/" field[i, "mask"]), field[i, "name"],
+                    field[i, "value"]
+        }'
+}
+
+# list_crush_rules: prints "ID NAME standard|erasure|custom CLASS STEP..." for each CRUSH rule. A standard rule puts each
+# copy on another host of the root "default", and an erasure rule each chunk (CrushWrapper::add_simple_rule_at). CLASS
+# is "-" unless the rule uses exactly one device class.
 list_crush_rules() {
     query_ceph osd crush rule dump | awk "$awk_ceph_json"'
         { rule = Path[2]; count = rule + 1 }
@@ -143,8 +176,11 @@ list_crush_rules() {
         { steps[rule] = steps[rule] " " Value }
         END {
             for (rule = 0; rule < count; rule++) {
-                is_standard = steps[rule] ~ /^ take default(~[^ ]*)? chooseleaf_firstn 0 host emit$/
-                print id[rule], name[rule], (is_standard ? "standard" : "custom"), or_dash(class[rule]) steps[rule]
+                kind = "custom"
+                if (steps[rule] ~ /^ take default(~[^ ]*)? chooseleaf_firstn 0 host emit$/) kind = "standard"
+                if (steps[rule] ~ /^( set_[a-z_]* [0-9]+)* take default(~[^ ]*)? chooseleaf_indep 0 host emit$/)
+                    kind = "erasure"
+                print id[rule], name[rule], kind, or_dash(class[rule]) steps[rule]
             }
         }'
 }

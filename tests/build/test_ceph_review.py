@@ -19,6 +19,8 @@ ONE_EACH = {"pve1": ["A"], "pve2": ["B"], "pve3": ["C"]}
 RBD = '[[storage]]\nid = "vms"\ntype = "rbd"\npool = "{pool}"\n'
 SERVERS = 'metadata_servers = ["pve1", "pve2"]\n'
 FS = '[[ceph.fs]]\nname = "files"\n'
+ERASURE = '[[ceph.pool]]\nname = "cold"\nerasure_coding = { k = 2, m = 2 }\n'
+CONFIG = 'config.osd = { osd_memory_target = "8GiB" }\n'
 CEPHFS = '[[storage]]\nid = "shared"\ntype = "cephfs"\n'
 
 
@@ -158,6 +160,20 @@ def describe_pool(settings: str, disks: Mapping[str, Sequence[str]] = ONE_EACH) 
         (describe(more=SERVERS + FS + CEPHFS + 'fs_name = "other"\n'), ["PVE937"]),
         (describe(more=CEPHFS + 'fs_name = "made-manually"\n'), []),
         (describe(more=SERVERS + FS + FS.replace("files", "more")), ["PVE936"]),
+        (describe(more=ERASURE), ["PVE938"]),
+        (describe(ONE_EACH | {"pve4": ["D"]}, more=ERASURE + RBD.format(pool="cold-metadata")), ["PVE939"]),
+        (
+            describe(
+                ONE_EACH | {"pve4": ["D"]}, more=ERASURE + RBD.format(pool="cold-metadata") + 'data_pool = "cold-data"'
+            ),
+            [],
+        ),
+        (
+            describe(
+                more="config.osd.osd_max_backfills = 2\nconfig.global.osd_mclock_override_recovery_settings = true"
+            ),
+            [],
+        ),
     ],
 )
 def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, codes: list[str]) -> None:
@@ -184,6 +200,12 @@ def test_check_warns_about_unsafe_pool_settings_and_file_systems(text: str, code
         (describe(), describe(more=SERVERS), "ceph_mds"),
         (describe(more=SERVERS), describe(more=SERVERS + FS), "shared"),
         (describe(more=SERVERS + FS), describe(more=SERVERS), "left"),
+        (describe(), describe(more=ERASURE), "shared"),
+        (describe(more=ERASURE), describe(), "left"),
+        (describe(more=ERASURE), describe(more=ERASURE.replace("k = 2", "k = 3")), "ceph_manual"),
+        (describe(more=ERASURE), describe(more=ERASURE.replace("}", ', device_class = "hdd" }')), "ceph_manual"),
+        (describe(more=ERASURE), describe(more=ERASURE + "size = 2"), "ceph_copies"),
+        (describe(more=ERASURE), describe(more=ERASURE + "pg_num = 64"), "ceph_moves"),
     ],
 )
 def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, old: str, new: str, risk: str) -> None:
@@ -192,6 +214,24 @@ def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, ol
     )
     assert [change.risk for change in comparison.changes if change.effects] == [risk]
     assert comparison.run == ([] if risk == "left" else ["pve1", "pve2", "pve3"])
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("new", "risks", "run"),
+    [
+        (CONFIG.replace("8GiB", "6GiB"), ["shared"], ["pve1"]),
+        (CONFIG.replace("8GiB", "8192MiB"), [], []),
+        ("", ["left"], []),
+    ],
+)
+def test_diff_runs_one_node_for_a_new_value_of_an_option(
+    tmp_path: Path, new: str, risks: list[str], run: list[str]
+) -> None:
+    views = [workstation.load_view_from_text(describe(more=more), tmp_path) for more in (CONFIG, new)]
+    comparison = compare_views(*views)
+    assert [change.risk for change in comparison.changes if change.effects] == risks
+    assert comparison.run == run
 
 
 @pytest.mark.not_quick
@@ -205,10 +245,11 @@ def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) ->
 
 
 def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:
-    text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n')
+    text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n' + ERASURE)
     ceph = extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Ceph")
     assert "| `fast` | `size=2`, `device_class=ssd` |" in ceph and "reduces redundancy" in ceph and "moves data" in ceph
-    assert "metadata server | guests, fast |" in ceph and "CephFS: `files`" in ceph
+    assert "| `cold-data` | `k=2`, `m=2` |" in ceph
+    assert "metadata server | guests, cold-data, fast, cold-metadata |" in ceph and "CephFS: `files`" in ceph
 
 
 @pytest.mark.parametrize(
@@ -216,6 +257,8 @@ def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None
     [
         (CEPHFS, set()),
         ('[[ceph.pool]]\nname = "fast"\n', {"ceph-crush", "ceph-pools"}),
+        (ERASURE, {"ceph-crush", "ceph-pools", "ceph-erasure"}),
+        (CONFIG, {"ceph-config"}),
         (SERVERS + FS, {"ceph-crush", "cephfs"}),
         (SERVERS + FS + CEPHFS, {"ceph-crush", "cephfs", "cephfs-storages"}),
     ],

@@ -131,3 +131,44 @@ def test_the_pools_of_a_file_system_never_become_pools_for_guests(tmp_path: Path
     ceph.run("osd pool application enable files_data rbd").check()
     table = tomllib.loads(import_ceph(ceph))["ceph"]
     assert (table["pools"], table["fs"], table.get("pool")) == (["guests"], [{"name": "files"}], None)
+
+
+def import_erasure_pools(coding: str = "4 2 jerasure overwrites", data_class: str = "~hdd") -> str:
+    lines = (
+        "public 10.0.0.0/24", "mon pve1", "pool cold-metadata", "erasure-pool cold-data", f"erasure-coding cold-data {coding}",
+        "pool-settings cold-data 6 5 off 1", "pool-options cold-data pg_num", "pool-tuning cold-data pg_num=64",
+        "pool-settings cold-metadata 3 2 on 2", "rule 2 fast take default~ssd chooseleaf_firstn 0 host emit",
+        f"rule 1 cold-data set_chooseleaf_tries 5 set_choose_tries 100 take default{data_class} chooseleaf_indep 0 host emit",
+    )  # fmt: skip
+    return import_as_toml(extend_facts(*(f"ceph {line}" for line in lines)))
+
+
+def test_a_data_pool_and_its_metadata_pool_become_one_table() -> None:
+    pool = {"name": "cold", "size": 3, "min_size": 2, "pg_autoscale_mode": "off", "pg_num": 64}
+    assert tomllib.loads(import_erasure_pools())["ceph"]["pool"] == [
+        pool | {"device_class": "ssd", "erasure_coding": {"k": 4, "m": 2, "device_class": "hdd"}}
+    ]
+    table = tomllib.loads(import_erasure_pools(data_class=""))["ceph"]
+    assert table["pool"] == [pool | {"erasure_coding": {"k": 4, "m": 2}}] and "pools" not in table
+
+
+@pytest.mark.parametrize("coding", ["4 2 lrc overwrites", "4 2 jerasure -", "1 2 jerasure overwrites"])
+def test_a_data_pool_that_cannot_be_described_is_left_unchanged(coding: str) -> None:
+    text = import_erasure_pools(coding)
+    assert [pool["name"] for pool in tomllib.loads(text)["ceph"]["pool"]] == ["cold-metadata"]
+    assert "# The erasure-coded pool cold-data is left unchanged" in text
+
+
+def test_only_safe_options_that_are_in_effect_are_imported() -> None:
+    lines = (
+        "public 10.0.0.0/24", "mon pve1", "setting osd osd_memory_target 8589934592", "option osd_scrub_end_hour",
+        "setting global osd_deep_scrub_interval 1209600.000000", "setting osd osd_scrub_auto_repair true",
+        "setting osd osd_scrub_end_hour 6", "setting osd/class:ssd osd_max_scrubs 2", "setting mgr mgr/influx/password",
+        "setting mon mon_osd_down_out_interval 0", "setting osd.0 osd_mclock_max_capacity_iops_hdd 315.5",
+    )  # fmt: skip
+    text = import_as_toml(extend_facts(*(f"ceph {line}" for line in lines)))
+    assert tomllib.loads(text)["ceph"]["config"] == {
+        "global": {"osd_deep_scrub_interval": 1209600},
+        "osd": {"osd_memory_target": "8GiB", "osd_scrub_auto_repair": True},
+    }
+    assert "unchanged: mgr/influx/password, mon_osd_down_out_interval, osd_max_scrubs, osd_scrub_end_hour." in text

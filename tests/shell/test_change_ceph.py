@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 
 import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import describe_cluster
+from helpers.runtime_support import run_runtime
 from scripts.ceph_support import MockCeph
+
+from pvegen.runbook import change
 
 pytestmark = pytest.mark.not_quick
 
@@ -65,6 +69,28 @@ def test_removing_one_of_three_osd_hosts_first_warns_that_its_data_cannot_move(t
     ceph.run("osd pool set guests min_size 3").check()
     text = "\n".join(list_removal_steps(pve))
     assert "guests could no longer use these pools (min_size): guests" in text and "osd destroy" not in text
+
+
+def list_short_erasure_pools(other_hosts: int, steps: str = "chooseleaf_indep 0 host") -> list[str]:
+    """Returns what is said about the size and the min_size of a pool with k=4 and m=2."""
+    layout = [f"tree {number} pve{number} hdd up in default - -" for number in range(other_hosts + 1)]
+    layout += [
+        f"rule 1 cold-data custom - set_choose_tries 100 take default {steps} emit",
+        "erasure 4 2 jerasure overwrites cold-data",
+        "pool 2 erasure 6 5 1 on rbd - cold-data",
+    ]
+    functions = (Path(change.__file__).parent / "shell/no_ceph.sh").read_text()
+    records = shlex.quote("\n".join(layout))
+    commands = "list_pools_over pve0 size; list_pools_over pve0 min_size"
+    return run_runtime(f"{functions}\nceph_layout={records}\n{commands}").splitlines()
+
+
+def test_an_erasure_coded_pool_needs_a_place_for_each_chunk() -> None:
+    assert list_short_erasure_pools(6) == ["", ""]
+    assert list_short_erasure_pools(5) == ["cold-data", ""]
+    assert list_short_erasure_pools(4) == ["cold-data (erasure-coded: no redundancy would be left)"] * 2
+    assert list_short_erasure_pools(3) == ["cold-data (erasure-coded: its data would be lost)"] * 2
+    assert list_short_erasure_pools(3, "choose_indep 3 host choose_indep 2 osd") == ["", ""]
 
 
 def test_monitor_and_osds_of_a_replaced_node_are_removed_before_the_new_node_joins(tmp_path: Path) -> None:

@@ -41,6 +41,8 @@ def list_keys_by_type(table: str) -> dict[str, set[str]]:
 def is_covered(table: str, name: str, keys: Any) -> bool:
     """Returns whether an option is one of these keys, or has an entry in api_options.toml."""
     option, _, part = name.partition(".")
+    if part and (nested := f"{table}.{normalize_option_name(option)}") in KEYS:
+        return is_covered(nested, part, KEYS[nested])
     if found := find_api_option(table, name):
         return all(key in keys for key in found.keys)
     if part and (found := find_api_option(table, option)):

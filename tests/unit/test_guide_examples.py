@@ -54,7 +54,7 @@ def test_each_example_composes_by_itself(page: str) -> None:
 
 @pytest.mark.not_quick
 def test_ceph_examples_compose_into_one_cluster() -> None:
-    cluster, disk, db_device, pools, file_system = read_examples("ceph.md")
+    cluster, disk, db_device, pools, erasure, options, file_system = read_examples("ceph.md")
     cluster["node"][0]["osd"] = disk["node"]["osd"] + db_device["node"]["osd"]
     cluster["node"] += [
         {
@@ -65,6 +65,7 @@ def test_ceph_examples_compose_into_one_cluster() -> None:
         }
         for number in (2, 3)
     ]
-    cluster["ceph"] |= pools["ceph"] | file_system["ceph"]
-    cluster["storage"] += file_system["storage"]
+    cluster["ceph"] |= pools["ceph"] | options["ceph"] | file_system["ceph"]
+    cluster["ceph"]["pool"] += erasure["ceph"]["pool"]
+    cluster["storage"] += erasure["storage"] + file_system["storage"]
     assert_composes(cluster, "pve-9")

@@ -25,7 +25,7 @@ from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.acme.model import AcmeDomain, NodeAcme
-from pvegen.tables.ceph.model import Ceph, CephFs, CephPool, Osd
+from pvegen.tables.ceph.model import Ceph, CephConfig, CephFs, CephPool, ErasureCoding, Osd
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
 from pvegen.tables.install.model import Install
 from pvegen.tables.packages.model import Packages, Repository
@@ -63,7 +63,9 @@ CEPH = "\n".join([
     "[[node.osd]]", *(f"{name} = {key.example}" for name, key in Osd.KEYS.items()), f"[ceph] {HERE}", 'network = "10.0.0.0/24"',
     'cluster_network = "10.8.0.0/24"', 'monitors = ["pve1"]', 'managers = ["pve1", "pve2"]', 'pools = ["guests"]',
     'metadata_servers = ["pve1"]', "[[ceph.fs]]", 'name = "cephfs"',
-    "[[ceph.pool]]", *(f"{name} = {key.example}" for name, key in CephPool.KEYS.items()),
+    "[[ceph.pool]]", *(f"{name} = {key.example}" for name, key in CephPool.KEYS.items() if key.example),
+    "[ceph.pool.erasure_coding]", *(f"{name} = {key.example}" for name, key in ErasureCoding.KEYS.items()),
+    "[ceph.config]", *(f"{name} = {key.example}" for name, key in CephConfig.KEYS.items()),
 ])  # fmt: skip
 ACME = "\n".join(f"{name} = {key.example}" for name, key in NodeAcme.KEYS.items())
 
@@ -118,7 +120,7 @@ TARGET_DEPENDENT = {
     },
     **{
         key: [KeyCase('joins = "pve1"', CEPH, "PVE841", lambda one: not target_lacks_feature(one, CEPH_MADE_SINCE))]
-        for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephPool, CephFs, Osd) for name, key in kind.KEYS.items() if not key.many))
+        for key in ("node.ceph_disks", *(f"{kind.__name__.lower()}.{name}" for kind in (Ceph, CephConfig, CephPool, ErasureCoding, CephFs, Osd) for name, key in kind.KEYS.items() if key.example))
     },
     **{
         f"{kind.__name__.lower()}.{name}": [

@@ -7,17 +7,24 @@ from pvegen.describe.checks.entries import check_node_is_described
 from pvegen.document.source import Path
 from pvegen.pve.storage import CEPH_MADE_SINCE as SINCE
 from pvegen.pve.storage import CEPH_MANAGER_POOL, SEVERAL_CEPHFS_SINCE
-from pvegen.tables.ceph.model import Ceph, CephPool
+from pvegen.tables.ceph.model import Ceph, CephPool, name_erasure_pools
+from pvegen.tables.ceph.settings import (
+    MCLOCK_LIMITS,
+    MCLOCK_OVERRIDE,
+    SETTINGS,
+    is_allowed_in_section,
+    normalize_setting,
+)
 
 # From this version on, Proxmox VE has only Ceph 17 and later.
-_MANAGER_POOL_SINCE = "8.0"
+_CEPH_17_SINCE = "8.0"
 
 
 def check_ceph(context: CheckContext) -> None:
     """Check the [ceph] table and the nodes' Ceph disks."""
     ceph = context.description.ceph
     here: Path = ("ceph",)
-    stated = ceph.list_explicit_keys()
+    stated = [key for key in ceph.list_explicit_keys() if key != "config" or ceph.config.list_settings()]
     disks: list[Path] = [(*node.path, "ceph_disks") for node in context.view.nodes if node.node.ceph_disks]
     disks += [(*node.path, "osd", 0) for node in context.view.nodes if node.node.osd]
     if not stated and not disks:
@@ -40,6 +47,8 @@ def check_ceph(context: CheckContext) -> None:
     _check_pool_sizes(context)
     _check_placement_groups(context)
     _check_device_classes(context)
+    _check_erasure_coding(context)
+    _check_settings(context)
     _check_file_systems(context)
     if not missing:
         _check_nodes_with_disks(context)
@@ -55,7 +64,8 @@ def _check_pool_names(context: CheckContext) -> None:
             context.report("cephfs_pool_listed_for_guests", listed[name], pool=name, fs=fs.name)
     for number, pool in enumerate(ceph.pool):
         if context.is_valid(path := ("ceph", "pool", number, "name")):
-            context.check_unique(listed, pool.name, path, "duplicate_ceph_pool_or_cephfs")
+            for name in dict.fromkeys((pool.name, *pool.split_settings())):
+                context.check_unique(listed, name, path, "duplicate_ceph_pool_or_cephfs")
 
 
 def _check_pool_sizes(context: CheckContext) -> None:
@@ -91,20 +101,52 @@ def _check_device_classes(context: CheckContext) -> None:
     """Warn if only some pools have a device class. The autoscaler skips pools whose CRUSH roots overlap."""
     ceph = context.description.ceph
     keys = [("ceph", "pool", number, key) for number in range(len(ceph.pool)) for key in ("name", "device_class")]
-    if not context.is_valid(*keys) or not (classed := [pool for pool in ceph.pool if pool.device_class]):
+    described = ceph.split_pool_settings()
+    classed = [name for name, settings in described.items() if "device_class" in settings]
+    if not context.is_valid(*keys) or not classed:
         return
-    names = [
-        *ceph.pools,
-        *(pool.name for pool in ceph.pool),
-        *(name for fs in ceph.fs for name in fs.list_pool_names()),
-    ]
-    if set(names) <= {pool.name for pool in ceph.pool if pool.pg_autoscale_mode == "off"}:
+    names = [*ceph.pools, *described, *(name for fs in ceph.fs for name in fs.list_pool_names())]
+    if all(described.get(name, {}).get("pg_autoscale_mode") == "off" for name in names):
         return
-    if not context.target_lacks_feature(_MANAGER_POOL_SINCE):
+    if not context.target_lacks_feature(_CEPH_17_SINCE):
         names.append(CEPH_MANAGER_POOL)
-    if others := [name for name in dict.fromkeys(names) if name not in {pool.name for pool in classed}]:
-        path = ("ceph", "pool", ceph.pool.index(classed[0]), "device_class")
-        context.report("device_class_on_some_pools", path, "key", pool=classed[0].name, others=others)
+    if others := [name for name in dict.fromkeys(names) if name not in classed]:
+        pool = next(pool for pool in ceph.pool if classed[0] in pool.split_settings())
+        key = ("device_class",) if pool.device_class else ("erasure_coding", "device_class")
+        path = ("ceph", "pool", ceph.pool.index(pool), *key)
+        context.report("device_class_on_some_pools", path, "key", pool=classed[0], others=others)
+
+
+def _check_erasure_coding(context: CheckContext) -> None:
+    """Check that each profile is complete and belongs to a pool for guest disks, and warn about one coding chunk."""
+    ceph = context.description.ceph
+    reserved = {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
+    for number, pool in enumerate(ceph.pool):
+        here = ("ceph", "pool", number, "erasure_coding")
+        if not (pool.is_erasure_coded or context.is_written(here)) or not context.is_valid((*here, "k"), (*here, "m")):
+            continue
+        if not pool.erasure_coding.k or not pool.erasure_coding.m:
+            context.report("incomplete_erasure_coding", here, "key")
+        elif pool.name in reserved:
+            context.report("erasure_coding_not_for_guests", here, "key", pool=pool.name)
+        elif pool.erasure_coding.m == 1:
+            context.report("erasure_coding_with_one_coding_chunk", (*here, "m"), pool=pool.name)
+
+
+def _check_settings(context: CheckContext) -> None:
+    """Check the options of [ceph.config] against those that are known to be safe."""
+    settings = context.description.ceph.config.list_settings()
+    overrides_mclock = any(name == MCLOCK_OVERRIDE and value is True for _, name, value in settings)
+    for section, name, value in settings:
+        path = ("ceph", "config", section, name)
+        if name not in SETTINGS:
+            context.report("unsupported_ceph_option", path, "key", name=name)
+        elif not is_allowed_in_section(name, section):
+            context.report("ceph_option_in_wrong_section", path, "key", name=name, section=SETTINGS[name].section)
+        elif normalize_setting(name, value) is None:
+            context.report("invalid_ceph_option_value", path, name=name, form=SETTINGS[name].kind.name)
+        elif name in MCLOCK_LIMITS and not overrides_mclock and not context.target_lacks_feature(_CEPH_17_SINCE):
+            context.report("ceph_option_reset_by_mclock", path, "key", name=name)
 
 
 def _check_nodes_with_disks(context: CheckContext) -> None:
@@ -124,6 +166,11 @@ def _check_nodes_with_disks(context: CheckContext) -> None:
     for path, needed in copies.items():
         if count < needed and context.is_valid(path):
             context.report("fewer_osd_nodes_than_copies", path, copies=needed, count=count)
+    for number, pool in enumerate(ceph.pool):
+        k, m = pool.erasure_coding.k, pool.erasure_coding.m
+        if k and m and count < k + m:
+            path = ("ceph", "pool", number, "erasure_coding")
+            context.report("fewer_osd_nodes_than_chunks", path, "key", pool=pool.name, chunks=k + m, count=count)
 
 
 def _check_file_systems(context: CheckContext) -> None:
@@ -145,12 +192,16 @@ def _check_storages(context: CheckContext) -> None:
     names = [("ceph", key, number, "name") for key in ("pool", "fs") for number in range(len(getattr(ceph, key)))]
     if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
         return
-    pools, file_systems = {*ceph.pools, *(pool.name for pool in ceph.pool)}, [fs.name for fs in ceph.fs]
+    pools, file_systems = {*ceph.pools, *ceph.split_pool_settings()}, [fs.name for fs in ceph.fs]
     pools -= {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
     for number, storage in enumerate(context.description.storage):
         if storage.monhost or storage.disable:
             continue
-        if storage.type == "rbd" and storage.pool and storage.pool not in pools:
+        parts = _find_erasure_pools(ceph, storage.pool) if storage.type == "rbd" else None
+        if parts and (storage.data_pool, storage.pool) != parts:
+            path = ("storage", number, "pool")
+            context.report("storage_misses_erasure_pool", path, id=storage.id, data=parts[0], metadata=parts[1])
+        elif storage.type == "rbd" and storage.pool and storage.pool not in pools:
             context.report(
                 "storage_on_undescribed_ceph_pool", ("storage", number, "pool"), id=storage.id, pool=storage.pool
             )
@@ -158,3 +209,11 @@ def _check_storages(context: CheckContext) -> None:
             context.report(
                 "storage_on_undescribed_cephfs", ("storage", number, "fs_name"), id=storage.id, fs=storage.fs_name
             )
+
+
+def _find_erasure_pools(ceph: Ceph, name: str | None) -> tuple[str, str] | None:
+    """Return the data pool and the metadata pool of the erasure-coded [[ceph.pool]] that a name refers to, if any."""
+    for pool in ceph.pool:
+        if pool.is_erasure_coded and name in (pool.name, *name_erasure_pools(pool.name)):
+            return name_erasure_pools(pool.name)
+    return None

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from pvegen.describe.model import kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
-from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
+from pvegen.describe.model.declarations import Key, Table, declare_table, declare_table_array, declare_toml_key
+from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf, MapOf
 from pvegen.describe.model.named_kinds import make_decimal_value_type
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+from pvegen.tables.ceph.settings import SECTIONS, SETTINGS
 from pvegen.tables.disks.model import SIZE, parse_size
 
 _FILE = "`/etc/pve/ceph.conf`: "
@@ -24,6 +25,9 @@ POOL_NAME = kinds.make_regex_value_type(
 FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "invalid_cephfs_name", 80)
 _SIZE_FORM = 'size such as "2TiB", or bytes'
 _LARGEST_SIZE = 1 << 60
+ERASURE_CHUNKS = {"k": kinds.make_integer_value_type(2, 32), "m": kinds.make_integer_value_type(1, 16)}
+METADATA_POOL_KEYS = ("size", "min_size", "device_class")
+"""The keys of an erasure-coded [[ceph.pool]] that apply to its metadata pool."""
 
 
 def _parse_target_size(value: int | str) -> int:
@@ -44,8 +48,40 @@ def _declare_setting(kind: kinds.Kind, doc: str, lands: str, example: str, initi
     return declare_toml_key(kind, doc, lands, example, default=None, derived=initial, unmanaged=True)
 
 
+class ErasureCoding(Table):
+    """The profile of an erasure-coded pool. Its keys are those of `pveceph pool create --erasure-coding`."""
+
+    k: int | None = declare_toml_key(
+        ERASURE_CHUNKS["k"],
+        "Number of data chunks. Required. It can never change.",
+        "`ceph osd erasure-code-profile set`",
+        "4",
+        default=None,
+    )
+    m: int | None = declare_toml_key(
+        ERASURE_CHUNKS["m"],
+        "Number of coding chunks: that many nodes can be lost. Required. It can never change.",
+        "`ceph osd erasure-code-profile set`",
+        "2",
+        default=None,
+    )
+    device_class: str | None = declare_toml_key(
+        DEVICE_CLASS,
+        "The class of the OSDs that hold the chunks. For an existing pool, the script only reports a difference.",
+        "`ceph osd erasure-code-profile set`: `crush-device-class`",
+        '"hdd"',
+        default=None,
+        derived="`device_class` of the pool",
+    )
+
+
+def name_erasure_pools(name: str) -> tuple[str, str]:
+    """Returns the names of the data pool and the metadata pool (PVE/API2/Ceph/Pool.pm, createpool)."""
+    return f"{name}-data", f"{name}-metadata"
+
+
 class CephPool(Table):
-    """A replicated pool. Its keys, except for `device_class`, are the parameters of `pveceph pool create`."""
+    """A pool. Its keys, except for `device_class`, are the parameters of `pveceph pool create`."""
 
     DUPLICATE_ERROR = None  # `pools` has further names
 
@@ -113,10 +149,29 @@ class CephPool(Table):
         "0.5",
         "none for a new pool",
     )
+    erasure_coding: ErasureCoding = declare_table(
+        ErasureCoding,
+        "Stores guest disks as `k` + `m` chunks, each on another node, in the pool `NAME-data`. `size`, `min_size` and "
+        "`device_class` of `[[ceph.pool]]` then apply to the replicated pool `NAME-metadata`, and its other keys to "
+        "`NAME-data`.",
+    )
 
-    def get_settings(self) -> dict[str, Any]:
-        """Returns the settings that the description specifies."""
-        return {key: getattr(self, key) for key in self.list_explicit_keys() if key != "name"}
+    @property
+    def is_erasure_coded(self) -> bool:
+        return bool(self.erasure_coding and self.erasure_coding.list_explicit_keys())
+
+    def split_settings(self) -> dict[str, dict[str, Any]]:
+        """Returns the described settings for each pool that this table stands for. A data pool comes first."""
+        keys = [key for key in self.list_explicit_keys() if key not in ("name", "erasure_coding")]
+        settings = {key: getattr(self, key) for key in keys}
+        if not self.is_erasure_coded:
+            return {self.name: settings}
+        metadata = {key: settings.pop(key) for key in METADATA_POOL_KEYS if key in settings}
+        settings |= {"k": self.erasure_coding.k, "m": self.erasure_coding.m}
+        if device_class := self.erasure_coding.device_class or self.device_class:
+            settings["device_class"] = device_class
+        data_pool, metadata_pool = name_erasure_pools(self.name)
+        return {data_pool: settings, metadata_pool: metadata}
 
 
 OSD_DEVICE_KEYS = ("db_dev", "wal_dev")
@@ -203,6 +258,40 @@ class CephFs(Table):
         return f"{self.name}_data", f"{self.name}_metadata"
 
 
+# The check of [ceph.config] knows which options exist, and which values each of them takes.
+_OPTION_NAME = Kind("Ceph option", "string", lambda name: name)
+_OPTION_VALUE = Kind("the option's value", "boolean or float or integer or string", lambda value: value)
+_OPTION_EXAMPLES = {
+    "global": "{ osd_deep_scrub_interval = 1209600 }",
+    "mon": "{ mon_osd_down_out_interval = 1800 }",
+    "mgr": "{ mon_target_pg_per_osd = 200 }",
+    "osd": '{ osd_memory_target = "8GiB" }',
+    "mds": '{ mds_cache_memory_limit = "8GiB" }',
+}
+
+
+def _declare_section(section: str) -> Any:
+    names = ", ".join(f"`{name}`" for name, setting in SETTINGS.items() if setting.section == section)
+    return declare_toml_key(
+        MapOf(_OPTION_NAME, _OPTION_VALUE),
+        f"For all daemons: any option below, and {names}." if section == "global" else f"{names}.",
+        f"`ceph config set {section}`",
+        _OPTION_EXAMPLES[section],
+        default=None,
+        unmanaged=True,
+    )
+
+
+class CephConfig(Table):
+    """The sections of Ceph's configuration database."""
+
+    OPTIONS: ClassVar[dict[str, Key]] = {section: _declare_section(section) for section in SECTIONS}
+
+    def list_settings(self) -> list[tuple[str, str, Any]]:
+        """Returns the section, name and value of each described option."""
+        return [(section, *entry) for section in SECTIONS for entry in (getattr(self, section) or {}).items()]
+
+
 class Ceph(Table):
     """Ceph on the cluster's own nodes. The scripts set it up and extend it, but never remove anything."""
 
@@ -266,9 +355,18 @@ class Ceph(Table):
         default=(),
     )
     pool: tuple[CephPool, ...] = declare_table_array(
-        CephPool, "A replicated Ceph pool with its settings. Settings that you do not specify are left unchanged."
+        CephPool, "A Ceph pool with its settings. Settings that you do not specify are left unchanged."
     )
     fs: tuple[CephFs, ...] = declare_table_array(CephFs, "A CephFS file system. It needs `metadata_servers`.")
+    config: CephConfig = declare_table(
+        CephConfig,
+        "Options in Ceph's configuration database, by the daemons that they apply to. Only the options listed here are "
+        "accepted. They take effect without a restart.",
+    )
+
+    def split_pool_settings(self) -> dict[str, dict[str, Any]]:
+        """Returns the described settings of all [[ceph.pool]] tables, by the names of the pools in Ceph."""
+        return {name: settings for pool in self.pool for name, settings in pool.split_settings().items()}
 
     def get_new_pool_sizes(self) -> tuple[int, int]:
         """Returns `size` and `min_size` of a new pool that specifies neither."""

@@ -9,6 +9,7 @@ from pvegen.pve.storage import CEPH_MANAGER_POOL
 from pvegen.pve.versions import get_version_range
 from pvegen.script import Step
 from pvegen.tables.ceph.model import Ceph, Osd
+from pvegen.tables.ceph.settings import MCLOCK_OVERRIDE, normalize_setting
 from pvegen.tables.storage.model import Storage
 from pvegen.targets import Target
 
@@ -33,6 +34,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
     first = "quincy" if get_version_range(target)[0] >= (8, 0) else "nautilus"
     # Before Quincy, ceph-volume is part of the ceph-osd package.
     packages = "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph"
+    pools = _list_pool_settings(stated)
     return {
         "maker": maker,
         "precedes_maker": order.index(node.name) < order.index(maker),
@@ -48,7 +50,9 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "min_size": str(stated.min_size or ""),
         "pools": list(stated.pools) if node.name == maker else [],
         # Every Ceph node has these, because it may have to complete them.
-        "pool_settings": _list_pool_settings(stated),
+        "pool_settings": [pool for pool in pools if "k" not in pool],
+        "erasure_pools": [pool for pool in pools if "k" in pool],
+        "settings": _list_settings(stated) if node.name == maker else [],
         "file_systems": [fs.name for fs in stated.fs],
         "metadata_servers": list(stated.metadata_servers),
         "by_apt": target.release["package_manager"] == "dpkg",
@@ -97,16 +101,21 @@ def _format_pool_setting(key: str, value: Any) -> str:
 
 
 def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
-    """Return the arguments of the shell function `want_ceph_pool_settings` for each [[ceph.pool]]."""
+    """Return the arguments of `want_ceph_pool_settings` or `want_erasure_coded_pool` for the pools of [[ceph.pool]]."""
     applications = {name: "cephfs" for fs in ceph.fs for name in fs.list_pool_names()} | {CEPH_MANAGER_POOL: "mgr"}
-    return [
-        {
-            "name": pool.name,
-            "application": applications.get(pool.name, "rbd"),
-            "words": [_format_pool_setting(key, value) for key, value in pool.get_settings().items()],
-        }
-        for pool in ceph.pool
-    ]
+    pools = []
+    for name, settings in ceph.split_pool_settings().items():
+        pool: dict[str, Any] = {"name": name, "application": applications.get(name, "rbd")}
+        if "k" in settings:
+            pool |= {key: str(settings.pop(key, "-")) for key in ("k", "m", "device_class")}
+        pools.append(pool | {"words": [_format_pool_setting(key, value) for key, value in settings.items()]})
+    return pools
+
+
+def _list_settings(ceph: Ceph) -> list[list[str]]:
+    """Return the arguments of `want_ceph_setting`. The option that makes OSDs accept the recovery limits is first."""
+    settings = sorted(ceph.config.list_settings(), key=lambda setting: setting[1] != MCLOCK_OVERRIDE)
+    return [[section, name, normalize_setting(name, value) or ""] for section, name, value in settings]
 
 
 def find_file_system(ceph: Ceph, storage: Storage) -> str:

@@ -11,6 +11,12 @@ print_ceph() {
     read_ceph_conf | awk 'NF > 1 { print "ceph option", $2 ($2 ~ /^osd_pool_default_(min_)?size$/ ? "=" $3 + 0 : "") }' | sort -u
     if pools=$(list_osd_map); then
         print_ceph_pools "$pools"
+        # Passwords and keys have other names and forms than these tuning options.
+        list_ceph_settings | awk '$2 ~ /^[A-Za-z0-9_\/]+$/ {
+            is_harmless = $2 ~ /^(osd|mon|mds|bluestore|target)_[a-z_]+$/ && $3 ~ /^([0-9.]+|true|false)$/
+            if ($2 ~ /^(osd_mclock_profile|bluestore_compression_(mode|algorithm))$/) is_harmless = 1
+            print "ceph setting", $1, $2 (is_harmless && NF == 3 ? " " $3 : "")
+        }'
         # Several nodes may see an OSD's disk, so the last one that ran it is named.
         { printf '%s\n' "$volumes" && list_ceph_daemons; } | awk '
             $2 == "volume" && $3 == "block" { is_here[$4] }
@@ -45,21 +51,21 @@ print_ceph_disks() {
     done | sort -u
 }
 
-# print_ceph_pools OSD-MAP: prints the pools that guests use, the settings of all replicated pools, the steps of the
-# CRUSH rules, each file system with its pools, and the names of the pools' and of Ceph's other options.
+# print_ceph_pools OSD-MAP: prints the pools that guests use, the settings of all pools, the steps of the CRUSH
+# rules, each file system with its pools, and the names of the pools' other options.
 print_ceph_pools() {
     printf '%s\n' "$1" | awk '
         $1 != "pool" { next }
-        $3 == "erasure" { print "ceph erasure-pool", $10; next }
+        $3 == "erasure" { print "ceph erasure-pool", $10 }
         {
-            if ($8 ~ /rbd/) print "ceph pool", $10
+            if ($3 == "replicated" && $8 ~ /rbd/) print "ceph pool", $10
             print "ceph pool-settings", $10, $4, $5, $7, $6
             options = ($7 == "on" ? "" : ",pg_num") ($9 == "-" ? "" : "," $9)
             if (gsub(/,/, " ", options)) print "ceph pool-options", $10 options
         }'
     list_pool_tuning | awk 'NF == 5 { print "ceph pool-tuning", $5, $1, $2, $3, $4 }'
     list_crush_rules | cut -d ' ' -f 1,2,5- | sed 's/^/ceph rule /'
-    ask_ceph config dump --format json-pretty | sed -n 's/^ *"name": "\([A-Za-z0-9_/]*\)".*/ceph option \1/p' | sort -u
+    list_erasure_coding | awk '$1 == "pool" && NF == 6 { print "ceph erasure-coding", $6, $2, $3, $4, $5 }'
     list_file_system_pools | awk '
         $2 == "metadata" { printf "%sceph fs %s", (NR > 1 ? "\n" : ""), $1 }
         { printf " %s", $3 }

@@ -14,6 +14,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 STEP = "ceph"
 DATA_RISKS = ("ceph_minimum", "ceph_moves", "ceph_copies")
 """The risks of pool changes that affect stored data. A change runbook repeats them."""
+_PROFILE_KEYS = ("k", "m", "device_class")
 
 
 def assess(edit: Edit) -> list[ChangedStep]:
@@ -22,6 +23,9 @@ def assess(edit: Edit) -> list[ChangedStep]:
         nodes = [node for node in edit.new.scripts if node in edit.old.scripts]
     else:
         nodes = [edit.old.description.node[int(edit.path[1])].name]
+    if edit.path[:2] == ("ceph", "config"):
+        only_deletes = (edit.now or {}).items() <= (edit.was or {}).items()
+        return edit.set_risk("left" if only_deletes else "shared")
     name = _find_table_name(edit.path, edit.now, edit.old.description.ceph)
     return [step for step in edit.steps if step.step != STEP] + _list_ceph_steps(edit, edit.path, name, nodes)
 
@@ -36,30 +40,26 @@ def _list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> lis
 
     It compares the complete old and new scripts, because one Ceph setting on its own may produce no step.
     """
-    return [
-        ChangedStep(node, STEP, risk)
-        for node in nodes
-        for risk in _list_risks(path, name, edit.old.scripts.get(node), edit.new.scripts[node])
-    ]
+    return [ChangedStep(node, STEP, risk) for node in nodes for risk in _list_risks(edit, path, name, node)]
 
 
-def _list_risks(path: Path, name: str, old: Script | None, new: Script) -> Iterator[str]:
+def _list_risks(edit: Edit, path: Path, name: str, node: str) -> Iterator[str]:
     """Yields the risks that changing a Ceph setting has for one node, by comparing its old and new script steps.
 
     `name` is the pool or file system that `path` belongs to, if any.
     """
-    was, now = _get_ceph_step_values(old), _get_ceph_step_values(new)
+    was, now = _get_ceph_step_values(edit.old.scripts.get(node)), _get_ceph_step_values(edit.new.scripts[node])
     key = str(path[-1])
     if name and now:
         # The other nodes change no pool that has data.
-        may_apply = new.node == now["maker"]
-        risks = _list_pool_risks(path, name, was, now) if path[1] == "pool" else _list_fs_risks(name, now)
+        may_apply = node == now["maker"]
+        risks = _list_pool_risks(edit, name) if path[1] == "pool" else _list_fs_risks(name, now)
         yield from dict.fromkeys(risk if may_apply or risk == "left" else "harmless" for risk in risks)
     elif key in ("network", "cluster_network"):
         if now.get(key) and now[key] != was.get(key):
             if was:
                 yield "ceph_network"
-            elif new.node == now["maker"]:
+            elif node == now["maker"]:
                 yield "shared"
         elif was.get(key) and not now.get(key):
             yield "left"
@@ -107,35 +107,39 @@ def _list_fs_risks(name: str, now: Mapping[str, Any]) -> Iterator[str]:
     yield "shared" if name in now["file_systems"] else "left"
 
 
-def _list_pool_risks(path: Path, name: str, was: Mapping[str, Any], now: Mapping[str, Any]) -> Iterator[str]:
+def _list_pool_risks(edit: Edit, name: str) -> Iterator[str]:
     """Yields the risks of an added or removed [[ceph.pool]], or of one of its keys.
 
     A pool that was not described may exist already, so its settings are compared with those of a new pool.
     """
-    before, after = _get_pool_settings(was, name), _get_pool_settings(now, name)
-    if after is None:
+    old, new = edit.old.description.ceph, edit.new.description.ceph
+    pools = next((pool.split_settings() for pool in new.pool if pool.name == name), {})
+    if not pools:
         yield "left"
-        return
-    if before is None:
-        yield "shared"
-    for key in after if before is None else [str(path[-1])]:
-        old, new = (before or {}).get(key), after.get(key)
-        if new is None:
-            yield "left"
-        elif key == "size":
-            yield "ceph_copies" if int(new) < int(old or CEPH_COPIES) else "ceph_moves"
-        elif key == "min_size":
-            yield "ceph_copies" if int(new) < int(old or CEPH_MIN_COPIES) else "ceph_minimum"
+    for pool, after in pools.items():
+        before = old.split_pool_settings().get(pool)
+        if before is None:
+            yield "shared"
+            changed = [key for key in after if "k" not in after or key not in _PROFILE_KEYS]
         else:
-            yield "ceph_moves" if key != "pg_autoscale_mode" or new == "on" else "shared"
+            edited = str(edit.path[-1])
+            changed = [edited] if before.get(edited) != after.get(edited) else []
+        for key in changed:
+            yield _get_setting_risk(key, (before or {}).get(key), after)
 
 
-def _get_pool_settings(values: Mapping[str, Any], name: str) -> dict[str, str] | None:
-    """Returns the described settings of a [[ceph.pool]], or None if the step has no such pool."""
-    for pool in values.get("pool_settings", ()):
-        if pool["name"] == name:
-            return dict(word.split("=") for word in pool["words"])
-    return None
+def _get_setting_risk(key: str, old: Any, settings: Mapping[str, Any]) -> str:
+    """Returns the risk of changing a pool's key from `old` to its value in `settings`."""
+    new = settings.get(key)
+    if new is None:
+        return "left"
+    if "k" in settings and key in _PROFILE_KEYS:
+        return "ceph_manual"
+    if key == "size":
+        return "ceph_copies" if new < (old or CEPH_COPIES) else "ceph_moves"
+    if key == "min_size":
+        return "ceph_copies" if new < (old or CEPH_MIN_COPIES) else "ceph_minimum"
+    return "ceph_moves" if key != "pg_autoscale_mode" or new == "on" else "shared"
 
 
 def _list_risks_of_list(key: str, was: Mapping[str, Any], now: Mapping[str, Any]) -> Iterator[str]:

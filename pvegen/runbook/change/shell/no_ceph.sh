@@ -1,10 +1,12 @@
 # For the commands that change Ceph: a node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
 
-# list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", and of the OSD map.
+# list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", of the
+# erasure-coded pools after "erasure", and of the OSD map.
 list_ceph_layout() {
     list_osd_tree '' | sed 's/^/tree /'
     list_crush_rules | sed 's/^/rule /'
+    list_erasure_coding | sed -n 's/^pool /erasure /p'
     list_osd_map
 }
 
@@ -15,8 +17,8 @@ count_other_osd_hosts() {
         END { print count + 0 }'
 }
 
-# list_pools_over NODE size|min_size: prints the pools that put each copy on another host, and need more hosts than are
-# left without the node. For a pool with a device class, only the OSDs of that class count.
+# list_pools_over NODE size|min_size: prints the pools whose rule selects hosts, and that need more hosts than are left
+# without the node. For a pool with a device class, only the OSDs of that class count.
 list_pools_over() {
     printf '%s\n' "$ceph_layout" | awk -v node="$1" -v key="$2" '
         $1 == "tree" && $3 == node { is_on_node[$4]; is_on_node[""] }
@@ -27,13 +29,20 @@ list_pools_over() {
         $1 == "rule" {
             for (i = 6; i <= NF; i++) {
                 if (split($i, part, "~") > 1) class_of[$2] = part[2]
-                if ($i == "host") by_host[$2]
+                # A further step, such as "choose_indep 2 osd", puts several chunks on each host.
+                if ($i == "host") per_host[$2] = $(i + 1) ~ /^choose/ && $(i + 2) > 1 ? $(i + 2) : 1
             }
         }
-        $1 == "pool" && $6 in by_host {
+        $1 == "erasure" { data_chunks[substr($0, length($1 $2 $3 $4 $5) + 6)] = $2 }
+        $1 == "pool" && $6 in per_host {
             class = class_of[$6]
-            if (!(class in is_on_node) || (key == "size" ? $4 : $5) <= hosts[class] + 0) next
-            pools = pools " " substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
+            places = hosts[class] * per_host[$6]
+            if (!(class in is_on_node) || (key == "size" ? $4 : $5) <= places) next
+            name = substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
+            pools = pools " " name
+            spare_chunks = $3 == "erasure" ? places - data_chunks[name] : 1
+            if (spare_chunks < 0) pools = pools " (erasure-coded: its data would be lost)"
+            if (spare_chunks == 0) pools = pools " (erasure-coded: no redundancy would be left)"
             if (class != "") pools = pools " (class " class ", on " hosts[class] + 0 " other hosts)"
         }
         END { print substr(pools, 2) }'
