@@ -17,7 +17,7 @@ from pvegen.document.source import Path
 from pvegen.pve.datacenter import NAMED_JOBS_SINCE
 from pvegen.pve.deleted_keys import is_unset_if_deleted, load_deleted_keys
 from pvegen.pve.removal import load_removal_kinds
-from pvegen.pve.storage import get_content_types
+from pvegen.pve.storage import PORTS, get_content_types
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.dropped_object import DroppedObject, Fate
 from pvegen.targets import get_builtin_targets
@@ -105,6 +105,8 @@ def _describe_kept_key(old: Description, path: Path) -> DroppedObject:
     value = load_deleted_keys()["undone_by"].get(f"{table_name}.{key}")
     if (table_name, key) == ("storage", "content"):
         value = list(get_content_types(type(table)(id=table.id, type=table.type)))
+    if (table_name, key) == ("storage", "port"):
+        value = PORTS[table.type]
     name = name_path(path, old)
     found = DroppedObject(OPTION, name, name, "keeps-value", ())
     if value is None and table_name != "datacenter" and table_name not in load_removal_kinds():

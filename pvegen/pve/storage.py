@@ -40,6 +40,7 @@ class StorageType(NamedTuple):
 
 _FILES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
 _DISKS = ("images", "rootdir")
+_ZFS_SERVER = ("portal", "target", "pool", "blocksize", "iscsiprovider")
 
 _TYPES: dict[str, StorageType] = {
     "dir": StorageType(
@@ -85,6 +86,16 @@ _TYPES: dict[str, StorageType] = {
         ("images", "none"),
         ("iscsiadm", {"dpkg": "open-iscsi", "rpm": "open-iscsi"}),
     ),
+    "iscsidirect": StorageType(
+        "4.0",
+        ("portal", "target"),
+        ("portal", "target"),
+        {},
+        ("images",),
+        ("images", "none"),
+        ("iscsi-ls", {"dpkg": "libiscsi-bin", "rpm": "libiscsi-utils"}),
+    ),
+    "zfs": StorageType("4.0", _ZFS_SERVER, _ZFS_SERVER, {"sparse": "4.0"}, ("images",), ("images",)),
     "rbd": StorageType(
         "4.0",
         ("pool",),
@@ -115,6 +126,16 @@ _TYPES: dict[str, StorageType] = {
         ("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}),
         "username",
     ),
+    "esxi": StorageType(
+        "8.2",
+        ("server", "username"),
+        (),
+        {"port": "8.2", "shared": "8.2"},
+        ("import",),
+        ("import",),
+        ("/usr/libexec/pve-esxi-import-tools/esxi-folder-fuse", dict.fromkeys(("dpkg", "rpm"), "pve-esxi-import-tools")),
+        "username",
+    ),
 }
 TYPES = {
     name: kind._replace(
@@ -123,7 +144,10 @@ TYPES = {
     for name, kind in _TYPES.items()
 }
 
-# Content types that were added later, with the version that introduced each.
+# The default ports of the types that have one server.
+PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "iscsidirect": 3260, "zfs": 3260, "pbs": 8007, "esxi": 443}
+
+# Content types that were added later, with the version that introduced each. The type esxi has always had "import".
 CONTENT = {"snippets": "5.4", "import": "8.3"}
 
 # Values of smbversion that are newer than the option.
@@ -175,12 +199,18 @@ def get_content_types(storage: Any) -> tuple[str, ...]:
     return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
 
 
+def get_content_min_version(storage: Any, content: str) -> str:
+    """Return the first Proxmox VE version in which a storage can have a content type."""
+    kind = TYPES[storage.type]
+    return kind.since if content in kind.content else CONTENT.get(content, kind.since)
+
+
 def get_storage_setting_min_version(storage: Any, name: str) -> str:
     """Return the first Proxmox VE version that supports a storage's setting with its given value."""
     kind, value = TYPES[storage.type], getattr(storage, name)
     versions = [kind.takes.get(name, kind.since)]
     if name == "content":
-        versions += [CONTENT[word] for word in value if word in CONTENT]
+        versions += [get_content_min_version(storage, word) for word in value]
     elif name == "smbversion":
         versions.append(SMB_VERSIONS.get(value, "4.0"))
     elif name == "is_mountpoint" and isinstance(value, str):

@@ -35,7 +35,7 @@ give_storage_secret() {
         password=$(printf '[client.%s]\n\tkey = ' "${ceph_user:-admin}")$password
     # Proxmox VE decodes UTF-8, and writes each Latin-1 character as one byte (file_set_contents in PVE::Tools). So each
     # byte is passed as such a character. Version 9 fixes this for backup servers.
-    elif [ "$1" = cifs ] || { [ "$1" = pbs ] && package_older pve-manager 9; }; then
+    elif is_word "$1" 'cifs esxi' || { [ "$1" = pbs ] && package_older pve-manager 9; }; then
         # shellcheck disable=SC2016 # for perl
         password=$(with_password perl -p -e 'utf8::encode($_)')
     fi

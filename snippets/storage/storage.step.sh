@@ -59,6 +59,9 @@ step_storage() {
     described=$described{{ pool_storages }}
 {% endif %}
     tell_others storage
+{% for server in zfs_servers | default([]) %}
+    expect_zfs_server_key {{ server }}
+{% endfor %}
 {% if here %}
     expect_storages {{ here }}
 {% endif %}

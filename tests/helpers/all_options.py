@@ -14,6 +14,10 @@ STORAGES = {
     "nfs": 'server = "127.0.0.1"\nexport = "/srv"',
     "cifs": 'server = "127.0.0.1"\nshare = "pve"',
     "iscsi": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:disks"',
+    "iscsidirect": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:disks"',
+    "zfs": 'portal = "127.0.0.1"\ntarget = "iqn.2004-05.org.example:zfs"\npool = "tank"\nblocksize = "16k"\n'
+    'iscsiprovider = "LIO"',
+    "esxi": 'server = "127.0.0.1"\nusername = "root"',
 }
 REALMS = {
     "pve": "",

@@ -20,7 +20,7 @@ KEYS = {
     for header, table, _ in list_tables()
 }
 UNSUPPORTED_TYPES = {
-    "storage": {"esxi", "iscsidirect", "zfs"}, "sdn.zone": {"faucet"}, "sdn.controller": {"faucet"}, "sdn.ipam": {"pve"},
+    "sdn.zone": {"faucet"}, "sdn.controller": {"faucet"}, "sdn.ipam": {"pve"},
 }  # fmt: skip
 
 

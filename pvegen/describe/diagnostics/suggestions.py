@@ -82,12 +82,8 @@ _CHOICES = {
     "0": "balance-rr", "1": "active-backup", "2": "balance-xor", "3": "broadcast", "4": "802.3ad", "5": "balance-tlb",
     "6": "balance-alb", "lacp": "802.3ad",
     "directory": "dir", "folder": "dir", "lvm-thin": "lvmthin", "lvm_thin": "lvmthin", "samba": "cifs", "smb": "cifs",
-    "zfs": "zfspool",
     "true": "yes", "without-password": "prohibit-password",
 }  # fmt: skip
-
-# The options that the type "zfs" has and "zfspool" lacks (options in PVE::Storage::ZFSPlugin).
-_ISCSI_OPTIONS = frozenset({"portal", "target", "iscsiprovider"})
 
 # Why a table of objects cannot be exclusive. The texts are in the catalogue's [words].
 _NOT_EXCLUSIVE = {
@@ -97,14 +93,11 @@ _NOT_EXCLUSIVE = {
 
 
 def diagnose_invalid_choice(
-    path: Path, value: str, words: Sequence[str], data: dict[str, Any]
+    path: Path, value: str, words: Sequence[str]
 ) -> tuple[str, dict[str, Any]]:
-    """Return the error's name and message values for a value that is not among a key's choices.
-
-    `data` is the entire description.
-    """
-    if advice := _find_advice_for_unsupported_choice(path, value.lower(), data):
-        return "unsupported_choice", {"advice": GlossaryTerm(advice)}
+    """Return the error's name and message values for a value that is not among a key's choices."""
+    if path == ("ssh", "root_login") and parse_bool(value.lower()) is False:
+        return "unsupported_choice", {"advice": GlossaryTerm("no_root_login")}
     if right := suggest_choice(value, words):
         return "synonym_of_choice", {"right": right}
     if path[:2] == ("exclusive", "tables"):
@@ -116,18 +109,6 @@ def diagnose_invalid_choice(
                 "words": words,
             }
     return "invalid_choice", {"words": words}
-
-
-def _find_advice_for_unsupported_choice(path: Path, value: str, data: dict[str, Any]) -> str:
-    """Return the name of the advice for a value that is valid elsewhere, and that no choice has the meaning of."""
-    if path == ("ssh", "root_login") and parse_bool(value) is False:
-        return "no_root_login"
-    if path[::2] == ("storage", "type") and value == "zfs":
-        stated = data.get("storage")
-        table = stated[path[1]] if isinstance(stated, list) and isinstance(path[1], int) else stated
-        if isinstance(table, dict) and not _ISCSI_OPTIONS.isdisjoint(table):
-            return "no_zfs_over_iscsi"
-    return ""
 
 
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:

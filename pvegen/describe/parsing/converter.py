@@ -437,7 +437,7 @@ class _Converter:
 
     def _report_invalid_choice(self, path: Path, value: str, words: Sequence[str]) -> None:
         """Report a value that is not among a key's choices, with a suggestion if it is a known synonym."""
-        error_name, facts = suggestions.diagnose_invalid_choice(path, value, words, self._data)
+        error_name, facts = suggestions.diagnose_invalid_choice(path, value, words)
         self._reject_value(error_name, path, value=value, **facts)
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:

@@ -23,12 +23,20 @@ def check_storages(context: CheckContext) -> None:
         here: Path = ("storage", number)
         if not context.is_valid((*here, "type")):
             continue
+        if _is_meant_as_zfspool(storage):
+            context.report("synonym_of_choice", (*here, "type"), value="zfs", key="type", right="zfspool")
+            continue
         _check_storage_keys(context, here, storage)
         _check_version_supports_storage(context, here, storage)
         _check_content_types(context, here, storage)
         _check_mount_point(context, here, storage)
         if context.is_valid(here, *((*here, name) for name in known.PLACE)):
             _check_storage_location_unique(context, here, storage, places)
+
+
+def _is_meant_as_zfspool(storage: Storage) -> bool:
+    """Return whether a storage of the type zfs, which is ZFS over iSCSI, says nothing about a server."""
+    return storage.type == "zfs" and not (storage.portal or storage.target or storage.iscsiprovider)
 
 
 def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:
@@ -56,6 +64,8 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
     needs = list(kind.needs)
     if storage.type == "rbd" and context.target_lacks_feature(known.OWN_CEPH_SINCE):
         needs.append("monhost")
+    if storage.type == "zfs" and storage.iscsiprovider == "LIO":
+        needs.append("lio_tpg")
     missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
     if missing:
         context.report("missing_storage_keys", here, "key", type=storage.type, keys=missing)
@@ -91,10 +101,10 @@ def _check_content_types(context: CheckContext, here: Path, storage: Storage) ->
     kind = known.TYPES[storage.type]
     for number, content in enumerate(storage.content):
         path = (*here, "content", number)
-        since = known.CONTENT.get(content, "")
+        since = known.get_content_min_version(storage, content)
         if content not in kind.can:
             context.report("content_type_not_for_storage", path, value=content, type=storage.type, can=kind.can)
-        elif since and context.target_lacks_feature(since):
+        elif since != kind.since and context.target_lacks_feature(since):
             context.report("target_lacks_option", path, key=content, since=since)
         elif content == "none" and len(storage.content) > 1:
             context.report("content_none_with_other_content", path, value=content)
@@ -142,6 +152,8 @@ def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
     """
     if storage.id in known.OWN:
         yield known.OWN[storage.id]
+        return
+    if storage.type == "esxi":  # it is only read
         return
     if storage.type in ("dir", "btrfs"):
         yield "dir", storage.path

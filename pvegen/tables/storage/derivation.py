@@ -5,15 +5,14 @@ from __future__ import annotations
 import re
 
 from pvegen.describe.model.kinds_cluster import split_host_and_port
+from pvegen.pve.storage import PORTS
 from pvegen.tables.storage.model import Storage
-
-_PORTS = {"nfs": 2049, "cifs": 445, "iscsi": 3260, "pbs": 8007}
 
 
 def get_storage_server(storage: Storage) -> tuple[str, int] | None:
     """Return the host and port of a storage's server, or None if it has no single server."""
-    if storage.type not in _PORTS:
+    if storage.type not in PORTS:
         return None
     port_option = re.search(r"(?:^|,)port=(\d+)", storage.options or "") if storage.type == "nfs" else None
-    default_port = storage.port or int(port_option[1] if port_option else _PORTS[storage.type])
+    default_port = storage.port or int(port_option[1] if port_option else PORTS[storage.type])
     return split_host_and_port(storage.portal, default_port) if storage.portal else (str(storage.server), default_port)

@@ -24,8 +24,7 @@ class Storage(Table):
     type: str = declare_toml_key(
         kinds.make_enum_value_type(*known.TYPES),
         "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
-        "the others are network "
-        "storage.",
+        "the others are network storage. `zfs` is ZFS over iSCSI, and `esxi` offers VMware guests for import.",
         "`<type>: <id>`",
         '"nfs"',
     )
@@ -58,7 +57,7 @@ class Storage(Table):
     )
     shared: bool | None = declare_optional_key(
         kinds.BOOLEAN,
-        "`dir`, `btrfs`, `lvm`: whether every node sees the same data there (a cluster file system, "
+        "`dir`, `btrfs`, `lvm`, `esxi`: whether every node sees the same data there (a cluster file system, "
         "a SAN disk). Do not set it "
         "for local disks: migrating a guest would then copy nothing.",
         "true",
@@ -79,14 +78,14 @@ class Storage(Table):
     )
     pool: str | None = declare_optional_key(
         own.WORD,
-        "`zfspool`: the pool or file system; `rbd`: Ceph's pool.",
+        "`zfspool`, `zfs`: the pool or file system; `rbd`: Ceph's pool.",
         '"rpool/data"',
         unmanaged=False,
     )
-    sparse: bool | None = declare_optional_key(kinds.BOOLEAN, "`zfspool`: whether disks are thin-provisioned.", "true")
-    blocksize: str | None = declare_optional_key(own.WORD, "`zfspool`: block size of disks.", '"16k"')
+    sparse: bool | None = declare_optional_key(kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", "true")
+    blocksize: str | None = declare_optional_key(own.WORD, "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.", '"16k"')
     server: str | None = declare_optional_key(
-        kinds.SERVER, "`nfs`, `cifs`, `pbs`: the server.", '"10.0.0.9"', unmanaged=False
+        kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", '"10.0.0.9"', unmanaged=False
     )
     export: str | None = declare_optional_key(
         own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
@@ -98,18 +97,24 @@ class Storage(Table):
         "later.",
         '"vers=4.2"',
     )
-    portal: str | None = declare_optional_key(own.PORTAL, "`iscsi`: the server.", '"10.0.0.9"', unmanaged=False)
+    portal: str | None = declare_optional_key(own.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False)
     target: str | None = declare_optional_key(
-        own.WORD, "`iscsi`: the target's name.", '"iqn.2004-05.org.example:disks"', unmanaged=False
+        own.WORD, "`iscsi`, `iscsidirect`, `zfs`: the target's name.", '"iqn.2004-05.org.example:disks"', unmanaged=False
+    )
+    iscsiprovider: str | None = declare_optional_key(
+        kinds.make_enum_value_type("LIO", "comstar", "istgt", "iet"),
+        "`zfs`: the iSCSI software on the server. `LIO` needs `lio_tpg`.",
+        '"comstar"',
+        unmanaged=False,
     )
     datastore: str | None = declare_optional_key(
         own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
     )
     port: int | None = declare_optional_key(
         kinds.make_integer_value_type(1, 65535),
-        "`pbs`: the server's port.",
+        "`pbs`, `esxi`: the server's port.",
         "8007",
-        derived="a new storage uses 8007",
+        derived="a new storage uses 8007, or 443 for `esxi`",
     )
     fingerprint: str | None = declare_optional_key(
         kinds.FINGERPRINT,
@@ -118,7 +123,7 @@ class Storage(Table):
     )
     username: str | None = declare_optional_key(
         own.WORD,
-        "`cifs`, `pbs`, `rbd`, `cephfs`: the account on the server. For `pbs`, include the realm and, for an API "
+        "`cifs`, `pbs`, `rbd`, `cephfs`, `esxi`: the account on the server. For `pbs`, include the realm and, for an API "
         "token, the token name. The password is not part of the description.",
         '"pve@pbs"',
     )

@@ -38,6 +38,7 @@ def _plan_storages(view: View, target: Target, node: NodeView) -> dict[str, Any]
     maker, ceph_maker = view.nodes[0].name, find_ceph_maker(view)
     # Proxmox VE copies Ceph's admin key for a new storage, and that key comes with the first monitor.
     later = [one.id for one in storages if ceph_maker != maker and is_on_own_ceph(one)]
+    zfs_servers = sorted({str(one.portal) for one in here if one.type == "zfs"})
     return {
         "maker": maker,
         **({"ceph_maker": ceph_maker, "ceph_storages": later} if later else {}),
@@ -53,6 +54,7 @@ def _plan_storages(view: View, target: Target, node: NodeView) -> dict[str, Any]
             for storage in storages
         ],
         "here": [storage.id for storage in here],
+        **({"zfs_servers": zfs_servers} if zfs_servers else {}),
     }
 
 

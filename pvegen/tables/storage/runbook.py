@@ -9,6 +9,8 @@ from pvegen.tables.storage.derivation import get_storage_server
 
 def _list_ports(view: View) -> list[Port]:
     servers = dict.fromkeys(filter(None, map(get_storage_server, view.description.storage)))
+    # Proxmox VE manages the volumes of ZFS over iSCSI through SSH.
+    servers |= dict.fromkeys((str(one.portal), 22) for one in view.description.storage if one.type == "zfs")
     return [Port("out", "storage", f"tcp {port}", host) for host, port in servers]
 
 
