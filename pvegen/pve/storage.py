@@ -7,6 +7,7 @@ pve-storage. Version numbers are those of Proxmox VE.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -36,6 +37,13 @@ class StorageType(NamedTuple):
     tool: tuple[str, dict[str, str]] | None = None
     secret: str = ""
     gone: str = ""
+
+
+class DownloadKind(NamedTuple):
+    """The content type of a downloaded file, and the first version that can download it."""
+
+    content: str
+    since: str
 
 
 _FILES = ("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import")
@@ -133,15 +141,33 @@ _TYPES: dict[str, StorageType] = {
         {"port": "8.2", "shared": "8.2"},
         ("import",),
         ("import",),
-        ("/usr/libexec/pve-esxi-import-tools/esxi-folder-fuse", dict.fromkeys(("dpkg", "rpm"), "pve-esxi-import-tools")),
+        (
+            "/usr/libexec/pve-esxi-import-tools/esxi-folder-fuse",
+            dict.fromkeys(("dpkg", "rpm"), "pve-esxi-import-tools"),
+        ),
         "username",
     ),
 }
+DOWNLOADS_SINCE = "7.0"
 TYPES = {
     name: kind._replace(
-        takes=kind.takes | list_keys_of_type("storage", name), fixed=(*kind.fixed, *list_fixed_keys("storage", name))
+        takes=kind.takes
+        | list_keys_of_type("storage", name)
+        | ({"download": DOWNLOADS_SINCE} if "iso" in kind.can else {}),
+        fixed=(*kind.fixed, *list_fixed_keys("storage", name)),
     )
     for name, kind in _TYPES.items()
+}
+
+# The types that each node mounts from the same server.
+MOUNTED_TYPES = ("nfs", "cifs", "cephfs")
+
+# The files that can be downloaded, by their extension (download_url in PVE::API2::Storage::Status).
+DOWNLOADS = {
+    **dict.fromkeys((".iso", ".img"), DownloadKind("iso", DOWNLOADS_SINCE)),
+    **dict.fromkeys((".tar.gz", ".tar.xz", ".tar.zst"), DownloadKind("vztmpl", DOWNLOADS_SINCE)),
+    ".ova": DownloadKind("import", "8.3"),
+    **dict.fromkeys((".qcow2", ".raw", ".vmdk"), DownloadKind("import", "8.4")),
 }
 
 # The default ports of the types that have one server.
@@ -199,6 +225,13 @@ def get_content_types(storage: Any) -> tuple[str, ...]:
     return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
 
 
+def find_download_kind(name: str) -> DownloadKind | None:
+    """Return the kind of a file, or None if Proxmox VE would reject or change its name (normalize_content_filename)."""
+    if not re.fullmatch("[A-Za-z0-9_][A-Za-z0-9_.-]{0,199}", name):
+        return None
+    return next((kind for extension, kind in DOWNLOADS.items() if name.endswith(extension)), None)
+
+
 def get_content_min_version(storage: Any, content: str) -> str:
     """Return the first Proxmox VE version in which a storage can have a content type."""
     kind = TYPES[storage.type]
@@ -211,6 +244,9 @@ def get_storage_setting_min_version(storage: Any, name: str) -> str:
     versions = [kind.takes.get(name, kind.since)]
     if name == "content":
         versions += [get_content_min_version(storage, word) for word in value]
+    elif name == "download":
+        found = (find_download_kind(one.identify()) for one in value)
+        versions += [one.since for one in found if one]
     elif name == "smbversion":
         versions.append(SMB_VERSIONS.get(value, "4.0"))
     elif name == "is_mountpoint" and isinstance(value, str):

@@ -32,6 +32,9 @@ step_{{ function | sh }}() {
 {% if function == "apt_files" %}
     remember_restored_apt_files
 {% endif %}
+{% if proxy is defined %}
+    described_proxy={{ proxy | string }}
+{% endif %}
 {% for file in files %}
 {% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
     on_change {{ file.on_change }}
@@ -42,6 +45,10 @@ step_{{ function | sh }}() {
     want_host_directory {{ [file.path] + file.attributes }}
 {% elif file.kind == "secret" -%}
     want_secret_file {{ [file.path] + file.attributes }}
+{% elif file.kind == "download" -%}
+    want_downloaded_file {{ file.path }} \
+        {{ file.url }} \
+        {{ [file.sha256] + file.attributes }}
 {% elif file.kind == "link" -%}
     want_host_link {{ file.path }} {{ file.target }}
 {% if function == "apt_files" %}

@@ -6,29 +6,35 @@
 # want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
 want_host_file() {
     set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
-    provide file "$1"
-    if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
-        want_path_record "$1" "$2"
-        # A manual edit has since been added to the description.
-        if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
-        record_follow_up "$1"
-        return 0
-    fi
-    if report_user_file "$1" "$3"; then return 0; fi
-    require_twice need_host_file "$1" "$5"
-    provide change "$1"
+    is_host_file_to_write "$@" || return 0
     if [ "$phase" = need ]; then
-        if [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
         remember_candidate "$1" "$2"
         return 0
     fi
-    if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
     read_short_content "$2"
     host_diff=$(print_attribute_diff "$1" "$4" "$5" && print_content_diff "$1" "$2" "$3")
     path_differs "$1" "$host_how" "$host_diff" write_host_file "$@"
     if [ "$call" = check ] && is_text_content "$2"; then
         provide_content "$1" "${short_content:-$("$2")$line_break}"
     fi
+}
+
+# is_host_file_to_write PATH FUNCTION SHA-256 MODE OWNER: returns whether the file has to be written. If so, it tests
+# the requirements and sets $host_how. Otherwise it reports the file.
+is_host_file_to_write() {
+    provide file "$1"
+    if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
+        want_path_record "$1" "$2"
+        # A manual edit has since been added to the description.
+        if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
+        record_follow_up "$1"
+        return 1
+    fi
+    if report_user_file "$1" "$3"; then return 1; fi
+    require_twice need_host_file "$1" "$5"
+    provide change "$1"
+    if [ "$phase" = need ] && [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
+    if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
 }
 
 # want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.

@@ -33,7 +33,8 @@ SOURCES = {
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
                 copies/copy.storage.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
-                firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh""",
+                firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh
+                storage/storage-downloads.sh""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
                 acme/acme-domains.sh acme/acme.sh objects/cluster.sh guests/references.sh
                 objects/objects.present-values.sh collections/prerequisites.sh
@@ -44,6 +45,7 @@ SOURCES = {
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
+            "reads the proxy from that file": "files/host-downloads.change.sh",
             PRINTS: f"{CHANGE}/clean.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",

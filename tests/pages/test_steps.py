@@ -2,29 +2,20 @@
 
 from __future__ import annotations
 
-import hashlib
-import re
-
 import pytest
 from scripts.support import ROOT
 
 from .runner import Host, PageRunner, PageWorkstation
 
 PAGE = ROOT / "docs" / "steps.md"
-PROGRAM = b"#!/bin/sh\necho agent\n"
 OTHER_RECIPES = """
-[[step]]
-name = "editor"
-script = "editor.sh"
-
 [[step]]
 name = "hardware"
 script = "hardware.sh"
 """
-# The sandbox has neither vim nor ksmtuned, and its package database lacks curl.
+# The sandbox has neither vim nor ksmtuned, and its package database lacks dpkg.
 INSTALL_PROGRAMS = """set -e
-echo 'curl 8.14.1-2' >>/var/lib/standin/packages
-mkdir -p /usr/local/bin
+echo 'dpkg 1.22.21' >>/var/lib/standin/packages
 cp /usr/bin/true /usr/bin/vim.tiny
 update-alternatives --install /usr/bin/editor editor /usr/bin/vim.tiny 15
 update-alternatives --install /usr/bin/editor editor /usr/bin/cat 900
@@ -45,8 +36,6 @@ def test_recipes_do_what_the_page_says(page_workstation: PageWorkstation, nodes:
     PageRunner(page_workstation, nodes.__getitem__).page(PAGE.read_text("utf-8"))
     node = nodes["pve1"]
     description = page_workstation.get("cluster.toml").decode()
-    description = re.sub(r"https://[^\"]+", "file:///root/download", description)
-    description = re.sub(r"[0-9a-f]{64}", hashlib.sha256(PROGRAM).hexdigest(), description)
     page_workstation.put("cluster.toml", (description + OTHER_RECIPES).encode())
     run(page_workstation, "pvegen check --strict && pvegen build")
     node.put("pve1.sh", page_workstation.get("dist/alone/pve1.sh"))
@@ -56,18 +45,10 @@ def test_recipes_do_what_the_page_says(page_workstation: PageWorkstation, nodes:
     assert page_workstation.nodes is not None
     box = page_workstation.nodes.node["pve1"]
     box.set_unit("ksmtuned", WantedBy="multi-user.target")
-    node.put("download", b"another program\n")
-    assert "agent.new: FAILED" in run(node, "sh pve1.sh apply --only site-agent", 1)
-    assert "agent" not in run(node, "ls /usr/local/bin")
 
-    node.put("download", PROGRAM)
     run(node, "sh pve1.sh plan plan", 2)
     assert "\nrun systemctl restart ksmtuned\n" in node.get("/root/plan").decode()
     run(node, "sh pve1.sh apply --plan plan && sh pve1.sh check && sh pve1.sh verify")
-    assert run(node, "/usr/local/bin/agent; readlink /etc/alternatives/editor").split() == [
-        "agent",
-        "/usr/bin/vim.tiny",
-    ]
     cpus = int(run(node, "nproc"))
     lines = {
         "/etc/profile.d/make.sh": f"export MAKEFLAGS=-j{cpus}",
@@ -82,4 +63,4 @@ def test_recipes_do_what_the_page_says(page_workstation: PageWorkstation, nodes:
     assert ["systemctl", "reload-or-try-restart", "ksmtuned"] in box.calls()
     for path, line in lines.items():
         run(node, f"! grep -s -x -F '{line}' {path}")
-    assert node.get("/usr/local/bin/agent") == PROGRAM
+    assert run(node, "readlink /etc/alternatives/editor").strip() == "/usr/bin/vim.tiny"

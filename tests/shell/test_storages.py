@@ -27,13 +27,18 @@ TYPES = {
     "rbd": 'pool = "guests"\nmonhost = ["10.0.0.21", "10.0.0.22"]',
     "cephfs": 'monhost = ["10.0.0.21"]',
     "pbs": 'server = "10.0.0.9"\ndatastore = "main"\nusername = "pve@pbs"',
+    "iscsidirect": 'portal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:disks"',
+    "zfs": 'portal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:zfs"\npool = "tank"\nblocksize = "16k"\niscsiprovider = "iet"',
+    "esxi": 'server = "10.0.0.9"\nusername = "root"',
 }
 """The required keys of each storage type."""
 UNSUPPORTED_TYPES = {
-    "alt-p8": {"btrfs", "cifs", "cephfs", "pbs"},
-    "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs"},
-    "alt-p9": {"btrfs"},
-    "pve-6": {"btrfs"},
+    "alt-p8": {"btrfs", "cifs", "cephfs", "pbs", "esxi"},
+    "alt-p8-pve5": {"btrfs", "cifs", "cephfs", "pbs", "esxi"},
+    "alt-p9": {"btrfs", "esxi"},
+    "alt-p10": {"esxi"},
+    "pve-7": {"esxi"},
+    "pve-6": {"btrfs", "esxi"},
 }
 """The storage types that each target does not support."""
 
@@ -45,6 +50,7 @@ UNSUPPORTED_TYPES = {
         ("nfs", 'options = "vers=4.2,port=2050"', ("10.0.0.9", 2050)),
         ("nfs", 'options = "mountport=2050"', ("10.0.0.9", 2049)),
         ("pbs", "port = 8008", ("10.0.0.9", 8008)),
+        ("esxi", "", ("10.0.0.9", 443)),
         ("dir", "", None),
     ],
 )

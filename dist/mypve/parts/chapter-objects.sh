@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects a38b8ea85cde5ec9fa75e15c51af21fbb9782885d0aa05c5f8e3158af5a1bbae
+# CHAPTER objects 60a857e5588b600b312d54bc3516cc1451dc01a96f0bb4fc127015cd5c5f7512
 
 # want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options. Each
 # WORD is one of:
@@ -256,7 +256,7 @@ note_applied_keys() {
 # --- The present values of an object, and which of them may be shown
 
 # Each line is "FILE OPTION,OPTION... [FORM]". Any other option, or a value of another form, may hold a credential.
-harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,content-dirs,create-base-path,create-subdirs,format,max-protected-backups,mountpoint,preallocation,saferemove-stepsize,saferemove_throughput,snapshot-as-volume-chain,tagged_only
+harmless_options="storage.cfg base,blocksize,content,data-pool,datastore,disable,domain,export,fingerprint,fs-name,fuse,is_mountpoint,iscsiprovider,krbd,maxfiles,mkdir,monhost,namespace,nocow,nodes,path,pool,port,prune-backups,saferemove,share,shared,smbversion,sparse,subdir,target,thinpool,vgname,bwlimit,comstar_hg,comstar_tg,content-dirs,create-base-path,create-subdirs,format,lio_tpg,max-protected-backups,mountpoint,nowritecache,preallocation,saferemove-stepsize,saferemove_throughput,skip-cert-verification,snapshot-as-volume-chain,tagged_only,zfs-base-path
 storage.cfg portal,server ^([][A-Za-z0-9._:-]+)\$
 storage.cfg username ^([^%<]+)\$
 storage.cfg options ^(([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+)(,([a-z][a-z0-9_]*|(acdirmax|acdirmin|acregmax|acregmin|actimeo|addr|backupgid|backupuid|bsize|cache|clientaddr|closetimeo|cred|credentials|cruid|dir_mode|dom|domain|echo_interval|file_mode|gid|handletimeout|iocharset|ip|local_lock|lookupcache|max_channels|max_connect|max_credits|minorversion|mounthost|mountport|mountproto|mountvers|namlen|nconnect|nfsvers|port|proto|rasize|retrans|retry|rsize|sec|timeo|uid|vers|workgroup|wsize|xprtsec)=[A-Za-z0-9._:/+-]+))*)\$

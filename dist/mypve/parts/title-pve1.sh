@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='854d9182a846d200dfce3f0a1f53bb40c8f559a6d1a49ee25889044b39b8d6ba'
+digest='248808257a793d98cde8567a3433109c8af88edcb4ffc028528aa385d9370023'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

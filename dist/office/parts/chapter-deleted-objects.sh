@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 4844d3ec9e74d79ec476e9f0cc2f82350a5cb26eaaf70c9259f0b8ec51775970
+# CHAPTER deleted-objects 5cafa0319bf3f5059cfc99c80462cb15ed7ec62b0b35855c673fde506a7861bf
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -64,7 +64,7 @@ kind pool pool/ user.cfg pool
 command pool pvesh delete /pools/{id}
 nested pool pvesh delete /pools --poolid {id}
 also pool the permissions on it
-kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,rbd,cephfs,pbs
+kind storage storage/ storage.cfg dir,btrfs,lvm,lvmthin,zfspool,nfs,cifs,iscsi,iscsidirect,zfs,rbd,cephfs,pbs,esxi
 command storage pvesm remove {id}
 also storage its password and keys, its pool memberships and the permissions on it
 built-in storage/ local

@@ -92,9 +92,7 @@ _NOT_EXCLUSIVE = {
 }
 
 
-def diagnose_invalid_choice(
-    path: Path, value: str, words: Sequence[str]
-) -> tuple[str, dict[str, Any]]:
+def diagnose_invalid_choice(path: Path, value: str, words: Sequence[str]) -> tuple[str, dict[str, Any]]:
     """Return the error's name and message values for a value that is not among a key's choices."""
     if path == ("ssh", "root_login") and parse_bool(value.lower()) is False:
         return "unsupported_choice", {"advice": GlossaryTerm("no_root_login")}

@@ -11,6 +11,7 @@ from pvegen.messages.diagnostic import LineReference
 from pvegen.pve import host_paths
 from pvegen.pve.units import NEEDED_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.files.model import File
+from pvegen.tables.files.time_sources import CHRONY_FILE
 
 _FOLLOW_UPS = ("run", "reload", "restart")
 _ATTRIBUTES = ("mode", "owner", "group")
@@ -18,6 +19,7 @@ _ATTRIBUTES = ("mode", "owner", "group")
 _KINDS = {
     "source": ("template", "validate", *_ATTRIBUTES, *_FOLLOW_UPS),
     "content": ("template", "validate", *_ATTRIBUTES, *_FOLLOW_UPS),
+    "url": ("sha256", "validate", *_ATTRIBUTES, *_FOLLOW_UPS),
     "secret": ("validate", *_ATTRIBUTES, *_FOLLOW_UPS),
     "directory": _ATTRIBUTES,
     "lines": ("template", "validate", *_FOLLOW_UPS),
@@ -39,6 +41,7 @@ def check_files(context: CheckContext) -> None:
         _check_kind(context, here, file)
         if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
             _check_login_file(context, here, file)
+            _check_download(context, here, file)
         _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("secret_accessible_to_all", (*here, "mode"), value=file.mode)
@@ -131,6 +134,21 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         context.report("login_file_writable_by_others", (*here, "owner"), program=program)
     if file.mode and int(file.mode, 8) & 0o022:
         context.report("login_file_writable_by_others", (*here, "mode"), program=program)
+
+
+def _check_download(context: CheckContext, here: Path, file: File) -> None:
+    """Check that a download has a checksum, and that no guard needs its content before `apply`."""
+    if not file.url:
+        return
+    if not file.sha256 and context.is_valid((*here, "sha256")):
+        context.report("key_requires_other_key", (*here, "url"), "key", key="url", keys=["sha256"])
+    if (
+        host_paths.get_validating_program(file.path)
+        or host_paths.is_apt_path(file.path)
+        or host_paths.get_boot_follow_up(file.path)
+        or CHRONY_FILE.fullmatch(file.path)
+    ):
+        context.report("download_cannot_be_checked", (*here, "url"), "key", value=file.path)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:

@@ -13,7 +13,7 @@ from pvegen.tables.files.model import File
 def format_lines(path: Path, value: Any) -> list[str]:
     """Returns the actions of an entry, or the value of its `lines`, in TOML."""
     if isinstance(value, File):
-        names = [name for name in ("link", "absent", "validate", "run") if getattr(value, name)]
+        names = [name for name in ("url", "sha256", "link", "absent", "validate", "run") if getattr(value, name)]
         return _format_file_lines(value.lines) + [f"{name} = {_format_value(getattr(value, name))}" for name in names]
     return _format_file_lines(value) if path[::2] == ("file", "lines") else []
 

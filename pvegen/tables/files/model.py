@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from pvegen.describe.model import characters, kinds
+from pvegen.describe.model import characters, downloads, kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import FrozenMap, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
 from pvegen.describe.model.node_scope import declare_nodes_key
@@ -81,8 +81,8 @@ def declare_values_key(doc: str) -> Any:
 class File(Table):
     """A file, directory or link on the nodes.
 
-    It needs exactly one of `source`, `content`, `secret`, `directory`, `lines`, `link` and `absent`. If the entry is
-    deleted, the next `apply` restores the original file, or the original lines.
+    It needs exactly one of `source`, `content`, `url`, `secret`, `directory`, `lines`, `link` and `absent`. If the
+    entry is deleted, the next `apply` restores the original file, or the original lines.
     """
 
     ID_KEY = "path"
@@ -109,6 +109,23 @@ class File(Table):
         "The text of the file, in UTF-8. No final newline is added. Line breaks in the description are always LF.",
         "the file",
         '"[sshd]\\nenabled = true\\n"',
+        default=None,
+        derived="none",
+    )
+    url: str | None = declare_toml_key(
+        downloads.URL,
+        "The address from which each node downloads the file, through the datacenter's `http_proxy`. Only `apply` does "
+        "so, and only if the file has another checksum than `sha256`. The node keeps a second copy for the undo.",
+        "the file",
+        '"https://downloads.example.org/agent-1.4"',
+        default=None,
+        derived="none",
+    )
+    sha256: str | None = declare_toml_key(
+        downloads.SHA256,
+        "The checksum of the file at `url`, which requires it.",
+        "`sha256sum`",
+        f'"{"0123456789abcdef" * 4}"',
         default=None,
         derived="none",
     )

@@ -38,9 +38,12 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     )
     owning_accounts = [name for name in accounts if name in owners]
     has_firewall = bool(files and view.description.firewall.management)
-    return _plan_step(
+    steps = _plan_step(
         "files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict, has_firewall
     )
+    if any(file.url for file in files) and (proxy := view.description.datacenter.http_proxy):
+        return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]
+    return steps
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
@@ -127,6 +130,8 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
 
 def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[str, Any]:
     """Return the kind of an entry, and the function that prints its content or its lines."""
+    if file.url:
+        return {"kind": "download", "function": "", "url": file.url, "sha256": file.sha256}
     if file.link:
         return {"kind": "link", "function": "", "target": file.link}
     if file.directory or file.secret or file.absent:

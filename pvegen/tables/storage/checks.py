@@ -78,11 +78,11 @@ def _check_version_supports_storage(context: CheckContext, here: Path, storage: 
         context.report("target_lacks_storage_type", (*here, "type"), value=storage.type, since=kind.since)
         return
     for name in storage.list_explicit_keys():
-        # Report a value separately if it is newer than its key. Content types have their own check.
+        # Report a value separately if it is newer than its key. Content types and downloads have their own checks.
         since, key_since = known.get_storage_setting_min_version(storage, name), kind.takes.get(name, kind.since)
         if context.target_lacks_feature(key_since):
             context.report("target_lacks_option", (*here, name), "key", key=name, since=key_since)
-        elif name != "content" and context.target_lacks_feature(since):
+        elif name not in ("content", "download") and context.target_lacks_feature(since):
             context.report("target_lacks_option", (*here, name), key=getattr(storage, name), since=since)
     check_retention_support(context, here, storage)
 
@@ -167,5 +167,5 @@ def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
     place["port"] = storage.port or 8007
     for monitor in storage.monhost or ("",):
         yield storage.type, *{**place, "monhost": split_host_and_port(monitor.lower(), 0)[0]}.values()
-    if storage.type in ("nfs", "cifs", "cephfs"):
+    if storage.type in known.MOUNTED_TYPES:
         yield "dir", f"/mnt/pve/{storage.id}"

@@ -2,12 +2,47 @@
 
 from __future__ import annotations
 
-from pvegen.describe.model import kinds
+from pvegen.describe.model import downloads, kinds
 from pvegen.describe.model import kinds_cluster as own
-from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
+from pvegen.describe.model.declarations import Table, declare_optional_key, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options
 from pvegen.pve import storage as known
+
+
+class Download(Table):
+    """An ISO image, a container template or a disk image on the storage above.
+
+    Only `apply` downloads or reads the file: on each node, or on the first one if the storage is shared. It records
+    the checksum with the size and the modification time, which `check` and `verify` compare. A file with another
+    checksum is never replaced. Deleting the entry leaves the file, and `pvegen import` finds no downloads.
+    """
+
+    ID_KEY = "filename"
+
+    url: str = declare_toml_key(
+        downloads.URL,
+        "The address of the file. Proxmox VE downloads it through the datacenter's `http_proxy`.",
+        "`pvesh create /nodes/<node>/storage/<id>/download-url`",
+        '"https://images.example.org/debian-13.iso"',
+    )
+    sha256: str = declare_toml_key(
+        downloads.SHA256, "The checksum of the file.", "`--checksum`", f'"{"0123456789abcdef" * 4}"'
+    )
+    filename: str | None = declare_toml_key(
+        own.WORD,
+        "The name on the storage. Its extension decides the content type, which the storage must have: `iso` for "
+        "`.iso` and `.img`; `vztmpl` for `.tar.gz`, `.tar.xz` and `.tar.zst`; `import` for `.ova`, `.qcow2`, `.raw` "
+        "and `.vmdk`.",
+        "`--filename`",
+        '"debian.iso"',
+        default=None,
+        derived="the last part of `url`",
+    )
+
+    def identify(self) -> str:
+        """Return the name of the file on the storage."""
+        return self.filename or (self.url or "").rpartition("/")[2]
 
 
 class Storage(Table):
@@ -82,8 +117,12 @@ class Storage(Table):
         '"rpool/data"',
         unmanaged=False,
     )
-    sparse: bool | None = declare_optional_key(kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", "true")
-    blocksize: str | None = declare_optional_key(own.WORD, "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.", '"16k"')
+    sparse: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", "true"
+    )
+    blocksize: str | None = declare_optional_key(
+        own.WORD, "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.", '"16k"'
+    )
     server: str | None = declare_optional_key(
         kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", '"10.0.0.9"', unmanaged=False
     )
@@ -97,9 +136,14 @@ class Storage(Table):
         "later.",
         '"vers=4.2"',
     )
-    portal: str | None = declare_optional_key(own.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False)
+    portal: str | None = declare_optional_key(
+        own.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False
+    )
     target: str | None = declare_optional_key(
-        own.WORD, "`iscsi`, `iscsidirect`, `zfs`: the target's name.", '"iqn.2004-05.org.example:disks"', unmanaged=False
+        own.WORD,
+        "`iscsi`, `iscsidirect`, `zfs`: the target's name.",
+        '"iqn.2004-05.org.example:disks"',
+        unmanaged=False,
     )
     iscsiprovider: str | None = declare_optional_key(
         kinds.make_enum_value_type("LIO", "comstar", "istgt", "iet"),
@@ -123,8 +167,8 @@ class Storage(Table):
     )
     username: str | None = declare_optional_key(
         own.WORD,
-        "`cifs`, `pbs`, `rbd`, `cephfs`, `esxi`: the account on the server. For `pbs`, include the realm and, for an API "
-        "token, the token name. The password is not part of the description.",
+        "`cifs`, `pbs`, `rbd`, `cephfs`, `esxi`: the account on the server. For `pbs`, include the realm and, for an "
+        "API token, the token name. The password is not part of the description.",
         '"pve@pbs"',
     )
     encrypt: bool | None = declare_optional_key(
@@ -184,3 +228,10 @@ class Storage(Table):
     keep_weekly: int | None = own.declare_backup_retention_setting("weekly")
     keep_monthly: int | None = own.declare_backup_retention_setting("monthly")
     keep_yearly: int | None = own.declare_backup_retention_setting("yearly")
+    download: tuple[Download, ...] = declare_table_array(
+        Download, "`dir`, `btrfs`, `nfs`, `cifs`, `cephfs`: the files to download to the storage."
+    )
+
+    def is_enabled_on(self, node: str) -> bool:
+        """Return whether a node uses the storage."""
+        return not self.disable and node in (self.nodes or [node])

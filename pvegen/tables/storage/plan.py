@@ -34,7 +34,7 @@ def list_storage_secrets(view: View, _: NodeView) -> Iterator[str]:
 
 def _plan_storages(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     storages = view.description.storage
-    here = [one for one in storages if node.name in (one.nodes or [node.name]) and not one.disable]
+    here = [one for one in storages if one.is_enabled_on(node.name)]
     maker, ceph_maker = view.nodes[0].name, find_ceph_maker(view)
     # Proxmox VE copies Ceph's admin key for a new storage, and that key comes with the first monitor.
     later = [one.id for one in storages if ceph_maker != maker and is_on_own_ceph(one)]
@@ -84,7 +84,7 @@ def _build_storage_arguments(storage: Storage, target: Target) -> dict[str, Any]
 
 
 # Keys of a storage table that do not map directly to a Proxmox VE option, and those of options.toml.
-_NON_OPTION_KEYS = {"id", "type", "keyring", "encrypt", *known.KEEP, *load_options()["storage"]}
+_NON_OPTION_KEYS = {"id", "type", "keyring", "encrypt", "download", *known.KEEP, *load_options()["storage"]}
 
 
 def _list_storage_requirements(storage: Storage, target: Target) -> list[dict[str, Any]]:

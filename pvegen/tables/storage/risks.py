@@ -21,7 +21,9 @@ _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
-    """Returns the changed steps for an edit of [[storage]] that may make volumes unreachable."""
+    """Returns the changed steps for an edit of [[storage]] that may make volumes unreachable, or leaves a file."""
+    if edit.kind == "removed":
+        return edit.set_risk("left", lambda step: step.step == "downloads") if "download" in edit.path else None
     if edit.kind != "changed" or is_immutable_setting(edit.old.description, edit.path):
         return None
     if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, edit.now):

@@ -1,0 +1,59 @@
+"""Checks and plans [[storage.download]]."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.checks.context import CheckContext
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.document.source import Path
+from pvegen.pve import storage as known
+from pvegen.script import Step
+from pvegen.tables.storage.model import Download, Storage
+from pvegen.targets import Target
+
+
+def check_downloads(context: CheckContext) -> None:
+    """Check that each storage can hold its downloads."""
+    for number, storage in enumerate(context.description.storage):
+        here: Path = ("storage", number)
+        if (
+            not context.is_valid((*here, "type"), (*here, "content"))
+            or "download" not in known.TYPES[storage.type].takes
+        ):
+            continue
+        for place, download in enumerate(storage.download):
+            _check_download(context, (*here, "download", place), storage, download)
+
+
+def _check_download(context: CheckContext, here: Path, storage: Storage, download: Download) -> None:
+    path = (*here, "filename" if download.filename else "url")
+    if not context.is_valid((*here, "filename"), path):
+        return
+    name = download.identify()
+    kind = known.find_download_kind(name)
+    if kind is None:
+        context.report("invalid_download_name", path, value=name, extensions=list(known.DOWNLOADS))
+    elif kind.content not in known.get_content_types(storage):
+        context.report("download_without_content_type", path, value=name, content=kind.content, id=storage.id)
+    elif not context.target_lacks_feature(known.DOWNLOADS_SINCE) and context.target_lacks_feature(kind.since):
+        context.report("target_lacks_option", path, key=name, since=kind.since)
+
+
+def plan_download_step(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Return the step `downloads`, if a storage of the node has any."""
+    storages = []
+    for storage in view.description.storage:
+        users = [one.name for one in view.nodes if storage.is_enabled_on(one.name)]
+        if storage.download and node.name in users:
+            is_shared = storage.shared or storage.type in known.MOUNTED_TYPES
+            downloads = [_plan_download(one) for one in storage.download]
+            storages.append({"id": storage.id, "maker": users[0] if is_shared else node.name, "downloads": downloads})
+    return [Step("downloads", "downloads", {"storages": storages})] if storages else []
+
+
+def _plan_download(download: Download) -> dict[str, Any]:
+    name = download.identify()
+    kind = known.find_download_kind(name)
+    assert kind is not None
+    return {"content": kind.content, "name": name, "url": download.url, "sha256": download.sha256}

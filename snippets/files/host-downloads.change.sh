@@ -1,0 +1,31 @@
+# --- Downloading the content of a [[file]]
+
+# download_host_file PATH URL SHA-256 MODE OWNER: downloads the content into the store unless the file has it, and then
+# writes the file like any other. After a kill, tidy removes the partial download.
+download_host_file() {
+    if ! has_checksum "$1" "$3"; then
+        downloaded_file=$state_dir/download.new
+        if ! run "$1" with_download_proxy timeout --foreground -k 10 3600 curl -q -f -s -S -g -L \
+            --connect-timeout 30 --speed-time 60 --speed-limit 1 -o "$downloaded_file" "$2"; then
+            tidy
+            stop {{ m("files.not_downloaded", path=v("$1")) }} {{ m("download.failed_do") }} "$run_output"
+        fi
+        set -- "$1" "$(sum_of "$downloaded_file")" "$3" "$4" "$5"
+        if [ "$2" != "$3" ]; then
+            tidy
+            stop {{ m("files.other_download", path=v("$1")) }} {{ m("files.other_download_do") }} "SHA-256 $2"
+        fi
+    fi
+    write_host_file "$1" print_downloaded_file "$3" "$4" "$5"
+    rm -f "$state_dir/download.new"
+}
+
+# with_download_proxy COMMAND...: runs the command with the datacenter's proxy, as Proxmox VE does for its downloads. A
+# described proxy comes first, because a later step sets it. The present one may have a password, so it is no argument.
+with_download_proxy() {
+    (
+        http_proxy=${described_proxy:-$(sed -n 's/^http_proxy: *//p' "$(existing /etc/pve/datacenter.cfg)")}
+        export http_proxy https_proxy="$http_proxy"
+        exec "$@"
+    )
+}
