@@ -8,6 +8,16 @@ from typing import NamedTuple
 SINCE = "6.0"
 """Older versions have no disk API, or create ZFS pools by kernel names such as /dev/sdb."""
 ZSTD_SINCE = "7.0"
+SPECIAL_SINCE = "6.0"
+
+ROOT_POOL = "rpool"
+INSTALLER_DATASET = "rpool/data"
+"""The installer's names for the root pool, and for the dataset of the storage local-zfs."""
+GUEST_VOLUME = re.compile(r"/(vm|base|subvol|basevol)-[0-9]+-")
+"""Finds a guest's volume in the name of a dataset (zfs_parse_zvol_list in PVE::Storage::ZFSPoolPlugin)."""
+VDEV_CLASSES = ("special", "log", "cache", "spare")
+"""The keys of a ZFS pool that hold its extra devices. `zpool add` has the same words."""
+MIRRORED_CLASSES = ("special", "log")
 
 MINIMUM_DISKS = {"single": 1, "mirror": 2, "raid10": 4, "raidz": 3, "raidz2": 4, "raidz3": 5}
 COMPRESSIONS = ("on", "off", "gzip", "lz4", "lzjb", "zle", "zstd")

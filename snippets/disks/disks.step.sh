@@ -17,6 +17,16 @@ step_disks() {
         {{ disk }} \
 {% endfor %}
         {{ pool.disks[-1] }}
+{% if pool.vdevs %}
+    # Unless the pool has them, runs "zpool add". Irreversible: it formats the empty disks.
+{% endif %}
+{% for vdev in pool.vdevs %}
+    want_zfs_vdev {{ vdev.role }} \
+{% for disk in vdev.disks[:-1] %}
+        {{ disk }} \
+{% endfor %}
+        {{ vdev.disks[-1] }}
+{% endfor %}
 {% elif pool.kind == "lvmthin" %}
     # Unless it exists, runs "pvesh create {{ "/nodes/" ~ node ~ "/disks/lvmthin" }}". Irreversible: it formats the empty disk.
     want_thin_pool {{ pool.name }} {{ pool.disks }}

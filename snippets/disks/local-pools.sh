@@ -53,7 +53,7 @@ refuse_used_disk() {
 
 # need_free_mount_point PATH: requires that the pool's mount point is missing or an empty directory with no mount on it.
 need_free_mount_point() {
-    if ! is_there "$1" || { [ -d "$1" ] && ! is_mounted "$1" && [ -z "$(ls -A "$1")" ]; }; then return 0; fi
+    if is_free_mount_point "$1"; then return 0; fi
     need_failed {{ fault("disks.mount_point", path=v("$1"), pool=v("$pool_id")) }} {{ m("disks.mount_point_do", path=v("$1")) }}
 }
 

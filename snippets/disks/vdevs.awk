@@ -1,6 +1,7 @@
 # Reads the output of "zpool status -P POOL". Query selects what is printed:
 #   (empty)  "VDEV DEVICE" for each device that holds the pool's data, as in "mirror-0 /dev/sdb1". A device outside
 #            any mirror or RAIDZ is in the vdev "single-N"
+#   devices  "CLASS VDEV DEVICE STATE" for each device. CLASS is data, special, log, cache, spare or dedup
 #   faults   each device that does not work, with its state and error counters
 #   spares   each hot spare that is in use
 #   errors   the summary of the data errors, unless there are none
@@ -19,8 +20,11 @@ Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
-/^\t[^ ]/ { Section++ }
-Query != "" || Section != 2 { next }
+/^\t[^ ]/ {
+    Class = ++Section == 2 ? "data" : $1
+    sub(/s$/, "", Class)
+}
+!(Query == "devices" || Query == "" && Class == "data") { next }
 
 # "spare-N" and "replacing-N" take the place of one disk. Their first device is that disk, the others are its
 # substitutes (spa_vdev_attach in spa.c).
@@ -34,4 +38,8 @@ Query != "" || Section != 2 { next }
 /^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) { print Vdev, ($1 ~ /^\// ? $1 : $NF) }
+$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+    Device = $1 ~ /^\// ? $1 : $NF
+    if (Query == "devices") print Class, Vdev, Device, $2
+    else print Vdev, Device
+}

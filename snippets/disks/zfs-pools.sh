@@ -10,7 +10,9 @@ want_zfs_pool() {
     case $1 in ashift=*) zfs_ashift=${1#*=} && shift ;; esac
     case $1 in compression=*) zfs_compression=${1#*=} && shift ;; esac
     select_local_pool zfs "$zfs_name" "$*"
+    if ! has_zfs_pool; then provide dataset "$pool_name"; fi
     if [ "$phase" = need ]; then
+        if is_root_pool "$pool_name"; then need_root_compression; fi
         if has_zfs_pool; then return 0; fi
         if ! zfs_error=$(zpool list -H -o name 2>&1); then
             need_failed {{ fault("disks.no_zfs", error=v("$zfs_error"), not_in_id="error") }} {{ m("disks.no_zfs_do") }}
@@ -40,6 +42,13 @@ want_zfs_pool() {
     want_creation_finished
 }
 
+# need_root_compression: requires that the compression of the root pool stays as it is. The system inherits it.
+need_root_compression() {
+    if [ -z "$zfs_compression" ]; then return 0; fi
+    if [ "$(zfs get -H -o value compression "$pool_name" 2>/dev/null)" = "$zfs_compression" ]; then return 0; fi
+    need_failed {{ fault("disks.root_compression", name=v("$pool_name")) }} {{ m("disks.root_compression_do") }}
+}
+
 # finish_zfs_pool: does what the API does after "zpool create", if an interruption has prevented that.
 finish_zfs_pool() {
     want_zfs_import_unit
@@ -56,8 +65,13 @@ compare_zfs_layout() {
     zfs_vdevs=$(query_zfs_status '')
     compare_pool_property layout "$(list_described_vdevs | format_zfs_layout)" "$(printf '%s\n' "$zfs_vdevs" | format_zfs_layout)"
     if [ -z "$zfs_ashift" ]; then return 0; fi
-    # The pool property is only the default for new vdevs, and 0 if ZFS chose the value. A label has the real one.
-    compare_pool_property ashift "$zfs_ashift" "$(zdb -l "${zfs_vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')"
+    compare_pool_property ashift "$zfs_ashift" "$(get_zfs_ashift)"
+}
+
+# get_zfs_ashift: prints the ashift of the last data vdev in $zfs_status, from its label. The pool property is only the
+# default for new vdevs, and 0 if ZFS chose the value.
+get_zfs_ashift() {
+    zdb -l "$(query_zfs_status '' | sed -n '$s/.* //p')" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }'
 }
 
 # list_described_vdevs: prints "VDEV DISK" for each described disk, with the vdev that the API puts it in.

@@ -19,6 +19,7 @@ has_thin_pool() {
 
 # need_zfs_dataset STORAGE NAME: requires that the ZFS pool or dataset exists or can be imported.
 need_zfs_dataset() {
+    if will_provide dataset "$2"; then return 0; fi
     need {{ check("storage.zfs", name=v("$2"), id=v("$1")) }} {{ m("storage.zfs_do") }} has_zfs "$2"
 }
 
@@ -30,6 +31,7 @@ has_zfs() {
 
 # need_mount_point STORAGE DIRECTORY: requires that a file system is mounted there.
 need_mount_point() {
+    if will_provide mount "$2"; then return 0; fi
     need {{ check("storage.mounted", path=v("$2"), id=v("$1")) }} {{ m("storage.mounted_do") }} is_mounted "$2"
 }
 

@@ -11,7 +11,7 @@ import pytest
 from helpers import workstation
 from helpers.account_support import ALL_KEY_OPTIONS, format_table, make_key
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
-from scripts.disks_support import format_pool_table
+from scripts.disks_support import format_dataset_table, format_pool_table
 
 from pvegen.shell import lint
 from pvegen.shell.render import RenderedScript
@@ -23,9 +23,10 @@ CHAIN = 'joins = "pve2"\n'
 BY_API = ('domain = "example.org"', 'domain = "example.org"\njoin = "api"')
 DISKS = (
     'zfs_arc_max = "8GiB"\n'
-    + format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
+    + format_pool_table("zfs", "tank", "ab", raidlevel="mirror", special="ef", spare="g")
     + format_pool_table("lvmthin", "fast", "c")
     + format_pool_table("directory", "files", "d")
+    + format_dataset_table("tank/a/b", atime=False)
 )
 CEPH = (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\nmetadata_servers = ["pve1"]\n[[ceph.pool]]\nname = "fast"\n'

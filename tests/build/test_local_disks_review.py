@@ -22,6 +22,7 @@ from pvegen.tables.disks.probe import import_local_disks
 TANK = format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
 THIN = format_pool_table("lvmthin", "thin", "c")
 DIRECTORY = format_pool_table("directory", "files", "d")
+LOG = f'log = ["{get_disk_path("e")}"]\n'
 ARC = 'zfs_arc_max = "8GiB"\n'
 BACKUP = '[[backup]]\nid = "job"\nstorage = "{}"\ntime = "21:00"\nkeep_last = 3\nnode = "{}"\n'
 ZFS_STORAGE = '[[storage]]\nid = "{}"\ntype = "zfspool"\npool = "{}"\n'
@@ -48,12 +49,25 @@ def test_each_raid_level_accepts_the_same_disk_counts_as_the_api(level: str, val
 
 
 @pytest.mark.parametrize(
+    ("level", "disks", "needed"),
+    [("single", 1, 1), ("mirror", 3, 3), ("raid10", 6, 2), ("raidz", 5, 2), ("raidz2", 4, 3), ("raidz3", 5, 4)],
+)
+def test_a_special_device_needs_the_redundancy_of_its_pool(level: str, disks: int, needed: int) -> None:
+    for count in range(1, 5):
+        pool = format_pool_table("zfs", "tank", "abcdef"[:disks], raidlevel=level, special="wxyz"[:count])
+        assert list_codes(describe(pool)) == ([] if count == needed else ["PVE517"]), count
+
+
+@pytest.mark.parametrize(
     ("text", "codes"),
     [
         (describe(ARC + TANK + THIN + DIRECTORY, TANK), []),
         (describe("zfs_arc_max = 67108864\n"), []),
         (describe('zfs_arc_max = "63M"\n'), ["PVE862"]),
         (describe('zfs_arc_max = "8GB"\n'), ["PVE862"]),
+        (describe(TANK + LOG.replace("_e", "_a")), ["PVE868"]),
+        (describe(TANK + LOG.replace('_e"', '_e-part1"')), ["PVE861"]),
+        (describe(TANK.replace("tank", "rpool") + LOG), ["PVE518"]),
         (describe(TANK, target="alt-p8"), ["PVE863"]),
         (describe(TANK + 'compression = "zstd"\n', target="pve-6"), ["PVE606"]),
         (describe(THIN.replace('"thin"', '"a_tmeta1"')), ["PVE864"]),
@@ -98,13 +112,17 @@ def test_a_pool_on_the_installation_disk_is_refused(selector: str, disk: str, is
         ("", set()),
         (ARC, {"zfs-arc"}),
         (TANK, {"zfs-pools", "local-pools", "empty-disks", "pool-storages"}),
+        (TANK + LOG, {"zfs-pools", "zfs-devices", "local-pools", "empty-disks", "pool-storages"}),
+        ('[[dataset]]\nname = "tank/a"\nnodes = ["pve1"]\n', {"datasets"}),
+        (ZFS_STORAGE.format("local-zfs", "rpool/data") + ZFS_STORAGE.format("tank", "tank"), set()),
         (THIN + "add_storage = false\n", {"thin-pools", "local-pools", "empty-disks"}),
         (DIRECTORY, {"directories", "local-pools", "empty-disks", "pool-storages"}),
     ],
-    ids=["none", "arc", "zfs", "lvmthin", "directory"],
+    ids=["none", "arc", "zfs", "log", "dataset", "storages", "lvmthin", "directory"],
 )
 def test_a_script_has_only_the_code_for_its_own_pools(tables: str, chapters: set[str]) -> None:
     ours = {"zfs-arc", "zfs-pools", "thin-pools", "directories", "local-pools", "empty-disks", "pool-storages"}
+    ours |= {"zfs-devices", "datasets"}
     scripts = build(describe(tables))
     found = {node: ours & set(re.findall(r"(?m)^# CHAPTER (\S+)", text)) for node, text in scripts.items()}
     assert found == {"pve1": chapters, "pve2": set()}
@@ -114,7 +132,7 @@ def test_a_script_has_only_the_code_for_its_own_pools(tables: str, chapters: set
 def test_a_storage_on_the_pool_replaces_the_added_one(dataset: str, is_required: bool) -> None:
     scripts = build(describe(TANK, more=ZFS_STORAGE.format("guests", dataset)))
     assert "\n    want_pool_storage" not in scripts["pve1"]
-    # The step creates the pool but no dataset in it, and the other node has no pool at all.
+    # The step `disks` creates the pool but no dataset in it, and the other node has no pool at all.
     found = [bool(re.search(rf" need_zfs_dataset \S+ {dataset}", scripts[node])) for node in ("pve1", "pve2")]
     assert found == [is_required, True]
 
@@ -139,6 +157,10 @@ def test_show_has_the_pools(tmp_path: Path) -> None:
         (TANK, TANK + 'compression = "lz4"\n', "zfs_tuning"),
         (TANK + "add_storage = false\n", TANK, "shared"),
         (TANK, TANK + "add_storage = false\n", "left"),
+        (TANK, TANK + LOG, "formats"),
+        (TANK + LOG, TANK + LOG.replace("_e", "_f"), "formats"),
+        (TANK + LOG, TANK, "left"),
+        (TANK + LOG.replace("]", ', "/dev/disk/by-id/x"]'), TANK + LOG, "left"),
         ("", ARC, "zfs_tuning"),
         (ARC, "", "left"),
     ],
@@ -162,11 +184,12 @@ def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) ->
 
 @pytest.mark.not_quick
 def test_the_runbook_lists_each_disk_as_irreversible(tmp_path: Path) -> None:
-    text = get_markdown(build_runbook(workstation.load_view_from_text(describe(TANK, THIN), tmp_path)))
+    text = get_markdown(build_runbook(workstation.load_view_from_text(describe(TANK + LOG, THIN), tmp_path)))
     heading, _, *rows = (line for line in extract_section(text, "Local disks").splitlines() if line.startswith("|"))
     assert "irreversible" in heading
-    for row, (node, serial) in zip(rows, [("pve1", "a"), ("pve1", "b"), ("pve2", "c")], strict=True):
+    for row, (node, serial) in zip(rows, [("pve1", "a"), ("pve1", "b"), ("pve1", "e"), ("pve2", "c")], strict=True):
         assert node in row and f"`{get_disk_path(serial)}`" in row
+    assert "mirror" in rows[1] and "log device" in rows[2]
     assert f"irreversibly formats `{get_disk_path('c')}` for `thin`." in text
     assert "Local disks" not in get_markdown(build_runbook(workstation.load_view_from_text(describe(ARC), tmp_path)))
 

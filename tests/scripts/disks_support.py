@@ -11,6 +11,7 @@ from sandbox.machine import Machine, Result
 from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
+from pvegen.pve.disks import VDEV_CLASSES
 from pvegen.targets import get_builtin_targets
 
 from .import_cluster_support import PROBE
@@ -49,16 +50,24 @@ def get_disk_path(serial: str) -> str:
 
 
 def format_pool_table(kind: str, name: str, serials: Sequence[str], **keys: object) -> str:
-    """Returns the TOML table of a pool on the disks with these serial numbers."""
+    """Returns the TOML table of a pool on the disks with these serial numbers. Extra devices are given likewise."""
     disks = [get_disk_path(serial) for serial in serials]
+    for key in keys.keys() & set(VDEV_CLASSES):
+        keys[key] = [get_disk_path(serial) for serial in str(keys[key])]
     values = {"name": name, **({"devices": disks} if kind == "zfs" else {"device": disks[0]}), **keys}
     return f"[[node.{kind}]]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in values.items())
+
+
+def format_dataset_table(name: str, **keys: object) -> str:
+    """Returns the TOML table of a ZFS dataset."""
+    return "[[dataset]]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in {"name": name, **keys}.items())
 
 
 def install_mock_disks(box: Machine, serials: str) -> None:
     """Installs the mocks of ZFS, LVM and util-linux, and an empty disk sdX for each letter X of SERIALS."""
     install_block_programs(box)
-    _install_programs(box, "localdisks", ("sbin/zpool", "sbin/zfs", "sbin/zdb"))
+    _install_programs(box, "localdisks", ("sbin/zpool", "sbin/zdb"))
+    _install_programs(box, "zfsdatasets", ("sbin/zfs",))
     for path in ("bin/udevadm", "sbin/lvcreate", "sbin/mkfs.ext4", "sbin/mkfs.xfs"):
         box.put(f"/usr/{path}", "#!/bin/sh\n", 0o755)
     # Linux reserves the major number 60 for local use.

@@ -32,7 +32,8 @@ ADDRESSES = """\
 
 
 def run_probe(proc: Path, commands: str) -> list[str]:
-    script = build_probe_script().removesuffix("main\n").replace("/proc/", f"{proc}/") + commands
+    script = build_probe_script().removesuffix("main\n").replace("/proc/", f"{proc}/")
+    script = script.replace("/dev/zfs", "/dev/null") + commands
     return subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=True).stdout.splitlines()
 
 
@@ -52,6 +53,34 @@ def test_members_of_the_root_belong_to_the_system(tmp_path: Path, signature: str
     write_files(tmp_path, {"self/mounts": "rpool/ROOT/pve-1 / zfs rw 0 0\n", "cmdline": cmdline})
     [fact] = run_probe(tmp_path, f"{DISK}signature={signature} name={name}\nprint_used_devices")
     assert fact.startswith(f"disk device /dev/test {expected} ")
+
+
+# The installer's datasets, a guest's volume and rpool/media. Each has its own atime.
+ROOT_POOL = r"""
+zfs() {
+    case $* in
+        list*) printf 'rpool%s\n' '' /ROOT /ROOT/pve-1 /data/vm-100-disk-0 /media /var-lib-vz ;;
+        *'all rpool/var-lib-vz') echo mountpoint ;;
+        *' all '*) echo atime ;;
+        *' atime '*) printf 'atime\toff\tlocal\n' ;;
+        *' mounted '*) echo yes ;;
+        *' mountpoint '*) echo default ;;
+    esac
+}
+list_boot_partitions() { echo AB-CD; }
+"""
+
+
+@pytest.mark.parametrize(
+    ("image", "fact"),
+    [
+        ("/vmlinuz", "dataset rpool/media atime off"),
+        ("/ROOT/pve-1@/vmlinuz", "disk zfs-extra rpool/media property atime"),
+    ],
+)
+def test_no_dataset_or_property_that_a_script_would_refuse_is_described(tmp_path: Path, image: str, fact: str) -> None:
+    write_files(tmp_path, {"self/mounts": "rpool/ROOT/pve-1 / zfs rw 0 0\n", "cmdline": f"BOOT_IMAGE={image}\n"})
+    assert run_probe(tmp_path, f"{ROOT_POOL}print_datasets") == ["dataset rpool/media", fact]
 
 
 def test_global_addresses_of_the_loopback_interface_come_last(tmp_path: Path) -> None:

@@ -38,6 +38,19 @@ def test_a_substitute_is_not_a_further_disk_of_its_vdev(awk: str) -> None:
     ]  # fmt: skip
 
 
+@pytest.mark.parametrize("awk", AWKS)
+def test_each_device_is_listed_with_its_class(awk: str) -> None:
+    status = format_status(
+        "  spare-0 ONLINE", "    /dev/a FAULTED", "    /dev/x ONLINE",
+        "special\t", "  mirror-1 ONLINE", "    /dev/b ONLINE", "    77 UNAVAIL 0 0 0 was /dev/c",
+        "logs\t", "  /dev/d ONLINE", "cache", "  /dev/e ONLINE", "spares", "  /dev/x INUSE currently in use",
+    )  # fmt: skip
+    assert run_awk(["disks/vdevs"], stdin=status, variables={"Query": "devices"}, awk=awk).splitlines() == [
+        "data single-0 /dev/a FAULTED", "special mirror-1 /dev/b ONLINE", "special mirror-1 /dev/c UNAVAIL",
+        "log single-1 /dev/d ONLINE", "cache single-2 /dev/e ONLINE", "spare single-3 /dev/x INUSE",
+    ]  # fmt: skip
+
+
 def test_only_devices_that_do_not_work_are_faults() -> None:
     status = format_status(
         "  mirror-0  DEGRADED 0 0 0", "    /dev/a  ONLINE 0 0 7", "    /dev/b  FAULTED  17 0 1  too many errors",

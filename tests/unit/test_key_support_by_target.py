@@ -93,6 +93,9 @@ TARGET_DEPENDENT = {
     "node.custom_certificate": [
         KeyCase('joins = "pve1"', f"custom_certificate = true {HERE}", "PVE606", lambda one: not target_lacks_feature(one, "5.2"))
     ],
+    "dataset.special_small_blocks": [
+        KeyCase("[[dataset]]", f"special_small_blocks = 0 {HERE}", "PVE606", lambda one: not target_lacks_feature(one, disks.SPECIAL_SINCE))
+    ],
     "network.vlan_aware": [KeyCase("[network]", f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],
     "network.vlans": [KeyCase("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", supports_vlan_aware)],
     "node.vlan_aware": [KeyCase('address = "10.0.0.2/24"', f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health df556b03aea492d596e78cf6cc8be9b457253b1da0116d5d590d5f8ca9124353
+# CHAPTER pool-health 25a6918b407ae6f88045b34448858791843d969f67640865bd83a7c96c434b24
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -8,6 +8,7 @@ awk_zfs_vdevs='
 # Reads the output of "zpool status -P POOL". Query selects what is printed:
 #   (empty)  "VDEV DEVICE" for each device that holds the pool'\''s data, as in "mirror-0 /dev/sdb1". A device outside
 #            any mirror or RAIDZ is in the vdev "single-N"
+#   devices  "CLASS VDEV DEVICE STATE" for each device. CLASS is data, special, log, cache, spare or dedup
 #   faults   each device that does not work, with its state and error counters
 #   spares   each hot spare that is in use
 #   errors   the summary of the data errors, unless there are none
@@ -26,8 +27,11 @@ Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
-/^\t[^ ]/ { Section++ }
-Query != "" || Section != 2 { next }
+/^\t[^ ]/ {
+    Class = ++Section == 2 ? "data" : $1
+    sub(/s$/, "", Class)
+}
+!(Query == "devices" || Query == "" && Class == "data") { next }
 
 # "spare-N" and "replacing-N" take the place of one disk. Their first device is that disk, the others are its
 # substitutes (spa_vdev_attach in spa.c).
@@ -41,7 +45,11 @@ Query != "" || Section != 2 { next }
 /^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) { print Vdev, ($1 ~ /^\// ? $1 : $NF) }
+$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+    Device = $1 ~ /^\// ? $1 : $NF
+    if (Query == "devices") print Class, Vdev, Device, $2
+    else print Vdev, Device
+}
 '
 
 # query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a

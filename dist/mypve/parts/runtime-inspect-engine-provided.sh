@@ -12,6 +12,8 @@
 #   change    the described file at this path will change
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
+#   dataset   this ZFS pool or dataset will be created
+#   mount     a new dataset will be mounted on this path
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
 

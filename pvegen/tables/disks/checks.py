@@ -72,7 +72,10 @@ def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str
 
 
 def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
-    """Reports a number of disks that the RAID level cannot use, and a compression that the target lacks."""
+    """Reports a number of disks that the RAID level cannot use, and keys that the target or a root pool cannot have."""
+    for key in disks.VDEV_CLASSES:
+        if zfs.name == disks.ROOT_POOL and getattr(zfs, key):
+            context.report("extra_device_in_root_pool", (*path, key), "key", pool=zfs.name, key=key)
     if zfs.compression == "zstd" and context.target_lacks_feature(disks.ZSTD_SINCE):
         context.report("target_lacks_option", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
     if not context.is_valid((*path, "raidlevel"), (*path, "devices")):
@@ -80,6 +83,11 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
     count, least = len(zfs.devices), disks.MINIMUM_DISKS[zfs.raidlevel]
     if count < least or (zfs.raidlevel == "single" and count > 1) or (zfs.raidlevel == "raid10" and count % 2):
         context.report("wrong_pool_disk_count", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
+        return
+    # ZFS requires the same number of tolerated failures (check_replication in zpool_vdev.c).
+    needed = {"raid10": 2, "raidz": 2, "raidz2": 3, "raidz3": 4}.get(zfs.raidlevel, count)
+    if context.is_valid((*path, "special")) and len(zfs.special) not in (0, needed):
+        context.report("wrong_special_disk_count", (*path, "special"), needed=needed, count=len(zfs.special))
 
 
 def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.document.source import Path
-from pvegen.pve.disks import POOL_KINDS, PoolStorage, describe_pool_storage, is_storage_on_pool
+from pvegen.pve.disks import POOL_KINDS, VDEV_CLASSES, PoolStorage, describe_pool_storage, is_storage_on_pool
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
 
 
@@ -33,7 +33,9 @@ def list_local_pools(view: View, node: NodeView) -> list[LocalPool]:
             path: Path = (*node.path, kind, number)
             disks: dict[Path, str]
             if kind == "zfs":
-                disks = {(*path, "devices", index): disk for index, disk in enumerate(table.devices)}
+                disks = {}
+                for key in ("devices", *VDEV_CLASSES):
+                    disks |= {(*path, key, index): disk for index, disk in enumerate(getattr(table, key))}
             else:
                 disks = {(*path, "device"): table.device}
             is_used = any(

@@ -67,6 +67,12 @@ def _declare_add_storage() -> Any:
     )
 
 
+def _declare_extra_devices(key: str, doc: str, *names: str) -> Any:
+    doc += " The disks must be empty, and **formatting is irreversible**."
+    example = "[" + ", ".join(f'"/dev/disk/by-id/{name}"' for name in names) + "]"
+    return declare_toml_key(ListOf(WHOLE_DISK), doc, f"`zpool add <name> {key}`", example, default=(), unmanaged=True)
+
+
 class Zfs(Table):
     """A ZFS pool on whole disks of one node."""
 
@@ -105,6 +111,20 @@ class Zfs(Table):
         unmanaged=True,
         risk="zfs_tuning",
     )
+    special: tuple[str, ...] = _declare_extra_devices(
+        "special",
+        "A mirror for metadata and small blocks. **The pool is lost without it**, so it needs the pool's redundancy: "
+        "as many disks as one of its mirrors, 1 for `single`, 2 for `raidz`, 3 for `raidz2`, and 4 for `raidz3`.",
+        "nvme-Micron_7450_2310A1",
+        "nvme-Micron_7450_2310A2",
+    )
+    log: tuple[str, ...] = _declare_extra_devices(
+        "log", "A disk, or a mirror of several, for synchronous writes (SLOG).", "nvme-Micron_7450_2310B1"
+    )
+    cache: tuple[str, ...] = _declare_extra_devices(
+        "cache", "Disks for a read cache (L2ARC).", "nvme-Micron_7450_2310C1"
+    )
+    spare: tuple[str, ...] = _declare_extra_devices("spare", "Hot spares.", "ata-ST4000NM0035_ZC1AB5JK")
     add_storage: bool = _declare_add_storage()
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.pve.disks import describe_pool_storage, is_storage_on_pool
+from pvegen.pve.disks import MIRRORED_CLASSES, VDEV_CLASSES, describe_pool_storage, is_storage_on_pool
 from pvegen.script import Step
 from pvegen.tables.disks.derivation import LocalPool, list_local_pools
 from pvegen.tables.disks.model import Directory, Zfs
@@ -34,7 +34,7 @@ def is_provided_by_pool(storage: Storage, view: View, node: NodeView) -> bool:
     for pool in list_local_pools(view, node):
         if is_storage_on_pool(vars(storage), pool.kind, pool.name, node.name):
             location = describe_pool_storage(pool.kind, pool.name).location
-            # The step creates no ZFS dataset, and mounts nothing below a directory.
+            # The step creates no further ZFS dataset, and mounts nothing below a directory.
             if pool.kind == "directory" and isinstance(storage.is_mountpoint, str):
                 return storage.is_mountpoint == location["path"]
             return all(getattr(storage, key) == value for key, value in location.items())
@@ -46,6 +46,8 @@ def _plan_pool(pool: LocalPool) -> dict[str, Any]:
     if isinstance(pool.table, Zfs):
         stated = {"ashift": pool.table.ashift, "compression": pool.table.compression}
         values["options"] = [pool.table.raidlevel, *(f"{key}={value}" for key, value in stated.items() if value)]
+        values["disks"] = list(pool.table.devices)
+        values["vdevs"] = _list_extra_vdevs(pool.table)
     elif isinstance(pool.table, Directory) and pool.table.filesystem:
         values["options"] = [pool.table.filesystem]
     values["storage"] = pool.storage and {
@@ -54,3 +56,15 @@ def _plan_pool(pool: LocalPool) -> dict[str, Any]:
         "options": [f"content={','.join(pool.storage.content)}", *(["is_mountpoint=1"] * (pool.kind == "directory"))],
     }
     return values
+
+
+def _list_extra_vdevs(zfs: Zfs) -> list[dict[str, Any]]:
+    """Returns the pool's special and log devices as one vdev each, and each cache and spare disk as its own."""
+    vdevs = []
+    for key in VDEV_CLASSES:
+        disks = list(getattr(zfs, key))
+        if disks and key in MIRRORED_CLASSES:
+            vdevs.append({"role": key, "disks": disks})
+        else:
+            vdevs += [{"role": key, "disks": [disk]} for disk in disks]
+    return vdevs

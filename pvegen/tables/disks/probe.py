@@ -10,7 +10,7 @@ from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext
 from pvegen.probe.devices import SYSTEM, find_other_member, find_whole_disk, list_devices
 from pvegen.probe.facts import Facts, Notes
-from pvegen.pve.disks import is_storage_on_pool
+from pvegen.pve.disks import MIRRORED_CLASSES, VDEV_CLASSES, is_storage_on_pool
 
 Table = dict[str, Any]
 _RAID_LEVELS = {"single": "single", "mirror": "mirror", "raidz1": "raidz", "raidz2": "raidz2", "raidz3": "raidz3"}
@@ -52,6 +52,8 @@ def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict
             continue
         if not any(is_storage_on_pool(storage, kind, name, facts.node) for storage in storages):
             table["add_storage"] = False
+        if kind == "zfs" and (others := _import_extra_devices(facts, lines, name, table)):
+            notes.setdefault((kind,), []).append(import_message("disks_zfs_vdev", name=name, names=", ".join(others)))
         node.setdefault(kind, []).append({"name": name, **table})
     for key, comments in (("zfs", _list_zfs_comments(lines, node)), ("disks", _list_device_comments(facts))):
         for comment in comments:
@@ -107,6 +109,21 @@ def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[tuple[str,
         if ashift.isdecimal() and len(ashift) < 3:
             table["ashift"] = int(ashift)
         yield "zfs", name, table | {"compression": compression}
+
+
+def _import_extra_devices(facts: Facts, lines: list[list[str]], name: str, table: Table) -> list[str]:
+    """Adds the lines "zfs-device POOL CLASS VDEV DEVICE" to a pool's table. Returns those that no key can describe."""
+    classes: dict[str, dict[str, str]] = {}
+    for pool, key, vdev, device in _select_lines(lines, "zfs-device", 4):
+        if pool == name:
+            classes.setdefault(key, {})[find_whole_disk(facts, device)] = vdev
+    others = []
+    for key, vdevs in classes.items():
+        if key in VDEV_CLASSES and (key not in MIRRORED_CLASSES or len(set(vdevs.values())) == 1):
+            table[key] = list(vdevs)
+        else:
+            others += [f"{key} {disk}" for disk in vdevs]
+    return others
 
 
 def _find_raid_level(vdevs: dict[str, list[str]]) -> str | None:

@@ -51,12 +51,7 @@ is_root_member() {
     esac
 }
 
-# is_root_pool NAME: returns whether the node runs or has booted from this ZFS pool.
-is_root_pool() {
-    [ -n "$1" ] && grep -q -E -e "^$1(/[^ ]*)? / zfs " -e "(^| )root=ZFS=$1/" /proc/self/mounts /proc/cmdline
-}
-
-# print_zfs_pools: prints each imported pool that does not hold the root file system, and its data devices.
+# print_zfs_pools: prints each imported pool that does not hold the root file system, and its devices.
 print_zfs_pools() {
     zpool list -H -o name 2>/dev/null | while read -r zfs_pool; do
         if is_root_pool "$zfs_pool"; then continue; fi
@@ -64,15 +59,12 @@ print_zfs_pools() {
         ashift=$(zdb -l "${vdevs##* }" 2>/dev/null | awk '$1 == "ashift:" { print $2; exit }')
         fact disk zfs "$zfs_pool" "$(zfs get -H -o value compression "$zfs_pool")" "${ashift:--}"
         printf '%s\n' "$vdevs" | while read -r vdev device; do fact disk vdev "$zfs_pool" "$vdev" "$(get_stable_name "$device")"; done
-        print_zfs_extras "$zfs_pool" | sed "s/^/disk zfs-extra $zfs_pool /"
+        zpool status -P "$zfs_pool" | awk -v Query=devices "$awk_zfs_vdevs" | while read -r class vdev device _; do
+            [ "$class" = data ] || fact disk zfs-device "$zfs_pool" "$class" "$vdev" "$(get_stable_name "$device")"
+        done
+        case $(zfs get -H -o value encryption "$zfs_pool" 2>/dev/null) in
+            aes*) fact disk zfs-extra "$zfs_pool" property encryption ;;
+            *) ;;
+        esac
     done
-}
-
-# print_zfs_extras POOL: prints "KIND NAME" for its auxiliary vdevs, its properties that have been set, and its datasets
-# other than guests' volumes. The values of properties are not printed: they may be secrets.
-print_zfs_extras() {
-    zpool status -P "$1" | awk '/^\t(logs|cache|spares|special|dedup)[ \t]*$/ { print "vdev", $1 }'
-    zfs get -H -s local -o property all "$1" | sed -e '/^compression$/d' -e 's/^/property /'
-    case $(zfs get -H -o value encryption "$1" 2>/dev/null) in aes*) echo property encryption ;; *) ;; esac
-    zfs list -H -o name -d 1 "$1" | grep -v -E -e '/(vm|base|subvol|basevol)-[0-9]+-' | sed -n '/\//s/^/dataset /p' | head -n 100
 }

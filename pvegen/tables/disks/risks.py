@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pvegen.pve.disks import VDEV_CLASSES
 from pvegen.tables.edit import ChangedStep, Edit
 
 STEP = "disks"
@@ -13,6 +14,8 @@ def assess(edit: Edit) -> list[ChangedStep]:
         risk = "left"
     elif edit.kind == "added":
         risk = "formats"
+    elif edit.path[-1] in VDEV_CLASSES:
+        risk = "formats" if set(edit.now) - set(edit.was or ()) else "left"
     else:
         risk = edit.list_keys()[0].risk or "pool_differs"
     return edit.set_risk(risk, lambda step: step.step == STEP)

@@ -13,7 +13,7 @@ from sandbox import Sandbox
 from scripts.disks_support import INTERRUPT, get_disk_path, install_mock_disks
 
 Node = Sandbox | PveNode
-A, B, C, D, E, F = map(get_disk_path, "abcdef")
+A, B, C, D, E, F, G, H, J = map(get_disk_path, "abcdefghj")
 CREATE = "pvesh create /nodes/pve1/disks"
 pytestmark = pytest.mark.xdist_group("disk-contracts")
 
@@ -28,17 +28,17 @@ pytestmark = pytest.mark.xdist_group("disk-contracts")
 def node(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     """Yields a node with the ZFS mirror `tank` on disks A and B, and the thin pool `thin-a` on C.
 
-    The directory `dir-a` is on D. E and F are empty.
+    The directory `dir-a` is on D. The other disks are empty.
     """
     made: Node
     if request.param == "real":
         require_vm()
-        made = PveNode(tmp_path_factory.mktemp("disks"), "abcdef")
+        made = PveNode(tmp_path_factory.mktemp("disks"), "abcdefghj")
     else:
         made = Sandbox("pve-9", hostname="pve1")
     with made:
         if isinstance(made, Sandbox):
-            install_mock_disks(made, "abcdef")
+            install_mock_disks(made, "abcdefghj")
         made.run(f"""set -e
             {CREATE}/zfs --name tank --raidlevel mirror --devices {A},{B}
             {CREATE}/lvmthin --name thin-a --device {C}
@@ -89,7 +89,7 @@ def test_lsblk_prints_the_identity_of_a_disk_with_escaped_blanks(node: Node) -> 
 def test_a_zfs_pool_is_on_labelled_first_partitions(node: Node) -> None:
     assert "zfs_member tank" in node.run(f"lsblk -n -r -o FSTYPE,LABEL {A}").stdout.splitlines()
     rows = re.findall(r"(?m)^\t( *\S+)", node.run("zpool status -P tank").check().stdout)
-    assert rows == ["NAME", "tank", "  mirror-0", f"    {A}-part1", f"    {B}-part1"]
+    assert rows[:5] == ["NAME", "tank", "  mirror-0", f"    {A}-part1", f"    {B}-part1"]
     assert read_rows(node, "zpool list -H -o name") == [["tank"]]
     assert node.run("zpool list -H -o name other").status == 1
 
@@ -98,6 +98,30 @@ def test_a_zfs_pool_has_the_defaults_of_the_api(node: Node) -> None:
     assert ["ashift:", "12"] in read_rows(node, f"zdb -l {A}-part1")
     command = "zfs get -H -o value compression tank"
     assert read_rows(node, f"{command}; zfs set compression=lz4 tank; {command}") == [["on"], ["lz4"]]
+
+
+def test_a_dataset_shows_its_own_and_its_inherited_properties(node: Node) -> None:
+    node.run("zfs create -o recordsize=16384 -o acltype=posixacl -o xattr=dir tank/a && zfs create tank/a/b").check()
+    get = "zfs get -H -p -o property,value,source"
+    assert read_rows(node, f"{get} recordsize,acltype,xattr,quota tank/a") == [
+        ["recordsize", "16384", "local"], ["acltype", "posix", "local"], ["xattr", "dir", "local"], ["quota", "0", "default"],
+    ]  # fmt: skip
+    assert read_rows(node, f"{get} type,recordsize,canmount,mounted,mountpoint tank/a/b") == [
+        ["type", "filesystem", "-"], ["recordsize", "16384", "inherited", "from", "tank/a"], ["canmount", "on", "default"],
+        ["mounted", "yes", "-"], ["mountpoint", "/tank/a/b", "default"],
+    ]  # fmt: skip
+    own = node.run("zfs get -H -s local,received -o property all tank/a").check().stdout.split()
+    assert sorted(own) == ["acltype", "recordsize", "xattr"]
+    assert read_rows(node, "zfs list -H -o name -t filesystem,volume") == [["tank"], ["tank/a"], ["tank/a/b"]]
+    assert [node.run(command).status for command in (f"{get} type tank/c", "zfs create tank/c/d")] == [1, 1]
+
+
+def test_extra_devices_are_listed_below_the_heading_of_their_class(node: Node) -> None:
+    node.run(f"zpool add -o ashift=12 tank spare {J} && zpool add -o ashift=12 tank log mirror {G} {H}").check()
+    status = node.run("zpool status -P tank").check().stdout
+    rows = re.findall(r"(?m)^\t( *\S+)", status)
+    assert rows[5:] == ["logs", "  mirror-1", f"    {G}-part1", f"    {H}-part1", "spares", f"  {J}-part1"]
+    assert re.search(f"{J}-part1 +AVAIL", status)
 
 
 def test_a_mirror_with_an_offline_disk_is_degraded(node: Node) -> None:

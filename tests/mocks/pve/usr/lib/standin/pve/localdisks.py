@@ -9,12 +9,12 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from . import command
+from . import command, zfsdatasets
 from .blockdevices import list_disks, read_disk, split_device, write_disk
 from .settings import Failure, complain, die, nodename
 
 POOLS = Path("/var/lib/standin/zpools")
-"""{name: {"vdevs": {vdev: [device]}, "ashift", "compression", "health"}} of the imported pools."""
+"""{name: {"vdevs": {vdev: [device]}, "extras": {class: [[device]]}, "ashift", "health"}} of the imported pools."""
 INTERRUPT = Path("/var/lib/standin/interrupt-pool-create")
 """If this file exists, the creation of a pool ends after the stage that it names."""
 _OPTIONS = {"name", "raidlevel", "devices", "device", "ashift", "compression", "filesystem"}
@@ -79,9 +79,10 @@ def _create_zfs_pool(options: dict[str, str], disks: list[str]) -> None:
     for number, disk in enumerate(disks):
         vdev = {"raid10": f"mirror-{number // 2}", "raidz": "raidz1-0", "single": ""}.get(level, f"{level}-0")
         vdevs.setdefault(vdev, []).append(f"{disk}-part1")
-    _update_pool(name, vdevs=vdevs, ashift=options.get("ashift", "12"), compression="on", health="ONLINE")
+    _update_pool(name, vdevs=vdevs, ashift=options.get("ashift", "12"), extras={}, health="ONLINE")
+    zfsdatasets.store_properties(name, {})
     _finish_stage("created")
-    _update_pool(name, compression=options.get("compression", "on"))
+    zfsdatasets.store_properties(name, {"compression": options.get("compression", "on")})
 
 
 def _create_thin_pool(options: dict[str, str], disks: list[str]) -> None:
@@ -120,6 +121,8 @@ def zpool(words: list[str]) -> None:
     elif words == ["import"]:
         labels = {disk.get("partitions", {}).get("1", {}).get("label") for _, disk in list_disks()}
         print(*(f"  pool: {name}\n" for name in sorted(labels - {None, *_read_pools()})), sep="", end="")
+    elif words[:2] == ["add", "-o"]:
+        _add_vdev(words[3], words[4], [word for word in words[5:] if word != "mirror"])
     elif words[0] == "offline":
         _update_pool(words[1], health="DEGRADED")
     elif words[0] == "online":
@@ -129,28 +132,33 @@ def zpool(words: list[str]) -> None:
         _print_status(words[2], _get_pool(words[2]))
 
 
+def _add_vdev(name: str, kind: str, disks: list[str]) -> None:
+    """zpool add -o ashift=N NAME KIND [mirror] DISK... (zpool_do_add in zpool_main.c)."""
+    extras = _get_pool(name)["extras"]
+    for disk in disks:
+        write_disk(disk, {"partitions": {"1": {"fstype": "zfs_member", "label": name, "host": nodename()}, "9": {}}})
+    extras.setdefault(kind, []).append([f"{disk}-part1" for disk in disks])
+    _update_pool(name, extras=extras)
+
+
 def _print_status(name: str, pool: dict[str, Any]) -> None:
     rows = [name]
     for vdev, devices in pool["vdevs"].items():
         rows += [f"  {vdev}", *(f"    {device}" for device in devices)] if vdev else [f"  {devices[0]}"]
     print(f"  pool: {name}\n state: {pool['health']}\nconfig:\n\n\tNAME  STATE     READ WRITE CKSUM")
-    print(*(f"\t{row}  {pool['health']}       0     0     0\n" for row in rows), sep="")
+    print(*(f"\t{row}  {pool['health']}       0     0     0\n" for row in rows), sep="", end="")
+    number = len(pool["vdevs"])
+    for kind, heading in (("special", "special"), ("log", "logs"), ("cache", "cache"), ("spare", "spares")):
+        if kind in pool["extras"]:
+            print(f"\t{heading}")
+        for devices in pool["extras"].get(kind, ()):
+            if len(devices) > 1:
+                print(f"\t  mirror-{number}  ONLINE       0     0     0")
+            for device in devices:
+                print(f"\t{'    ' if len(devices) > 1 else '  '}{device}  {'AVAIL' if kind == 'spare' else 'ONLINE'}")
+            number += 1
+    print()
     print("errors: No known data errors")
-
-
-def zfs(words: list[str]) -> None:
-    pool = _get_pool(words[-1])
-    if words[0] == "list":
-        print(words[-1])
-    elif words[:4] == ["get", "-H", "-s", "local"]:
-        print("compression")
-    elif words[:-1] == ["get", "-H", "-o", "value", "encryption"]:
-        print("off")
-    elif words[0] == "set":
-        _update_pool(words[2], compression=words[1].removeprefix("compression="))
-    else:
-        assert words[:-1] == ["get", "-H", "-o", "value", "compression"], words
-        print(pool["compression"])
 
 
 def zdb(words: list[str]) -> None:

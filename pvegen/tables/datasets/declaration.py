@@ -1,0 +1,13 @@
+"""The functions of this table that the engines call."""
+
+from __future__ import annotations
+
+from pvegen.tables.datasets import checks, plan, probe, risks
+from pvegen.tables.declaration import Declaration, Planner, Probe
+
+DECLARATION = Declaration(
+    checks=(checks.check_datasets,),
+    planners=(Planner("host", plan.plan_datasets_step),),
+    assess_risk=risks.assess,
+    probes=(Probe("datasets", probe.import_table),),
+)

@@ -1,0 +1,53 @@
+"""The values of the step `datasets`: a node's described datasets, those of its storages, and their parents."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.pve import disks
+from pvegen.script import Step
+from pvegen.tables.datasets.model import DATASET_PATTERN, PROPERTIES, Dataset
+from pvegen.targets import Target
+
+
+def plan_datasets_step(view: View, _: Target, node: NodeView) -> list[Step]:
+    """Returns the step, if the node has a dataset. Each parent precedes its children."""
+    described = {one.name: one for one in select_node_entries(view.description.dataset, node.name, "name")}
+    names = set(described)
+    for name in (*described, *_list_storage_datasets(view, node)):
+        while "/" in name:
+            names.add(name)
+            name = name.rpartition("/")[0]
+    datasets = [_plan_dataset(name, described.get(name)) for name in sorted(names)]
+    return [Step("datasets", "datasets", {"datasets": datasets})] if datasets else []
+
+
+def _list_storage_datasets(view: View, node: NodeView) -> list[str]:
+    """Returns the datasets of the node's enabled zfspool storages, unless the installer or Proxmox VE creates them."""
+    names = []
+    for storage in view.description.storage:
+        if storage.type != "zfspool" or storage.disable or node.name not in (storage.nodes or [node.name]):
+            continue
+        name = str(storage.pool)
+        is_reserved = name == disks.INSTALLER_DATASET or disks.GUEST_VOLUME.search(name)
+        if re.fullmatch(DATASET_PATTERN, name) and not is_reserved:
+            names.append(name)
+    return names
+
+
+def _plan_dataset(name: str, dataset: Dataset | None) -> dict[str, Any]:
+    properties = []
+    for key in PROPERTIES:
+        if dataset and (value := getattr(dataset, key)) is not None:
+            properties.append(f"{key}={_format_value(value)}")
+    return {"name": name, "is_implied": dataset is None, "properties": properties}
+
+
+def _format_value(value: bool | int | str) -> str:
+    """Returns a value as the shell function normalize_zfs_properties prints it."""
+    if isinstance(value, bool):
+        return "on" if value else "off"
+    return "posixacl" if value == "posix" else str(value)

@@ -1,0 +1,40 @@
+"""Imports the ZFS datasets of the nodes from the "dataset" lines of their facts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.probe.context import ImportContext
+from pvegen.probe.facts import Facts, Notes
+from pvegen.probe.node_tables import add_node_entries
+from pvegen.tables.datasets.model import PROPERTIES, SIZE_UNITS
+
+
+def import_table(context: ImportContext) -> Notes:
+    """Adds a [[dataset]] for each variant of the nodes' datasets. The table `disks` comments on the others."""
+    add_node_entries("dataset", {facts.node: _read_datasets(facts) for facts in context.nodes}, context.data)
+    return {}
+
+
+def _read_datasets(facts: Facts) -> list[dict[str, Any]]:
+    """Reads "NAME" and "NAME PROPERTY VALUE"."""
+    datasets: dict[str, dict[str, Any]] = {}
+    for line in facts.lines["dataset"]:
+        name, *setting = line.split()
+        dataset = datasets.setdefault(name, {"name": name})
+        if len(setting) == 2 and setting[0] in PROPERTIES:
+            dataset[setting[0]] = _parse_value(*setting)
+    return list(datasets.values())
+
+
+def _parse_value(key: str, text: str) -> bool | int | str:
+    """Returns the value of a key, from the text that the shell function normalize_zfs_properties has printed."""
+    if key == "atime":
+        return text == "on"
+    if not text.isdecimal() or len(text) > 18:
+        return "posix" if text == "posixacl" else text
+    size = int(text)
+    for unit, factor in SIZE_UNITS.items():
+        if size % factor == 0 and 0 < size // factor < 10**7:
+            return f"{size // factor}{unit}"
+    return size

@@ -1,0 +1,11 @@
+"""The risks of changes to ZFS datasets."""
+
+from __future__ import annotations
+
+from pvegen.tables.edit import ChangedStep, Edit
+
+
+def assess(edit: Edit) -> list[ChangedStep] | None:
+    """Returns the changed steps for a deleted dataset or property, which stays on the node."""
+    is_deleted = edit.now is None and edit.path[-1] != "nodes"
+    return edit.set_risk("left") if is_deleted else None
