@@ -118,4 +118,6 @@ def _create_system_disk(root: Path, folder: Path, *, with_services: bool) -> Non
     """Copies ROOT into FOLDER/system.disk, names it pve1, and has multi-user.target start the agent."""
     wanted = ("multi-user.target.wants", "timers.target.wants")
     unwanted = [] if with_services else [path for name in wanted for path in root.glob(f"etc/systemd/system/{name}/*")]
+    # pmxcfs would import Debian's example into its new database, and then wait for quorum (main in pmxcfs.c).
+    unwanted += root.glob("etc/corosync/corosync.conf")
     create_system_disk(root, folder, _FILES, unwanted)
