@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='248808257a793d98cde8567a3433109c8af88edcb4ffc028528aa385d9370023'
+digest='6c1939d75afabacf45a91cc8830d2e6dbaaf13207863b95ac7b6f30537b6b7b3'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2494,7 +2494,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health df556b03aea492d596e78cf6cc8be9b457253b1da0116d5d590d5f8ca9124353
+# CHAPTER pool-health 25a6918b407ae6f88045b34448858791843d969f67640865bd83a7c96c434b24
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -2502,6 +2502,7 @@ awk_zfs_vdevs='
 # Reads the output of "zpool status -P POOL". Query selects what is printed:
 #   (empty)  "VDEV DEVICE" for each device that holds the pool'\''s data, as in "mirror-0 /dev/sdb1". A device outside
 #            any mirror or RAIDZ is in the vdev "single-N"
+#   devices  "CLASS VDEV DEVICE STATE" for each device. CLASS is data, special, log, cache, spare or dedup
 #   faults   each device that does not work, with its state and error counters
 #   spares   each hot spare that is in use
 #   errors   the summary of the data errors, unless there are none
@@ -2520,8 +2521,11 @@ Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
-/^\t[^ ]/ { Section++ }
-Query != "" || Section != 2 { next }
+/^\t[^ ]/ {
+    Class = ++Section == 2 ? "data" : $1
+    sub(/s$/, "", Class)
+}
+!(Query == "devices" || Query == "" && Class == "data") { next }
 
 # "spare-N" and "replacing-N" take the place of one disk. Their first device is that disk, the others are its
 # substitutes (spa_vdev_attach in spa.c).
@@ -2535,7 +2539,11 @@ Query != "" || Section != 2 { next }
 /^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) { print Vdev, ($1 ~ /^\// ? $1 : $NF) }
+$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+    Device = $1 ~ /^\// ? $1 : $NF
+    if (Query == "devices") print Class, Vdev, Device, $2
+    else print Vdev, Device
+}
 '
 
 # query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a
@@ -3249,7 +3257,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.9.0 etcnet e01b353036b03366ac3076c86990d10f545a1ca974a53a6fc1a71068eb5d6a6c
+# RUNTIME 0.9.0 etcnet c52e5ac88b2cf938a426dbf3d27d4bdc4a59dd9a9f1063a769510a2331fd5a4e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6344,6 +6352,8 @@ with_commands_allowed() {
 #   change    the described file at this path will change
 #   content   check has reported a new content for this path
 #   unit      check has reported a new file for it in /etc/systemd/system
+#   dataset   this ZFS pool or dataset will be created
+#   mount     a new dataset will be mounted on this path
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
 

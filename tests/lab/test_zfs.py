@@ -32,6 +32,7 @@ OTHER_VALUES = {
 }  # fmt: skip
 TANK = format_pool_table("zfs", "tank", "ab", raidlevel="mirror", special="cd", log="ef", cache="g", spare="h")
 DATASETS = format_dataset_table("tank", atime=False) + format_dataset_table("tank/shares/media", **MEDIA)
+READ_SIGNATURES = "udevadm trigger --sysname-match='sd*' && udevadm settle --timeout=900"
 STORAGE = '[[storage]]\nid = "guests"\ntype = "zfspool"\npool = "tank/guests"\n'
 
 
@@ -39,6 +40,9 @@ STORAGE = '[[storage]]\nid = "guests"\ntype = "zfspool"\npool = "tank/guests"\n'
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PveNode]:
     require_vm()
     with PveNode(tmp_path_factory.mktemp("zfs"), "abcdefghijklmnop") as booted:
+        # udev rereads a partition table after each write. On a slow machine, zpool then misses its new partitions.
+        booted.put("/etc/udev/rules.d/99-lab.rules", 'KERNEL=="sd*", OPTIONS:="nowatch"\n')
+        booted.run(f"udevadm control --reload && {READ_SIGNATURES}").check()
         yield booted
 
 
@@ -70,6 +74,7 @@ def test_the_imported_description_has_the_same_devices_and_datasets(node: PveNod
         zfs create tank/guests/subvol-100-disk-0
         zfs set org.example:token=hunter2 tank/guests
         echo passphrase | zfs create -o encryption=on -o keyformat=passphrase tank/private""").check()
+    node.run(READ_SIGNATURES).check()
     node.start_network()
     imported = import_description(lambda probe: node.run("sh -s", probe))
     found, described = tomllib.loads(imported), tomllib.loads(describe_node(TANK + DATASETS))
@@ -118,7 +123,7 @@ def test_an_existing_pool_gets_devices_on_empty_disks_only(node: PveNode) -> Non
 
 
 def test_the_special_device_of_an_exported_pool_is_recognized(node: PveNode) -> None:
-    node.run("zpool export parity && udevadm settle").check()
+    node.run(f"zpool export parity && {READ_SIGNATURES}").check()
     refused = run_step(node, describe_parity(special="lm"), "apply", "disks").expect(78)
     assert list_failures(refused) == ["disks.not_imported"] * 5
 

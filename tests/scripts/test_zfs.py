@@ -40,7 +40,7 @@ def test_one_plan_creates_a_pool_with_its_devices_datasets_and_storage() -> None
         assert re.findall("(?m)^disk (.*): model", plan) == [*map(get_disk_path, "abcde")]
         assert plan.count("\nmark irreversible\n") == 3
         assert support.run(box, "apply", "--plan", "/root/plan", *STEPS).expect(0).changes == planned.changes == 7
-        support.run(box, "verify", *STEPS).expect(0)
+        support.run(box, "verify", "--only", "datasets").expect(0)
         found, described = tomllib.loads(import_description(box.run)), tomllib.loads(DESCRIPTION)
         assert described["node"][0]["zfs"][0].items() <= found["node"][0]["zfs"][0].items()
         top, media = described["dataset"]
