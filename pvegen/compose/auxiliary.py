@@ -10,21 +10,35 @@ from pvegen.describe.derivation.views import NodeView, View
 QDEVICE_HOST, DEAD_CLUSTER = "qdevice_host.sh", "dead_cluster.sh"
 
 
+def has_recovery_script(view: View) -> bool:
+    """Return whether dead_cluster.sh is built. A single node without scheduled copies has nothing to restore."""
+    return view.is_cluster or _has_scheduled_copies(view)
+
+
 def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
     """Return {file name: template values} for the disaster recovery script and the QDevice host's setup script."""
-    if not view.is_cluster:
+    if not has_recovery_script(view):
         return {}
     cluster, device = view.description.cluster.name, view.description.qdevice.address
-    found = {
-        DEAD_CLUSTER: {"cluster": cluster, "nodes": _format_node_addresses(view, _format_comma_separated_addresses)}
+    found: dict[str, dict[str, Any]] = {
+        DEAD_CLUSTER: {
+            "cluster": cluster,
+            "nodes": _format_node_addresses(view, _format_comma_separated_addresses),
+            "is_cluster": view.is_cluster,
+            "has_scheduled_copies": _has_scheduled_copies(view),
+        }
     }
-    if device is not None:
+    if view.is_cluster and device is not None:
         found[QDEVICE_HOST] = {
             "cluster": cluster,
             "address": device,
             "nodes": _format_node_addresses(view, _get_host_address),
         }
     return found
+
+
+def _has_scheduled_copies(view: View) -> bool:
+    return view.description.copies.storage is not None
 
 
 def _format_node_addresses(view: View, address: Any) -> str:

@@ -40,7 +40,7 @@ SOURCES = {
                 objects/objects.present-values.sh collections/prerequisites.sh
                 secrets/secret-command.sh exclusive/exclusive.listing.sh exclusive/deleted-objects.sh
                 collections/ha.sh objects/objects.sh exclusive/verdicts.awk""",
-            HANDLES: "probe/options.awk collections/sdn.sh dead_cluster.sh update/inspect/health.sh",
+            HANDLES: "probe/options.awk collections/sdn.sh recovery/copies.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
@@ -55,7 +55,7 @@ SOURCES = {
     "members": Source(
         r"\.members\b|(^ *|\$\(|[|;&!{] |\b(if|then|do) )members( [|>]|[);]|$)",
         {
-            FEEDS: "membership/joining.sh watch/watch.check.sh dead_cluster.sh",
+            FEEDS: "membership/joining.sh watch/watch.check.sh recovery/diagnosis.sh",
             HANDLES: "membership/membership.sh update/inspect/cluster.sh",
             "sends it to the workstation": "engine/output/receipt.runtime.sh pvegen/remote/programs/members.sh",
         },
@@ -65,19 +65,20 @@ SOURCES = {
         {
             FEEDS: f"""membership/links.sh membership/membership.sh qdevice/qdevice.sh
                 network/carrier.sh {CHANGE}/links.sh""",
-            "searches the node list for a name or an address": "dead_cluster.sh",
+            "searches the node list for a name or an address": "recovery/quorum.sh",
         },
     ),
     "corosync.conf": Source(
         r"/corosync\.conf|\$member_file|\$conf\b",
         {
             FEEDS: f"""membership/creating.sh membership/joining.sh
-                node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh
+                node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh recovery/restore-checks.sh
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh""",
-            HANDLES: """membership/membership.sh membership/cluster-state.change.sh dead_cluster.sh
+            HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
-                membership/stub.step.sh node/services.step.sh""",
+                membership/stub.step.sh node/services.step.sh recovery/restore.sh""",
+            "has a guest's configuration in $conf": "recovery/guests.sh",
             "edits it, and checks the result with the shared reader": f"{CHANGE}/links.sh",
             "sends it to the workstation": "pvegen/probe/probe.sh pvegen/remote/programs/members.sh",
         },
@@ -89,10 +90,11 @@ SOURCES = {
     "guest configurations": Source(
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
-            FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh dead_cluster.sh {CHANGE}/migrate.sh
+            FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh recovery/guests.sh {CHANGE}/migrate.sh
                 firewall/firewall.traffic.sh guests/references.sh guests/orphaned-guests.sh pvegen/probe/records.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh jobs/backup-results.sh",
             "names a path of the API": "update/inspect/ha.sh",
+            "reads the process IDs in /run/qemu-server": "recovery/single-node.sh",
         },
     ),
     "TAP": Source(

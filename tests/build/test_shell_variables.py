@@ -18,7 +18,7 @@ SCRIPT_FILES = {
     "update": ["snippets/update.sh", "snippets/update/**/*.sh"],
     "install": ["snippets/install_pve.sh", "snippets/install/*.sh"],
     "change": ["pvegen/runbook/change/shell/*.sh"],
-    "dead_cluster": ["snippets/dead_cluster.sh"],
+    "dead_cluster": ["snippets/dead_cluster.sh", "snippets/recovery/*.sh"],
     "qdevice_host": ["snippets/qdevice_host.sh"],
     "probe": ["pvegen/probe/**/*.sh"],
 }

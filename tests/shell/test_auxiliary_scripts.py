@@ -31,7 +31,7 @@ def test_auxiliary_scripts_pass_shellcheck_are_ascii_and_end_with_main(tmp_path:
         assert script.endswith('\nmain "$@"\n'), "a copy that is cut short would do something"
 
 
-def test_a_single_node_has_no_auxiliary_scripts(tmp_path: Path) -> None:
+def test_a_single_node_without_copies_has_no_auxiliary_scripts(tmp_path: Path) -> None:
     assert (
         plan_auxiliary_scripts(
             workstation.load_view_from_text(workstation.describe_small_cluster(nodes=("pve1",)), tmp_path)

@@ -1,0 +1,223 @@
+"""A node and a cluster lose their system disks, and come back by the commands in docs/dead-cluster.md."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from helpers.account_support import declare_account
+from scripts.nodes import PASSWORD as ROOT_PASSWORD
+from scripts.nodes import get_root_key
+from scripts.support import ROOT
+
+from . import states
+from .cluster import Lab
+from .conftest import MakeLab
+from .descriptions import PVE, description
+from .node import Node
+from .offboarding import Administrator, get_address
+from .test_node_replacement import apply, follow_change, run
+
+pytestmark = [pytest.mark.lab, pytest.mark.real]
+
+SECRET = "a long secret for the copies"
+PASSWORD = "correct-horse"
+# A file system in memory takes the place of the data disk, and of the server that keeps the copies.
+MOUNT_DATA_DISK = (
+    "mkdir -p /srv/tank && mount -t tmpfs tank /srv/tank && mkdir -p /srv/tank/images/100 && "
+    "truncate -s 1M /srv/tank/images/100/vm-100-disk-0.raw"
+)
+CREATE_GUEST = (
+    "qm create 100 --name web --kvm 0 --memory 64 --scsi0 tank:100/vm-100-disk-0.raw,cache=writeback,aio=threads"
+)
+COPIES = """
+[[storage]]
+id = "tank"
+type = "dir"
+path = "/srv/tank"
+is_mountpoint = true
+content = ["images", "backup"]
+
+[copies]
+storage = "tank"
+"""
+ACCESS = """
+[[user]]
+name = "anna@pve"
+
+[[token]]
+user = "anna@pve"
+name = "ci"
+privsep = false
+
+[[acl]]
+path = "/"
+users = ["anna@pve"]
+roles = ["PVEAuditor"]
+"""
+DELETED_USER = '[[user]]\nname = "eve@pve"\n'
+
+
+def describe(count: int, tables: str) -> str:
+    return description(PVE, count, tables=COPIES + tables).replace("format = 1", "format = 3")
+
+
+def read_guide_commands(heading: str) -> dict[int, list[str]]:
+    """Returns the lines of the console blocks in a section of the guide by step, with the lab's names and addresses."""
+    guide = (ROOT / "docs/dead-cluster.md").read_text("utf-8")
+    section = guide.split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    section = section.replace("10.0.0.251", get_address(1)).replace("office", "mypve").replace("pve2 pve3", "pve2")
+    steps = re.split(r"(?m)^\d+\. ", section)[1:]
+    return {number: re.findall(r"(?m)^ +((?:\$|pve1#) .*)", step) for number, step in enumerate(steps, 1)}
+
+
+class GuideReader(Administrator):
+    """An administrator who types the commands of the guide, and answers their questions."""
+
+    def __init__(self, nodes: Lab, folder: Path) -> None:
+        super().__init__(nodes, folder)
+        (folder / "key.pub").write_text(get_root_key("desk")[1])
+        (folder / ".ssh").mkdir()
+        # Like the workstation's ssh, these use only the files in its folder.
+        programs = {
+            "pvegen": f'exec {sys.executable} -m pvegen "$@"',
+            "scp": f'exec /usr/bin/scp -F {folder}/config "$@"',
+            "ssh-keygen": f'exec /usr/bin/ssh-keygen -f {folder}/known "$@"',
+            "ssh-copy-id": f"HOME={folder} SSH_ASKPASS={folder}/bin/answer SSH_ASKPASS_REQUIRE=force "
+            f'exec /usr/bin/ssh-copy-id -i {folder}/key.pub "$@"',
+            "answer": f"case $1 in *yes/no*) echo yes ;; *) echo {ROOT_PASSWORD} ;; esac",
+        }
+        for name, command in programs.items():
+            (folder / "bin" / name).write_text(f"#!/bin/sh\n{command}\n")
+            (folder / "bin" / name).chmod(0o755)
+
+    def run_shell(self, command: str, given: str = "") -> str:
+        words = [*self._nodes.switch.enter(), "sh", "-c", command]
+        done = subprocess.run(
+            words, cwd=self.folder, env=self.env, input=given, capture_output=True, text=True, timeout=900, check=False
+        )
+        print(f"$ {command}\n{done.stdout}{done.stderr}", flush=True)
+        assert done.returncode == 0
+        return done.stdout
+
+    def follow(self, node: Node, lines: list[str]) -> str:
+        """Runs these lines of the guide on the workstation and the node, and returns their output."""
+        assert lines
+        output = ""
+        for line in lines:
+            prompt, command = line.split(" ", 1)
+            if prompt != "$":
+                result = node.run(f"cd /root; {command}", answers={"Secret of the copies": SECRET}, timeout=300)
+                print(f"{line}\n{result.stdout}", flush=True)
+                output += result.check().stdout
+            elif command == "pvegen apply":
+                # Without a terminal, the missing secrets stay pending.
+                output += self.run_shell(f"{command} --yes --allow-removals --no-lint || [ $? = 4 ]")
+            elif command.startswith("pvegen "):
+                output += self.run_shell(
+                    f"{command} --no-lint" if "secret" not in command else command, f"{PASSWORD}\n"
+                )
+            else:
+                output += self.run_shell(command)
+        return output
+
+    def fetch_new_copy(self, node: Node) -> None:
+        """Runs the node's nightly job, and keeps its copy under the name that the guide uses."""
+        run(node, "systemctl start pvegen-copy.service")
+        path = run(node, f"ls /srv/tank/pvegen-copies/mypve/{node.name}/*.copy").split()[-1]
+        self.run_shell(f"scp root@{get_address(int(node.name[-1]))}:{path} FILE.copy")
+
+    def get_api_status(self, path: str, *options: str) -> str:
+        """Returns the HTTP status of a request to pve1. Its certificate must be from the CA in ca.pem."""
+        words = ["curl", "-s", "--cacert", "ca.pem", "--noproxy", "*", "--retry", "10", "--retry-all-errors"]
+        words += ["-o", "/dev/null", "-w", "%{http_code}", *options, f"https://{get_address(1)}:8006/api2/json/{path}"]
+        return self.run_shell(shlex.join(words))
+
+
+def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: MakeLab, tmp_path: Path) -> None:
+    tables = ACCESS + declare_account("anna", needs_password=True)
+    nodes = lab(describe(1, tables + DELETED_USER), password_login=True)
+    reader, pve1 = GuideReader(nodes, tmp_path), nodes["pve1"]
+    run(pve1, MOUNT_DATA_DISK)
+    apply(reader, 4)
+    reader.run(0, "secret", "copies", given=f"{SECRET}\n")
+    reader.run(0, "secret", "user/anna@pve", given=f"{PASSWORD}\n")
+    token = reader.run(0, "secret", "token/anna@pve!ci").stdout.strip()
+    reader.run(0, "secret", "account/anna", given=f"{PASSWORD}\n")
+    apply(reader, 0)
+    run(pve1, f"{CREATE_GUEST} && pveum user add manual@pve && pvesm add dir manual --path /srv/tank/manual")
+    restored_files = "cd /etc/pve; cat qemu-server/100.conf storage.cfg priv/shadow.cfg priv/token.cfg"
+    configuration = run(pve1, restored_files)
+    (tmp_path / "ca.pem").write_text(pve1.read("/etc/pve/pve-root-ca.pem"))
+    reader.fetch_new_copy(pve1)
+
+    # After the copy, a user leaves the description, and the workstation gets a key that the copy does not have.
+    text = describe(1, tables)
+    (tmp_path / "cluster.toml").write_text(text)
+    reader.run_shell("rm key key.pub && /usr/bin/ssh-keygen -q -t ed25519 -N '' -C new -f key")
+    pve1.cut_power()
+    nodes.reinstall("pve1", text)
+    pve1 = nodes["pve1"]
+    steps = read_guide_commands("Restore a single node")
+    reader.follow(pve1, steps.pop(2))
+    run(pve1, MOUNT_DATA_DISK)
+    output = reader.follow(pve1, steps.pop(4) + steps.pop(5))
+    assert "can log in as root again" in output and SECRET not in output
+    assert run(pve1, restored_files) == configuration
+    assert run(pve1, "ls /run/pvegen; readlink .ssh/authorized_keys").split() == [
+        "lock",
+        "/etc/pve/priv/authorized_keys",
+    ]
+    assert pve1.read("/etc/ssh/ssh_host_rsa_key.pub").split()[1] in pve1.read("/etc/pve/local/ssh_known_hosts")
+    assert reader.get_api_status("access/ticket", "-d", f"username=anna@pve&password={PASSWORD}") == "200"
+    reader.follow(pve1, [line for lines in steps.values() for line in lines])
+
+    assert reader.get_api_status("access/ticket", "-d", f"username=anna@pve&password={PASSWORD}") == "200"
+    assert reader.get_api_status("access/ticket", "-d", "username=anna@pve&password=wrong") == "401"
+    assert reader.get_api_status("nodes/pve1/qemu/100/config", "-H", f"Authorization: PVEAPIToken={token}") == "200"
+    assert run(pve1, restored_files) == configuration
+    users = pve1.read("/etc/pve/user.cfg")
+    assert "manual@pve" in users and "eve@pve" not in users
+
+    # The same copy also reverts this installation, but not under a running guest.
+    run(pve1, "qm start 100")
+    refused = pve1.run("cd /root; sh dead_cluster.sh restore FILE.copy", stdin=SECRET)
+    assert refused.status == 78 and "these guests are running: 100." in refused.stderr
+    run(pve1, "qm stop 100 && qm set 100 --name changed")
+    reader.follow(pve1, ["pve1# sh dead_cluster.sh restore FILE.copy", "$ pvegen apply", "$ pvegen verify"])
+    assert run(pve1, restored_files) == configuration
+
+
+def test_a_cluster_comes_back_from_the_copy_of_another_member(lab: MakeLab, tmp_path: Path) -> None:
+    text = describe(2, "")
+    nodes = lab(text, states.formed_by_pvecm, password_login=True)
+    nodes.until_whole()
+    reader = GuideReader(nodes, tmp_path)
+    for node in nodes.node.values():
+        run(node, MOUNT_DATA_DISK)
+    apply(reader, 4)
+    reader.run(0, "secret", "copies", given=f"{SECRET}\n")
+    run(nodes["pve1"], CREATE_GUEST)
+    reader.fetch_new_copy(nodes["pve2"])
+
+    for node in nodes.node.values():
+        node.cut_power()
+    nodes.reinstall("pve1", text)
+    pve1 = nodes["pve1"]
+    preparation = read_guide_commands("Restore a single node")
+    reader.follow(pve1, preparation[2] + preparation[4])
+    run(pve1, MOUNT_DATA_DISK)
+    reader.follow(pve1, read_guide_commands("Restore a whole cluster")[3])
+    run(pve1, "qm start 100")
+
+    nodes.reinstall("pve2", text)
+    pve2 = nodes["pve2"]
+    reader.run_shell(f"ssh-keygen -R {get_address(2)} && ssh-copy-id root@{get_address(2)}")
+    run(pve2, MOUNT_DATA_DISK)
+    follow_change(nodes, "pve1", apply(reader, 4))
+    apply(reader, 0)
+    reader.follow(pve1, preparation[9])
