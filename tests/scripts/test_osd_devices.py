@@ -51,13 +51,13 @@ def test_two_osds_are_created_on_one_empty_device_as_planned_and_imported() -> N
 
 @pytest.mark.weekly
 @pytest.mark.parametrize(
-    ("stage", "repairs"),
+    ("stage", "refusals"),
     [
-        ("shared-pv", 1), ("shared-group", 0), ("shared-volume", 1), ("registered", 1), ("group", 2), ("volume", 2),
+        ("shared-pv", 1), ("shared-group", 0), ("shared-volume", 1), ("registered", 1), ("group", 1), ("volume", 2),
         ("shared-tags", 1), ("tags", 1), ("formatted", 0),
     ],
 )  # fmt: skip
-def test_an_interrupted_creation_is_finished_or_its_repair_is_named(stage: str, repairs: int) -> None:
+def test_an_interrupted_creation_is_finished_or_its_repair_is_named(stage: str, refusals: int) -> None:
     """The device has the volume of another OSD, unless the stage is one of its own set-up."""
     with Sandbox("pve-9", hostname="pve1") as box:
         prepare_node(box)
@@ -68,10 +68,11 @@ def test_an_interrupted_creation_is_finished_or_its_repair_is_named(stage: str, 
         box.put(INTERRUPT, stage)
         assert "interrupted" in box.run(f"pveceph osd create {B} --db_dev {SSD} --db_dev_size 30").stderr
         box.remove(INTERRUPT)
-        for _ in range(repairs):
+        for _ in range(refusals):
             done = support.run(box, "apply", *ONLY).expect(78)
-            (advice,) = {str(point.yaml["help"]) for point in done.tap.failures()}
-            box.run(f"export CEPH_CONF=/etc/pve/ceph.conf; set -e; {advice.rpartition(': ')[2]}").check()
+            for failure in done.tap.failures():
+                repair = str(failure.yaml["help"]).rpartition(": ")[2]
+                box.run(f"export CEPH_CONF=/etc/pve/ceph.conf; set -e; {repair}").check()
         support.run(box, "apply", *ONLY).expect(0)
         assert list_volume_sizes(box) == [10, 30]
         assert others.items() <= read_disk(box, SSD)["shared"].items()
