@@ -163,6 +163,8 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
     if path is None and not _has_terminal():
         path = "-"
     elif path is None and form == "line":
+        if notice := get_secret_kind(task.name).notice:
+            _print_message(notice)
         return _prompt_for_password(task)
     elif path is None:
         path = os.path.expanduser(_prompt("ask_certificate" if form == "certificate" else "ask_file", task))

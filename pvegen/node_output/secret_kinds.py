@@ -12,11 +12,13 @@ class SecretKind(NamedTuple):
 
     - `form`: one "line", the bytes of a "file", a "certificate" with its key, or a "token", which the node returns.
     - `scope`: it is stored once for the "cluster", with one value on all "nodes" that take it, or for each "node".
+    - `notice`: the key of a message that precedes its prompt.
     - `is_chosen`: the administrator chooses it, so a prompt asks twice.
     """
 
     form: Literal["line", "file", "certificate", "token"] = "line"
     scope: Literal["cluster", "nodes", "node"] = "cluster"
+    notice: str = ""
     is_chosen: bool = False
 
 
@@ -24,7 +26,7 @@ KINDS = {
     "account": SecretKind("line", "nodes", is_chosen=True),
     "acme": SecretKind("file"),
     "certificate": SecretKind("certificate", "node"),
-    "copies": SecretKind(is_chosen=True),
+    "copies": SecretKind(notice="secret_of_copies", is_chosen=True),
     "file": SecretKind("file", "nodes"),
     "storage-key": SecretKind("file"),
     "token": SecretKind("token"),

@@ -20,7 +20,7 @@ OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
 """The script options that override a refusal. A plan records them."""
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
-_NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:rollback|watch)\b")
+_NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:copy|rollback|watch)\b")
 _DIFF_LINE = re.compile(r"(?:# )? {8,}[-+]")
 
 

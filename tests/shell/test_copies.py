@@ -15,7 +15,10 @@ from helpers.copies_support import SECRET
 from helpers.library_support import write_files
 from scripts import support
 
+from pvegen.commands import secret_input
 from pvegen.node_output.secret_kinds import get_secret_kind, list_secret_names
+from pvegen.remote import run_message
+from pvegen.remote.secret_transfer import ScriptOutput, SecretTask
 from pvegen.shell.runtime import END
 
 pytestmark = [pytest.mark.needs("openssl", "perl"), pytest.mark.core]
@@ -270,9 +273,17 @@ def test_a_prompt_asks_twice_and_refuses_a_mistyped_secret(node: Node) -> None:
     assert "entries differ" in node.run(f"{typing}; second='{SECRET}s'; want_copy_secret pve1")
 
 
-def test_the_workstation_asks_for_one_secret_for_the_cluster_and_has_it_typed_twice() -> None:
+def test_the_workstation_explains_the_secret_and_refuses_a_mistyped_one(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert list_secret_names(support.build(SINGLE_NODE + TABLES)["pve1"].encode()) == ["copies"]
-    assert (get_secret_kind("copies").scope, get_secret_kind("copies").is_chosen) == ("cluster", True)
+    assert get_secret_kind("copies").scope == "cluster"
+    entries = iter([SECRET, f"{SECRET}s"])
+    monkeypatch.setattr(secret_input, "_has_terminal", lambda: True)
+    monkeypatch.setattr(secret_input, "prompt_password", lambda _: next(entries))
+    task = SecretTask("copies", [])
+    assert secret_input.ask_for_secrets([task], ScriptOutput([], print)) == ([], [task])
+    assert run_message("secret_of_copies") in " ".join(capsys.readouterr().err.split())
 
 
 def test_a_description_without_the_table_gets_none_of_its_code() -> None:

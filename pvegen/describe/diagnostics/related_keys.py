@@ -30,6 +30,7 @@ _SYNONYMS_BY_TABLE = {
     "backup": {"cron": "schedule", "compression": "compress", "email": "mailto", "vmids": "guests", "vms": "guests"},
     "ceph": {"mons": "monitors", "mgrs": "managers", "mds": "metadata_servers"},
     "ceph.pool": {"replicas": "size", "class": "device_class"},
+    "copies": {"frequency": "every", "interval": "every", "schedule": "every"},
     "firewall": {"ports": "allow"},
     "packages": {"repository": "proxmox"},
     "qdevice": {"host": "address", "hostname": "address", "ip": "address", "server": "address"},

@@ -1,4 +1,4 @@
-"""Checks the storage of [copies]. Only a node can tell whether a directory is on its system disk."""
+"""Checks the storage of [copies]. Each node tests for itself that a directory is not on its system disk."""
 
 from __future__ import annotations
 
