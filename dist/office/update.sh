@@ -52,6 +52,8 @@ run_guests() {
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
+    space_problem=$(describe_kernel_space_problem)
+    [ -z "$space_problem" ] || refuse "$space_problem"
     failures=$(list_earlier_failures)
     wait_for 60 'all nodes to report their memory' has_memory_reports ||
         refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
@@ -70,6 +72,9 @@ run_guests() {
     fi
     rm -f "$upgrade_paused"
     download_packages
+    # The packages have taken some of the space.
+    space_problem=$(describe_kernel_space_problem)
+    [ -z "$space_problem" ] || fail "$space_problem" '' "To cancel the update: $(format_command back)"
     evacuate_guests "$plan"
     report_noted_guests get_evacuated_state
     print_marker 'done' guests
@@ -1731,6 +1736,68 @@ describe_reboot_reason() {
     fi
 }
 
+# describe_kernel_space_problem: prints the first place that is too full for the kernels of this update, and the fix.
+describe_kernel_space_problem() {
+    list_kernel_space 2>/dev/null | awk '
+        $2 > $1 && !count++ {
+            free = int($1 / 1024)
+            needed = int(($2 + 1023) / 1024)
+            sub(/^[^ ]* [^ ]* /, "")
+            printf "%s has %d MiB free, but the new kernel needs about %d MiB.", $0, free, needed
+            print " Remove old kernels or other files, and run this command again."
+        }'
+}
+
+# list_kernel_space: prints "FREE NEEDED PLACE", in KiB, for each place that gets a part of a new kernel. The sizes are
+# those of the kernel's installed predecessor.
+list_kernel_space() {
+    predecessors=$(list_kernel_predecessors | grep .) || return 0
+    boot_size=0 modules_size=0
+    for predecessor in $predecessors; do
+        image_size=$(measure_files "/boot/vmlinuz-$predecessor" "/boot/System.map-$predecessor")
+        initramfs_size=$(measure_files "/boot/initrd.img-$predecessor" "/boot/initrd-$predecessor.img")
+        boot_size=$((boot_size + image_size + initramfs_size))
+        modules_size=$((modules_size + $(measure_files "/lib/modules/$predecessor")))
+    done
+    # An initramfs is rebuilt beside the old one.
+    boot_size=$((boot_size + initramfs_size))
+    if [ "$(stat -c %d /boot/.)" = "$(stat -c %d /lib/modules/.)" ]; then
+        print_space "$(get_free_space /boot)" $((boot_size + modules_size)) 'the root file system'
+    else
+        print_space "$(get_free_space /boot)" "$boot_size" /boot
+        print_space "$(get_free_space /lib/modules)" "$modules_size" 'the root file system'
+    fi
+    # proxmox-boot-tool copies only Proxmox's kernels. It deletes old ones by itself, but only after it has copied a new
+    # one (update_esp_func in zz-proxmox-boot).
+    predecessor=$(say "$predecessors" | grep -m 1 -e '-pve$') || return 0
+    copy_size=$(measure_files --apparent-size "/boot/vmlinuz-$predecessor" "/boot/initrd.img-$predecessor")
+    for partition in $(list_boot_partitions); do
+        print_space "$(get_fat_space "/dev/disk/by-uuid/$partition")" "$copy_size" "the EFI system partition $partition"
+    done
+}
+
+# print_space FREE NEEDED PLACE: prints them, unless the free space is unknown.
+print_space() {
+    [ -z "$1" ] || say "$*"
+}
+
+# measure_files PATH...: prints the KiB that those which exist take up, after any compression by the file system.
+measure_files() {
+    du -s -k "$@" | awk '{ sum += $1 } END { print sum + 0 }'
+}
+
+# get_free_space DIRECTORY: prints the free KiB of its file system, including those that are reserved for root.
+get_free_space() {
+    stat -f -c '%f %S' "$1/." | awk '{ printf "%.0f\n", $1 * $2 / 1024 }'
+}
+
+# get_fat_space DEVICE: prints its free KiB, if they can be read. A mount would get in the way of proxmox-boot-tool.
+get_fat_space() {
+    fsck.fat -n -v "$1" | awk '
+        / bytes per cluster$/ { size = $1 }
+        $NF == "clusters" && split($(NF - 1), count, "/") == 2 { printf "%.0f\n", (count[2] - count[1]) * size / 1024 }'
+}
+
 # check_repositories SIMULATION: prints "error TEXT" for each reason why APT's simulated update must not be installed,
 # and "notice TEXT" for the updates that it misses. list_repository_faults prints lines of these kinds:
 #   error TEXT    the update would mix releases
@@ -1808,9 +1875,17 @@ describe_ceph_upgrade() {
 
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
+    require_unpinned_kernel
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
     run_checker check_monitor_roles
+}
+
+# require_unpinned_kernel: refuses an upgrade after which a node would boot a kernel of the old release.
+require_unpinned_kernel() {
+    if pin=$(find_kernel_pin); then
+        refuse "$pin pins a kernel. Before the upgrade, run: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
+    fi
 }
 
 # check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
@@ -2055,6 +2130,16 @@ get_next_kernel() {
     else
         find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
     fi
+}
+
+# list_kernel_predecessors: prints, for each kernel that the update adds, the newest installed one of the same vendor.
+list_kernel_predecessors() {
+    call_apt get -s dist-upgrade 2>/dev/null |
+        sed -n -E 's/^Inst ((proxmox|pve)-kernel|linux-image)-([0-9][^ ]*-(pve|amd64))(-signed)? .*/\3/p' |
+        while read -r new_release; do
+            [ ! -e "/boot/vmlinuz-$new_release" ] || continue
+            find /boot/ -maxdepth 1 -name "vmlinuz-*-${new_release##*-}" | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
+        done
 }
 
 # The file names must not start with 50-pve- or 50-pmx-. Proxmox's virtual-function-naming-helper renames the virtual
@@ -2539,6 +2624,16 @@ list_apt_entries() {
 # hide_credentials: copies APT's output or a command, without the user and password of any URL. It does not buffer.
 hide_credentials() {
     sed -u 's|://[^ ]*@|://(hidden)@|g'
+}
+
+# list_boot_partitions [missing]: prints the UUID of each listed ESP that exists, or of each that does not. The tool
+# skips the missing ones, and still succeeds (update_esp_func in zz-proxmox-boot).
+list_boot_partitions() {
+    cat /etc/kernel/proxmox-boot-uuids /etc/kernel/pve-efiboot-uuids 2>/dev/null |
+        awk 'NF && !seen[$0]++' | while read -r partition_id; do
+        if [ -e "/dev/disk/by-uuid/$partition_id" ]; then partition_state=present; else partition_state=missing; fi
+        if [ "$partition_state" = "${1:-present}" ]; then printf '%s\n' "$partition_id"; fi
+    done
 }
 
 # ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created

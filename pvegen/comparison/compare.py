@@ -17,7 +17,7 @@ from pvegen.comparison.main_bridge import correct_network_steps
 from pvegen.comparison.names import name_path
 from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import find_renamed_nodes
-from pvegen.comparison.risks import get_rank
+from pvegen.comparison.risks import get_rank, load_risks
 from pvegen.comparison.rules import assess_edit
 from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
@@ -137,7 +137,7 @@ def compare_clusters(
         edit = Edit(kind, path, was, now, steps, all_steps, *sides, get_rank)
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
         explained |= {(step.node, step.step) for step in steps}
-        reported = [step for step in steps if step.node not in same]
+        reported = [step for step in steps if step.node not in same or load_risks()[step.risk].is_of_update]
         was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
         name = name_path(change.shown.path, change.shown.description)
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name, lines))

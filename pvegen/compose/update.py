@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import View
+from pvegen.tables.kernel.derivation import derive_kernel_pin, removes_old_kernels
 from pvegen.targets import Target, Targets
 
 UPDATE = "update.sh"
@@ -45,5 +46,13 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
         "checker": f"pve{first - 1}to{first}",
         # The oldest Ceph release of this target is also the newest of the previous target.
         "ceph": (target.packages["ceph"] or [""])[0],
+        "kernel_pins": _list_kernel_pins(view),
+        "kernel_package_prefix": "pve-kernel-" if first == 7 else "proxmox-kernel-",
+        "kernel_removers": [node.name for node in view.nodes if removes_old_kernels(view.description, node.node)],
     }
     return {UPDATE: values}
+
+
+def _list_kernel_pins(view: View) -> list[str]:
+    """Return "NODE PIN" for each node that has a kernel pin."""
+    return [f"{node.name} {pin}" for node in view.nodes if (pin := derive_kernel_pin(view.description, node.node))]

@@ -19,7 +19,7 @@ _UNDO_MESSAGES = {
     "password-login": "undo_password_login",
     "units": "undo_service",
     "sysctl": "undo_sysctl",
-    **dict.fromkeys(("parameter", "module", "blacklist", "module-option"), "undo_kernel"),
+    **dict.fromkeys(("parameter", "module", "blacklist", "module-option", "kernel-pin"), "undo_kernel"),
     **dict.fromkeys(("files", "apt-files", "repositories"), "undo_file"),
     "store": "undo_unreadable",
 }

@@ -24,11 +24,13 @@ MIN_BATCH_OBJECTS = 5
 class Risk(NamedTuple):
     """The rank of a risk, which is greater for a higher one, and its colour on a terminal.
 
-    Red is for a change that fails, erases data or may need console access.
+    Red is for a change that fails, erases data or may need console access. A risk with `is_of_update` lies in
+    update.sh, so it also applies to a node whose own script is unchanged.
     """
 
     rank: int
     colour: str = "yellow"
+    is_of_update: bool = False
 
 
 class StepMetadata(NamedTuple):

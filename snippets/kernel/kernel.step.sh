@@ -1,9 +1,20 @@
 step_kernel() {
+{% if pin is defined %}
+    # Runs "proxmox-boot-tool kernel pin" and "proxmox-boot-tool refresh", which rewrite the boot files in /boot.
+{% if pin.is_release %}
+    want_kernel_pin {{ pin.name }}
+{% else %}
+    want_kernel_series {{ pin.name }}
+{% endif %}
+{% else %}
+    # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
+    undo_kernel_pin
+{% endif %}
     # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
     begin_kernel_step {{ configured | string }}{% for file in files %} \
         {{ file.path }}{% endfor %}
 
-{% if parameters %}
+{% if parameters or pin is defined %}
     need_boot_loader
 {% endif %}
 {% if configured %}

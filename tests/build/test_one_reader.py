@@ -43,6 +43,7 @@ SOURCES = {
             HANDLES: "probe/options.awk collections/sdn.sh recovery/copies.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
                 kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
+                kernel/kernel-pin.sh kernel/undo-pin.host.change.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
             "reads the proxy from that file": "files/host-downloads.change.sh",

@@ -26,9 +26,9 @@ for package in pve-manager:${{major%%.*}}.0 base-files:$((${{major%%.*}} + 4)).0
 done"""
 
 
-def build_script(folder: Path, **described: object) -> str:
-    """Return the update.sh of a small description, or "" if it has none."""
-    text = workstation.describe_small_cluster(**described)  # type: ignore[arg-type]
+def build_script(folder: Path, tables: str = "", **described: object) -> str:
+    """Return the update.sh of a small description with further tables, or "" if it has none."""
+    text = workstation.describe_small_cluster(**described) + tables  # type: ignore[arg-type]
     if text not in _SCRIPTS:
         values = plan_update_script(workstation.load_view_from_text(text, folder), get_builtin_targets())
         _SCRIPTS[text] = workstation.get_renderer().render_auxiliary_script(UPDATE, values[UPDATE]) if values else ""
@@ -38,13 +38,13 @@ def build_script(folder: Path, **described: object) -> str:
 class ScriptedNode:
     """The node pve1 of a healthy three-node cluster without guests or updates. Its clock advances only in `sleep`."""
 
-    def __init__(self, folder: Path, target: str = "pve-9", **described: object) -> None:
+    def __init__(self, folder: Path, target: str = "pve-9", tables: str = "", **described: object) -> None:
         self.folder, self.root, self.bin = folder, folder / "node", folder / "bin"
         self.bin.mkdir()
-        script = build_script(folder, target=target, **described)
+        script = build_script(folder, tables, target=target, **described)
         script = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         script = re.sub(
-            r"/etc/|/boot|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime",
+            r"/etc/|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime",
             rf"{self.root}\g<0>",
             script,
         )

@@ -178,6 +178,23 @@ def test_a_deleted_parameter_leaves_the_cmdline_file_and_manual_ones_stay(zfs_bo
     assert box.run(f"ls {support.STATE}").status != 0
 
 
+def test_a_pin_is_planned_and_applied_and_deleting_it_restores_the_earlier_one(zfs_box: Sandbox) -> None:
+    box = zfs_box
+    earlier, pinned = "6.8.12-9-pve", "6.14.11-4-pve"
+    box.run(f"cd /boot && touch vmlinuz-{earlier} initrd.img-{earlier} vmlinuz-{pinned} initrd.img-{pinned}").check()
+    box.run(f"proxmox-boot-tool kernel pin {earlier} && proxmox-boot-tool refresh").check()
+    read_defaults = "sed -n 's/^default //p' /var/lib/esp/*/loader/loader.conf"
+    for tables, release in (('[kernel]\npin = "6.14"\n', pinned), ("", earlier)):
+        describe(box, tables)
+        plan = box.run(f"sh {support.PLACE} plan /root/plan --from kernel >/dev/null; cat /root/plan").stdout
+        assert f"proxmox-boot-tool kernel pin {release}" in plan, plan
+        applied = run_steps(box, "kernel", "apply", "--plan", "/root/plan").expect(0)
+        assert f"# id: {tasks.PENDING_REBOOT}|found={release}\n" in applied.stdout
+        assert box.run(read_defaults).stdout.split() == [f"proxmox-{release}.conf"] * len(ESPS)
+        assert box.read("/etc/kernel/cmdline") == f"iommu=soft {ZFS_ROOT}\n"
+    assert "kernel" not in box.run(f"sh {support.PLACE} steps").check().stdout
+
+
 def test_settings_that_cannot_take_effect_are_refused(box: Sandbox) -> None:
     box.put("/etc/modprobe.d/watchdogs.conf", "blacklist ipmi-watchdog\n")
     box.run("rm /boot/grub/grub.cfg; echo 'ipmi_watchdog 1 0' >>/root/kernel/modules").check()

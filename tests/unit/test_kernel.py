@@ -73,6 +73,8 @@ def test_a_node_adds_to_the_cluster_and_wins_in_a_conflict(tmp_path: Path) -> No
         (NAT + '[sysctl]\n"net.ipv4.ip_forward" = 1', []),
         (IPV6 + '[sysctl]\n"net.ipv6.conf.vmbr0.disable_ipv6" = 1\n"net.ipv6.conf.eth1.disable_ipv6" = 1', ["PVE747"]),
         ('[kernel]\nmodules = ["nf-conntrack"]\n[sysctl]\n"net.netfilter.nf_conntrack_max" = 1', []),
+        ('[kernel]\npin = "6.14"\n[node.kernel]\npin = "6.14.8-2-bpo12-pve"', []),
+        ('[kernel]\npin = "6.14.11"\n[node.kernel]\npin = "6.1.0-9-amd64"', ["PVE564"] * 2),
         ('[sysctl]\n"net.ipv4.conf.//.a" = 1\n"vm.*" = 1', ["PVE743"] * 2),
     ],
 )
@@ -80,6 +82,30 @@ def test_settings_that_would_break_a_node_are_errors(tmp_path: Path, tables: str
     path = tmp_path / "cluster.toml"
     path.write_text(NODE + tables + "\n")
     assert [mistake.code for mistake in load_description(path).diagnostics] == codes
+
+
+def test_a_node_overrides_the_pin_and_only_a_pinned_node_gets_its_code(tmp_path: Path) -> None:
+    def render(tables: str) -> str:
+        return workstation.render_scripts(workstation.load_view_from_text(NODE + tables, tmp_path))[0].text
+
+    assert "\n    want_kernel_series 6.8\n" in render('kernel.pin = "6.8"\n[kernel]\npin = "6.14.11-4-pve"\n')
+    assert "want_kernel_pin" not in render('[kernel]\nparameters = ["a"]\nremove_old = true\n')
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("old", "new", "text"),
+    [
+        ('pin = "6.8"', 'pin = "6.14"', "takes effect after a reboot"),
+        ('pin = "6.8"', "", "kernel.pin["),
+        ("", "remove_old = true", "removes old kernels"),
+    ],
+)
+def test_diff_names_the_effect_of_a_pin_and_of_remove_old(tmp_path: Path, old: str, new: str, text: str) -> None:
+    workstation.write_build(f"{NODE}[kernel]\n{old}\n", tmp_path)
+    (tmp_path / "cluster.toml").write_text(f"{NODE}[kernel]\n{new}\n", "utf-8")
+    shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
+    assert text in shown and ("kernel.pin[" in shown) == (new == "")
 
 
 def test_import_describes_the_valid_settings() -> None:
@@ -97,6 +123,12 @@ def test_import_describes_the_valid_settings() -> None:
     }
     assert tomllib.loads(text)["sysctl"] == {"vm.swappiness": 10}
     assert all(name in text for name in ("pci=a;b", "kernel.modules_disabled", "vm.b"))
+
+
+@pytest.mark.parametrize(("record", "pin"), [("", "6.14.11-4-pve"), ("record kernel-pin pin 6.14", "6.14")])
+def test_import_describes_the_pinned_release_or_the_applied_series(record: str, pin: str) -> None:
+    facts = extend_facts("host-table kernel", "kernel-pin 6.14.11-4-pve", record)
+    assert tomllib.loads(import_as_toml(facts))["kernel"] == {"pin": pin}
 
 
 def test_host_settings_are_collected_only_on_request() -> None:

@@ -28,6 +28,7 @@ from pvegen.tables.acme.model import AcmeDomain, NodeAcme
 from pvegen.tables.ceph.model import Ceph, CephConfig, CephFs, CephPool, ErasureCoding, Osd
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
 from pvegen.tables.install.model import Install
+from pvegen.tables.kernel.model import Kernel
 from pvegen.tables.packages.model import Packages, Repository
 from pvegen.targets import Target
 
@@ -107,6 +108,12 @@ TARGET_DEPENDENT = {
             KeyCase("format = 1", f"[packages]\n{name} = {Packages.KEYS[name].example} {HERE}", "PVE821", lambda one: one.packages["form"] != "rpm")
         ]
         for name in ("proxmox", "ceph", "ceph_release", "security", "backports")
+    },
+    **{
+        f"kernel.{name}": [
+            KeyCase("[kernel]", f"{name} = {Kernel.KEYS[name].example} {HERE}", "PVE565", lambda one: one.name in ("pve-7", "pve-8", "pve-9"))
+        ]
+        for name in ("pin", "remove_old")
     },
     "packages.proxmox_key": [
         KeyCase("[packages]", f'proxmox_key = "files/vendor.asc" {HERE}', "PVE729", lambda one: one.name == "pve-9")

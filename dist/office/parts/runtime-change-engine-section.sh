@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 3cc79c8a9a477f02c796bf73c9fc56599014e623c01596d2f37a8709d09d86f8
+# HANDS b14ef2bc746eeab39d6c3efb56b0ea771127d086fa49f2295b6cc6e9cdbc5cee
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -71,8 +71,9 @@ function print_result(    i, line, changes) {
 }
 '
 
-# undo_kernel: takes out all described parameters and module settings. Loaded modules stay.
+# undo_kernel: takes out the described pin, parameters and module settings. Loaded modules stay.
 undo_kernel() {
+    undo_kernel_pin
     begin_kernel_step ''
     on_change boot-entries
     want_no_grub_block
@@ -108,7 +109,7 @@ get_boot_tool() {
 want_kernel_cmdline() {
     if [ ! -f /etc/kernel/cmdline ] || [ -z "$(get_boot_tool)" ]; then set -- '' ''; fi
     # shellcheck disable=SC2086 # split into words
-    gone_selectors=$(list_gone_entries $1)
+    gone_selectors=$(list_gone_entries $1 "$kernel_pin_entry")
     if [ -z "$1$gone_selectors" ]; then return 0; fi
     cmdline_change=$(merge_kernel_cmdline changes "$@")
     if [ -n "$cmdline_change" ]; then
@@ -119,7 +120,7 @@ want_kernel_cmdline() {
         same /etc/kernel/cmdline
     fi
     # shellcheck disable=SC2086 # split into words
-    undo_entries true $1
+    undo_entries true $1 "$kernel_pin_entry"
 }
 
 # merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
@@ -264,7 +265,7 @@ finish_kernel_step() {
     if [ "$phase" != want ]; then return 0; fi
     want_current_boot_files "$1"
     if ! is_changing || ! is_outdated boot-entries; then
-        if [ -z "$(list_gone_entries)" ]; then release_path /etc/kernel/cmdline; fi
+        if [ -z "$(list_gone_entries "$kernel_pin_entry")" ]; then release_path /etc/kernel/cmdline; fi
         if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi
     fi
     report_pending_reboot
@@ -309,6 +310,7 @@ describe_update_boot_files() {
 # report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
 report_pending_reboot() {
     reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
+    if [ -n "${awaited_kernel:-}" ]; then reboot_reasons=$awaited_kernel${reboot_reasons:+ $reboot_reasons}; fi
     if [ -z "$reboot_reasons" ] || [ "$reboot_reasons" = "${reported_reasons:-}" ]; then return 0; fi
     reported_reasons=$reboot_reasons
     case $call in

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ae534717b3d0e318f4e0cf9cd47997597c8a4999f6966ed6e09fb648f878dc62'
+digest='b5b1abc73d0088bc036a46c034045ba1ffbac2af2ee59764cf8f1c7d1a3893bc'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

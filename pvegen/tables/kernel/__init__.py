@@ -1,4 +1,4 @@
-"""[kernel] and [sysctl]: kernel parameters, modules, and settings of the running kernel."""
+"""[kernel] and [sysctl]: the kernel's version, parameters and modules, and settings of the running kernel."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 
 
 class Keys(TableKeys):
-    kernel: Kernel = declare_table(Kernel, "Kernel parameters and modules.")
+    kernel: Kernel = declare_table(Kernel, "Kernel parameters and modules, and the kernel to boot.")
     sysctl: Any = declare_sysctl_key("Settings of the running kernel, by the names that `sysctl -a` shows.")
 
     OUTLINE = Outline(
@@ -19,6 +19,9 @@ class Keys(TableKeys):
             Deletion("kernel.modules", "undone", example='kernel.modules = ["vfio"]'),
             Deletion("kernel.blacklist", "undone", example='kernel.blacklist = ["nouveau"]'),
             Deletion("kernel.options", "undone", example='kernel.options.kvm = "ignore_msrs=1"'),
+            # Another value replaces the pin, so all values have one identity.
+            Deletion("kernel.pin", "undone", lambda pin: ("pin", pin), example='kernel.pin = "6.17"'),
+            Deletion("kernel.remove_old", "stays"),
             Deletion("sysctl", "undone", example='sysctl."net.ipv4.tcp_keepalive_time" = 600'),
         ),
         undo_steps=(UndoStep("host", "kernel"), UndoStep("host", "sysctl")),

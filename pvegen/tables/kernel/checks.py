@@ -18,6 +18,7 @@ from pvegen.tables.kernel.derivation import (
     get_sysctl_interface,
 )
 
+_PIN_SINCE = "7.2"
 # The kernel, initramfs-tools' init, make-initrd and systemd find the system and decide what to start by these.
 _BOOT_PARAMETERS = re.compile(
     r"root|rootflags|rootfstype|ro|rw|boot|BOOT_IMAGE|init|rdinit|initrd|noinitrd|resume|resume_offset|nfsroot|ip"
@@ -52,7 +53,9 @@ FIREWALL_SYSCTLS = {
 
 def check_kernel_settings(context: CheckContext) -> None:
     """Checks [kernel] and [sysctl] as they apply to each node."""
+    _check_target_support(context, ("kernel",))
     for node in context.view.nodes:
+        _check_target_support(context, (*node.path, "kernel"))
         kernel = derive_kernel_settings(context.description, node)
         _check_parameters(context, node, kernel)
         _check_contradictory_parameters(context, kernel)
@@ -62,6 +65,17 @@ def check_kernel_settings(context: CheckContext) -> None:
             nested = (*setting.path[:-1], *key.split("."))
             path = nested if context.is_written(nested) else setting.path
             _check_sysctl(context, node, kernel, key, setting.value, path)
+
+
+def _check_target_support(context: CheckContext, table: Path) -> None:
+    """Reports the keys that rest on Proxmox's kernel packages and boot tool, if the target lacks them."""
+    if context.target is None:
+        return
+    if context.target.release["package_manager"] == "dpkg" and not context.target_lacks_feature(_PIN_SINCE):
+        return
+    for key in ("pin", "remove_old"):
+        if context.is_written((*table, key)):
+            context.report("target_lacks_kernel_management", (*table, key), "key", key=key, target=context.target.name)
 
 
 def _check_parameters(context: CheckContext, node: NodeView, kernel: KernelSettings) -> None:

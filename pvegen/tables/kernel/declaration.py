@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.kernel import checks, plan, probe, probe_sysctl
+from pvegen.tables.kernel import checks, plan, probe, probe_sysctl, risks
 
 DECLARATION = Declaration(
     checks=(checks.check_kernel_settings,),
@@ -12,6 +12,7 @@ DECLARATION = Declaration(
         Planner("host", plan.plan_kernel_step),
         Planner("host", plan.plan_sysctl_step),
     ),
+    assess_risk=risks.assess_risk,
     probes=(
         Probe("kernel", probe.import_table, is_optional=True),
         Probe("sysctl", probe_sysctl.import_table, "probe_sysctl.sh", is_optional=True),

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.node import Node
 from pvegen.document.source import Path
 from pvegen.tables.kernel.model import Kernel
 
@@ -78,6 +79,18 @@ def derive_kernel_settings(description: Description, node: NodeView) -> KernelSe
             options = dict.fromkeys(text.split(), (*path, "options", module))
             _replace_parameters(found.options.setdefault(module, {}), options)
     return found
+
+
+def derive_kernel_pin(description: Description, node: Node) -> str | None:
+    """Returns the release or series that a node is pinned to."""
+    return node.kernel.pin or description.kernel.pin
+
+
+def removes_old_kernels(description: Description, node: Node) -> bool:
+    """Returns whether updates remove a node's old kernels."""
+    if node.kernel.remove_old is None:
+        return bool(description.kernel.remove_old)
+    return node.kernel.remove_old
 
 
 def derive_sysctl_settings(description: Description, node: NodeView) -> dict[str, SysctlSetting]:

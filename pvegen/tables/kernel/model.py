@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from pvegen.describe.model.declarations import Table, declare_toml_key
-from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
+from pvegen.describe.model.kinds import BOOLEAN, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
 
 GRUB_DROP_IN = "/etc/default/grub.d/zz-pvegen.cfg"
 ALT_GRUB_DEFAULTS = "/etc/sysconfig/grub2"
@@ -25,6 +25,10 @@ MODULE = make_regex_value_type(
     "module name", "[A-Za-z0-9][A-Za-z0-9_-]*", "invalid_module_name", 55, lambda found: found[0].replace("-", "_")
 )
 MODULE_OPTIONS = make_regex_value_type("module options", f"{_SETTING}(?: {_SETTING})*", "invalid_module_options", 1000)
+# A backport has a further part, as in 6.14.8-2-bpo12-pve.
+PIN = make_regex_value_type(
+    "kernel series or release", r"[0-9]+\.[0-9]+(?:\.[0-9]+-[0-9]+(?:-[a-z0-9]+)?-pve)?", "invalid_kernel_pin", 64
+)
 # Below the first level, "/" stands for a dot in an interface name (sysctl.d(5)).
 SYSCTL_KEY = make_regex_value_type(
     "sysctl key", r"[a-z][a-z0-9_]*(?:\.[A-Za-z0-9_-]+(?:/[A-Za-z0-9_-]+)*)+", "invalid_sysctl_key", 200
@@ -85,6 +89,23 @@ class Kernel(Table):
         '{ vfio_pci = "ids=10de:1b81,10de:10f0" }',
         default=None,
         derived="none",
+    )
+    pin: str | None = declare_toml_key(
+        PIN,
+        "The kernel to boot: an installed release, such as `6.14.11-4-pve`, or a series, which `pvegen update` "
+        "installs and follows. Not on ALT.",
+        "`proxmox-boot-tool kernel pin`",
+        '"6.14"',
+        default=None,
+        unmanaged=True,
+    )
+    remove_old: bool | None = declare_toml_key(
+        BOOLEAN,
+        "Whether `pvegen update` removes old kernels after a good boot. Not on ALT.",
+        "`update.sh`",
+        "true",
+        default=None,
+        derived="`false`",
     )
 
 

@@ -9,6 +9,7 @@ from pvegen.script import Step
 from pvegen.tables.kernel.checks import FIREWALL_SYSCTLS
 from pvegen.tables.kernel.derivation import (
     FORWARDING_SYSCTLS,
+    derive_kernel_pin,
     derive_kernel_settings,
     derive_sysctl_settings,
     get_parameter_selector,
@@ -34,9 +35,10 @@ fi
 
 
 def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
-    """Returns the step for the node's kernel parameters and modules, if it has any."""
+    """Returns the step for the node's kernel pin, parameters and modules, if it has any."""
     kernel = derive_kernel_settings(view.description, node)
-    if not any(kernel):
+    pin = derive_kernel_pin(view.description, node.node)
+    if not any(kernel) and not pin:
         return []
     parameters = list(kernel.parameters)
     selectors = list(dict.fromkeys(map(get_parameter_selector, parameters)))
@@ -63,6 +65,8 @@ def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
         "with_options": sorted(kernel.options),
         "configured": " ".join(sorted({*kernel.blacklist, *kernel.options})),
     }
+    if pin:
+        values["pin"] = {"name": pin, "is_release": pin.endswith("-pve")}
     return [Step("kernel", "kernel", values)]
 
 

@@ -10,7 +10,12 @@ from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.node_tables import add_shared_table
-from pvegen.tables.kernel.derivation import derive_kernel_settings, derive_sysctl_settings, get_parameter_selector
+from pvegen.tables.kernel.derivation import (
+    derive_kernel_pin,
+    derive_kernel_settings,
+    derive_sysctl_settings,
+    get_parameter_selector,
+)
 
 # The facts that name what the probe has skipped, and the message for each.
 _SKIPPED = {"hidden": "host_hidden", "inactive": "host_inactive", "unsupported": "host_unsupported"}
@@ -56,6 +61,7 @@ def _read_kernel_table(facts: Facts) -> dict[str, Any]:
         "parameters": list(dict.fromkeys([*parameters, *recorded])),
         "modules": [name for name in modules if name not in blacklist],
         "blacklist": blacklist,
+        "pin": facts.get_records("kernel-pin").get("pin") or next(iter(facts.lines["kernel-pin"]), None),
         "options": {module: " ".join(found.values()) for module, found in sorted(options.items())},
     }
     return {key: value for key, value in table.items() if value}
@@ -71,6 +77,7 @@ def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
     kernel = derive_kernel_settings(view.description, node)
     return {
         "sysctl": set(derive_sysctl_settings(view.description, node)),
+        "kernel-pin": {"pin"} if derive_kernel_pin(view.description, node.node) else set(),
         "parameter": set(kernel.parameters),
         "module": set(kernel.modules),
         "blacklist": set(kernel.blacklist),

@@ -1,6 +1,7 @@
 # print_kernel: prints the kernel parameters, modules and module settings that an administrator has configured.
 print_kernel() {
     print_kernel_parameters
+    get_pinned_kernel | sed 's/^/kernel-pin /'
     sed 's/[#;].*//' /etc/modules /etc/modules-load.d/*.conf 2>/dev/null | while read -r module arguments; do
         if [ -z "$module" ]; then continue; fi
         # A list may name modules that this kernel no longer has.

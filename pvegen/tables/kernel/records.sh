@@ -1,3 +1,8 @@
-# The records of these two steps are printed with their files, by print_written_settings.
-print_kernel_record() { :; }
+# print_kernel_record STORE KEY: prints the record of a pin, with the release or series of the last applied script. The
+# other records of these two steps are printed with their files, by print_written_settings.
+print_kernel_record() {
+    [ "$2" = /etc/kernel/proxmox-boot-pin ] || return 0
+    fact record kernel-pin pin "$(print_last_applied_script | sed -n -E 's/^    want_kernel_(pin|series) ([0-9])/\2/p')"
+}
+
 print_sysctl_record() { :; }

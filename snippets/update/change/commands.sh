@@ -8,6 +8,8 @@ run_guests() {
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
+    space_problem=$(describe_kernel_space_problem)
+    [ -z "$space_problem" ] || refuse "$space_problem"
     failures=$(list_earlier_failures)
     wait_for 60 'all nodes to report their memory' has_memory_reports ||
         refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
@@ -26,6 +28,9 @@ run_guests() {
     fi
     rm -f "$upgrade_paused"
     download_packages
+    # The packages have taken some of the space.
+    space_problem=$(describe_kernel_space_problem)
+    [ -z "$space_problem" ] || fail "$space_problem" '' "To cancel the update: $(format_command back)"
     evacuate_guests "$plan"
     report_noted_guests get_evacuated_state
     print_marker 'done' guests
@@ -114,6 +119,9 @@ run_back() {
     finish_staged_sources
     unmark_finished_upgrade
     report_noted_guests get_returned_state
+{% if kernel_removers %}
+    remove_old_kernels
+{% endif %}
     run rm -r "$lock_dir" || exit 1
     print_marker 'done' back
 }

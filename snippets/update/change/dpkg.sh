@@ -9,6 +9,9 @@ install_packages() {
     call_apt get -y --fix-broken install || exit 1
     may_install_updates || exit 0
     call_apt get -y dist-upgrade || exit 1
+{% if kernel_pins %}
+    follow_kernel_series || exit 1
+{% endif %}
     if [ -d "$staged_sources" ] && is_described_major "$(get_major_version)"; then
         activate_staged_sources
     fi
@@ -52,3 +55,11 @@ activate_staged_sources() {
                 >"$file.new.save" && mv "$file.new.save" "$file"
     fi
 }
+{% if kernel_pins %}
+
+{% include 'update/change/kernel-pin.sh' %}
+{% endif %}
+{% if kernel_removers %}
+
+{% include 'update/change/old-kernels.sh' %}
+{% endif %}

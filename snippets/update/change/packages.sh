@@ -7,6 +7,15 @@ call_apt() {
     set -- -o DPkg::Lock::Timeout=600 -o DPkg::Use-Pty=0 "$@"
     set -- -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@"
 {% endif %}
+{% if kernel_pins %}
+    case $* in *dist-upgrade)
+        # Without this option, apt-get takes an unknown name for a regular expression: 6.1 would install 6.14 and 6.17.
+        for missing_package in $(find_missing_series_package); do
+            set -- -o APT::Cmd::Pattern-Only=true "$@" "$missing_package"
+        done
+        ;;
+    esac
+{% endif %}
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi

@@ -1,8 +1,20 @@
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
+    require_unpinned_kernel
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
     run_checker check_monitor_roles
+}
+
+# require_unpinned_kernel: refuses an upgrade after which a node would boot a kernel of the old release.
+require_unpinned_kernel() {
+{% if kernel_pins %}
+    refuse 'the description pins a kernel. Delete pin from [kernel], and apply that with the old target first.'
+{% else %}
+    if pin=$(find_kernel_pin); then
+        refuse "$pin pins a kernel. Before the upgrade, run: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
+    fi
+{% endif %}
 }
 
 # check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
@@ -108,6 +120,13 @@ find_kernel_pin() {
 }
 
 describe_pinned_kernel() {
+{% if kernel_pins %}
+    if [ -n "$(get_described_pin)" ] && [ -z "$(get_next_boot_pin)" ]; then
+        # A series gets its updates, but a release does not.
+        get_described_pin | sed -n 's/.*-pve$/the description pins kernel &/p'
+        return 0
+    fi
+{% endif %}
     if pin=$(find_kernel_pin); then
         say "kernel $(get_next_kernel) is pinned in $pin (to boot the newest: proxmox-boot-tool kernel unpin)"
     fi
@@ -121,3 +140,21 @@ get_next_kernel() {
         find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
     fi
 }
+
+# list_kernel_predecessors: prints, for each kernel that the update adds, the newest installed one of the same vendor.
+list_kernel_predecessors() {
+    call_apt get -s dist-upgrade 2>/dev/null |
+        sed -n -E 's/^Inst ((proxmox|pve)-kernel|linux-image)-([0-9][^ ]*-(pve|amd64))(-signed)? .*/\3/p' |
+        while read -r new_release; do
+            [ ! -e "/boot/vmlinuz-$new_release" ] || continue
+            find /boot/ -maxdepth 1 -name "vmlinuz-*-${new_release##*-}" | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
+        done
+}
+{% if kernel_pins %}
+
+{% include 'update/inspect/kernel-pin.sh' %}
+{% endif %}
+{% if kernel_removers %}
+
+{% include 'update/inspect/old-kernels.sh' %}
+{% endif %}

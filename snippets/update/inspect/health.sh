@@ -50,6 +50,10 @@ drop_expected_failures() {
         /\t[a-z]+: (guest[.][a-z]+|replication[.][a-z]+_target|ha[.](suspended|no_[a-z]+))([|]|$)/ { next }
         # This run is what reboots the node.
         /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
+{% if kernel_pins %}
+        # This run is what installs the series.
+        /\tkernel: pin[.]no_series[|]/ { next }
+{% endif %}
         # This run is what finishes the upgrade.
         /\trequirements: [a-z-]+: upgrade[.]overdue$/ { next }
         NF'

@@ -24,6 +24,10 @@ describe_packages() {
 {% endif %}
     elif has_outdated_boot_files; then
         say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
+{% if kernel_pins %}
+    elif [ -n "$(get_pinned_series)" ] && ! is_pin_applied; then
+        say "! its kernel pin has not been applied. Run there: sh $here.sh apply"
+{% endif %}
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -139,6 +143,10 @@ classify_updates() {
         result="small$first $updates, no reboot needed"
     elif [ "$count" -gt 0 ]; then
         result="packages$first $updates"
+{% if kernel_pins %}
+    elif due_pin=$(find_due_pin); then
+        result=$(describe_due_pin "$due_pin")
+{% endif %}
     elif [ -n "$reboot_reason" ]; then
         result="reboot$first needs a reboot: $reboot_reason"
     elif [ -n "$first" ]; then
@@ -194,3 +202,5 @@ describe_reboot_reason() {
         [ -z "$process" ] || say "$(cat "$process/comm") is using files that were replaced"
     fi
 }
+
+{% include 'update/inspect/kernel-space.sh' %}

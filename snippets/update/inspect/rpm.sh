@@ -57,6 +57,11 @@ find_newer_kernel() {
     done
 }
 
+# list_kernel_predecessors: prints the present kernel, if the update adds a newer one.
+list_kernel_predecessors() {
+    [ -z "$(find_newer_kernel)" ] || get_next_kernel
+}
+
 # list_package_files PACKAGE...: prints the files of those that are installed.
 list_package_files() {
     rpm -ql "$@" 2>/dev/null

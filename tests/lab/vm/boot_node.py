@@ -66,7 +66,9 @@ class BootNode(QemuNode):
         self.has_uefi = False
         self.boot_disk: str | None = None
         self._root = get_boot_root()
-        status = {"/var/lib/dpkg/status": _add_proxmox_packages((self._root / "var/lib/dpkg/status").read_text())}
+        status = {
+            "/var/lib/dpkg/status": add_proxmox_packages((self._root / "var/lib/dpkg/status").read_text(), "pve-8")
+        }
         units = self._root / "etc/systemd/system"
         unwanted = [*units.glob("timers.target.wants/*"), *units.glob("*.wants/e2scrub_reap.service")]
         create_system_disk(self._root, folder, _FILES | status, unwanted)
@@ -100,12 +102,12 @@ class BootNode(QemuNode):
         return build_qemu_command(*words)
 
 
-def _add_proxmox_packages(status: str) -> str:
-    """Returns dpkg's database with the packages of Proxmox VE 8 that it lacks."""
+def add_proxmox_packages(status: str, system: str) -> str:
+    """Returns dpkg's database with the packages of a system, such as pve-8, that it lacks."""
     installed = set(re.findall(r"(?m)^Package: (.*)$", status))
     return status + "".join(
         f"Package: {name}\nStatus: install ok installed\nMaintainer: lab\nArchitecture: all\nVersion: {version}\n"
         "Description: mock\n\n"
-        for name, version in map(str.split, load_system("pve-8").packages.splitlines())
+        for name, version in map(str.split, load_system(system).packages.splitlines())
         if name not in installed
     )

@@ -37,7 +37,7 @@ each_step() {
     if step trust 'root SSH keys between the nodes'; then step_trust; fi
     if step create 'create cluster rich'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
-    if step kernel 'kernel parameters and modules'; then step_kernel; fi
+    if step kernel 'kernel pin, parameters and modules'; then step_kernel; fi
     if step sysctl 'sysctl settings'; then step_sysctl; fi
     if step web 'access to the web interface'; then step_web; fi
     if step storage 'cluster storages'; then step_storage; fi
@@ -528,6 +528,8 @@ step_manager() {
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
 # pending reboot.
 step_kernel() {
+    # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
+    undo_kernel_pin
     # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
     begin_kernel_step 'nouveau vfio_pci' \
         /etc/modprobe.d/zz-pvegen.conf \
