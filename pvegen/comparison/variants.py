@@ -71,7 +71,11 @@ def _vary_map(kind: MapOf, entries: FrozenMap, example: dict[str, Any]) -> Itera
     """Yields a copy of the map for each entry, in which that entry has another value. An empty map gets an entry."""
     example_name, example_value = next(iter(example.items()))
     for name, value in (entries or {example_name: None}).items():
-        if isinstance(value, int) and kind.value.base == "integer or string":
+        if (
+            isinstance(value, int | float)
+            and not isinstance(value, bool)
+            and kind.value.base.endswith("integer or string")
+        ):
             yield FrozenMap({**entries, name: value + 1})
         elif (other := _pick_alternative_value(kind.value, value, example_value, [])) is not None:
             yield FrozenMap({**entries, name: other})

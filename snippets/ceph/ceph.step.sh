@@ -31,12 +31,6 @@ step_ceph() {
     # Runs "pveceph {{ daemon }} create" unless this node has one, and keeps it running.
     want_ceph_daemon {{ daemon }}
 {% endfor %}
-{% for setting in settings %}
-{% if loop.first %}
-    # Runs "ceph config set". Running daemons use the new value at once.
-{% endif %}
-    want_ceph_setting {{ setting }}
-{% endfor %}
 {% if disks %}
     # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
 {% endif %}
@@ -77,6 +71,15 @@ step_ceph() {
     # Runs "pveceph mds create" unless this node has one, and keeps it running.
     want_ceph_mds
 {% endif %}
+{% if settings and node != maker %}
+    made_by {{ maker }}
+{% endif %}
+{% for setting in settings %}
+{% if loop.first %}
+    # Runs "ceph config set". Running daemons use the new value at once.
+{% endif %}
+    want_ceph_setting {{ setting }}
+{% endfor %}
 {% for pool in pools %}
 {% if loop.first %}
     # Runs "pveceph pool create" unless the pool exists.

@@ -220,12 +220,12 @@ def test_diff_gives_pool_settings_and_file_systems_their_risk(tmp_path: Path, ol
 @pytest.mark.parametrize(
     ("new", "risks", "run"),
     [
-        (CONFIG.replace("8GiB", "6GiB"), ["shared"], ["pve1"]),
+        (CONFIG.replace("8GiB", "6GiB"), ["shared"], ["pve1", "pve2", "pve3"]),
         (CONFIG.replace("8GiB", "8192MiB"), [], []),
         ("", ["left"], []),
     ],
 )
-def test_diff_runs_one_node_for_a_new_value_of_an_option(
+def test_diff_needs_a_run_only_for_a_new_value_of_an_option(
     tmp_path: Path, new: str, risks: list[str], run: list[str]
 ) -> None:
     views = [workstation.load_view_from_text(describe(more=more), tmp_path) for more in (CONFIG, new)]

@@ -60,6 +60,8 @@ WITH_CEPH = workstation.describe_small_cluster(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
     '[[ceph.pool]]\nname = "fast"\nsize = 3\nmin_size = 2\npg_autoscale_mode = "warn"\ndevice_class = "ssd"\n'
     '[[node.osd]]\ndev = "/dev/disk/by-id/ata-one"\ndb_dev = "/dev/disk/by-id/nvme-db"\nwal_dev = "/dev/disk/by-id/nvme-wal"\n'
+    "[ceph.config]\nglobal.osd_scrub_auto_repair = true\nmon.mon_clock_drift_allowed = 0.5\nmgr.mon_target_pg_per_osd = 200\n"
+    'osd.osd_mclock_profile = "balanced"\nmds.mds_cache_memory_limit = "8GiB"\n'
 )
 WITH_OPTIONS = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
     '[datacenter]\ntag_style_shape = "full"\n[[realm]]\nname = "corp"\ntype = "ad"\ndomain = "example.org"\n'
@@ -193,7 +195,8 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
         workstation.load_view_from_text(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory")
     )
     seen |= check_changed_keys_are_reported(
-        workstation.load_view_from_text(WITH_CEPH, tmp_path), only=("CephPool", "CephFs", "Osd")
+        workstation.load_view_from_text(WITH_CEPH, tmp_path),
+        only=("CephPool", "ErasureCoding", "CephConfig", "CephFs", "Osd"),
     )
     seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_OPTIONS, tmp_path), own=True)
     seen |= check_changed_keys_are_reported(

@@ -31,6 +31,7 @@ DISKS = (
 CEPH = (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\nmetadata_servers = ["pve1"]\n[[ceph.pool]]\nname = "fast"\n'
     'size = 3\n[[ceph.fs]]\nname = "files"\n[[storage]]\nid = "files"\ntype = "cephfs"\n'
+    '[[ceph.pool]]\nname = "cold"\nerasure_coding = { k = 2, m = 2 }\n[ceph.config.osd]\nosd_max_scrubs = 1\n'
 )
 ROLES = {
     "ceph-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + CEPH,

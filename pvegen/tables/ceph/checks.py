@@ -112,7 +112,7 @@ def _check_device_classes(context: CheckContext) -> None:
         names.append(CEPH_MANAGER_POOL)
     if others := [name for name in dict.fromkeys(names) if name not in classed]:
         pool = next(pool for pool in ceph.pool if classed[0] in pool.split_settings())
-        key = ("device_class",) if pool.device_class else ("erasure_coding", "device_class")
+        key: Path = ("device_class",) if pool.device_class else ("erasure_coding", "device_class")
         path = ("ceph", "pool", ceph.pool.index(pool), *key)
         context.report("device_class_on_some_pools", path, "key", pool=classed[0], others=others)
 

@@ -289,7 +289,8 @@ class CephConfig(Table):
 
     def list_settings(self) -> list[tuple[str, str, Any]]:
         """Returns the section, name and value of each described option."""
-        return [(section, *entry) for section in SECTIONS for entry in (getattr(self, section) or {}).items()]
+        sections = {section: getattr(self, section) or {} for section in SECTIONS}
+        return [(section, name, value) for section, options in sections.items() for name, value in options.items()]
 
 
 class Ceph(Table):

@@ -52,7 +52,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         # Every Ceph node has these, because it may have to complete them.
         "pool_settings": [pool for pool in pools if "k" not in pool],
         "erasure_pools": [pool for pool in pools if "k" in pool],
-        "settings": _list_settings(stated) if node.name == maker else [],
+        "settings": _list_settings(stated),
         "file_systems": [fs.name for fs in stated.fs],
         "metadata_servers": list(stated.metadata_servers),
         "by_apt": target.release["package_manager"] == "dpkg",

@@ -25,7 +25,7 @@ def assess(edit: Edit) -> list[ChangedStep]:
         nodes = [edit.old.description.node[int(edit.path[1])].name]
     if edit.path[:2] == ("ceph", "config"):
         only_deletes = (edit.now or {}).items() <= (edit.was or {}).items()
-        return edit.set_risk("left" if only_deletes else "shared")
+        return edit.set_risk("left") if only_deletes else edit.steps
     name = _find_table_name(edit.path, edit.now, edit.old.description.ceph)
     return [step for step in edit.steps if step.step != STEP] + _list_ceph_steps(edit, edit.path, name, nodes)
 
