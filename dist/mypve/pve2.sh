@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='55bf8ce93962d4845388533614eaf6c1f6bb077ed5c6294c93f7adc5f56cefad'
+digest='1490113031b0a95acc8f5d471c01dda1076ce05f299bb7e1863668dc796d8af2'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -688,7 +688,7 @@ carries_dead_corosync_link() {
 
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster d5b28399743aca88e5f5d30996e98c074304ceacbb82ee3f4154b206eca36fa7
+# CHAPTER cluster 47104eb03b477000d10827e118deeb0d9f4cab1427bf671d9eb698527aa0fdfa
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -852,17 +852,6 @@ report_outcome() {
         failed --fault "thing.unchanged|thing=$thing" "$thing could not be created or changed" said "$run_output" \
             found "$(decode_escapes "$thing_lacks")" help "The Proxmox VE configuration does not show the change after: $thing_ran. Fix the cause, then run apply again. Completed changes are kept."
     fi
-}
-
-# decode_escapes TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded. Those of quotes and control
-# characters stay, so that a value cannot end its argument or its line.
-decode_escapes() {
-    case $1 in *%*) ;; *) printf '%s\n' "$1" && return 0 ;; esac
-    printf '%s\n' "$1" | perl -pe '
-        sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
-        s{((?:--|^[-+])(?:comment|firstname|lastname|description)[ =])(\047.*?\047|[^\047 ].*?(?= --|$))}
-            {$1 . letters($2, "(?![01]|27|7F)[0-9A-F]{2}")}ge;
-        $_ = letters($_, "[89A-F][0-9A-F]")'
 }
 
 # works COMMAND...: returns whether the command succeeds, and discards its output.
@@ -3569,7 +3558,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.9.0 etcnet c52e5ac88b2cf938a426dbf3d27d4bdc4a59dd9a9f1063a769510a2331fd5a4e
+# RUNTIME 0.9.0 etcnet e5675e08ff97c4b96f7334c9938a013429eb33702bf0d74c859b4dc4bd8c3c05
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5195,6 +5184,19 @@ others_write() {
     find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
 }
 
+# --- Showing text in any alphabet
+
+# decode_escapes TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded. Those of quotes and control
+# characters stay, so that a value cannot end its argument or its line.
+decode_escapes() {
+    case $1 in *%*) ;; *) printf '%s\n' "$1" && return 0 ;; esac
+    printf '%s\n' "$1" | perl -pe '
+        sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
+        s{((?:--|^[-+])(?:comment|firstname|lastname|description)[ =])(\047.*?\047|[^\047 ].*?(?= --|$))}
+            {$1 . letters($2, "(?![01]|27|7F)[0-9A-F]{2}")}ge;
+        $_ = letters($_, "[89A-F][0-9A-F]")'
+}
+
 # --- The end of a run: finished, refused, stopped part way or interrupted
 
 # finish: prints the summary and exits, after all steps have run.
@@ -6729,7 +6731,7 @@ diff_to_input() {
 
 # --- Finding the host steps that have records in the store. An earlier script may have had steps that this one lacks
 
-undo_steps='units sysctl kernel files password-login root-keys accounts install repositories apt-files'
+undo_steps='units sysctl kernel files password-login root-keys accounts node-options install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.

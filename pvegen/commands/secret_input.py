@@ -183,7 +183,8 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
 
 
 def _prompt_for_password(task: SecretTask) -> list[SecretValue] | None:
-    password = prompt_password(run_message("ask_secret", name=task.name))
+    question = "ask_node_secret" if get_secret_kind(task.name).scope == "node" else "ask_secret"
+    password = prompt_password(run_message(question, name=task.name, nodes=_join_node_names(task)))
     if not password:
         return None
     if get_secret_kind(task.name).is_chosen and prompt_password(run_message("ask_secret_again")) != password:

@@ -34,4 +34,5 @@ def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
     for deletion in (deletion for table in view.tables for deletion in table.OUTLINE.deletions):
         if fate := _REPORTED.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):
-                yield DroppedObject(deletion.key, identifier, f"{deletion.key}[{label}]", fate, ())
+                name = f"{deletion.key}[{label}]" if label else deletion.key
+                yield DroppedObject(deletion.key, identifier, name, fate, ())

@@ -89,6 +89,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "has_file_secrets": bool(secrets["files"]),
         "has_object_secrets": bool(secrets["objects"]),
         "has_custom_certificate": bool(secrets["certificate"]),
+        "has_subscription": bool(secrets["subscription"]),
         "certified_joiners": " ".join(list_joiners_with_certificates(view)) if node.creates else "",
         "certificate_nodes": " ".join(list_certificate_nodes(view)),
         "watches": any(step.name == "watch" for step in steps),

@@ -14,12 +14,14 @@ class SecretKind(NamedTuple):
     - `scope`: it is stored once for the "cluster", with one value on all "nodes" that take it, or for each "node".
     - `notice`: the key of a message that precedes its prompt.
     - `is_chosen`: the administrator chooses it, so a prompt asks twice.
+    - `precedes_plan`: a node may be unable to plan without it, as when its packages come from a protected repository.
     """
 
     form: Literal["line", "file", "certificate", "token"] = "line"
     scope: Literal["cluster", "nodes", "node"] = "cluster"
     notice: str = ""
     is_chosen: bool = False
+    precedes_plan: bool = False
 
 
 KINDS = {
@@ -29,6 +31,7 @@ KINDS = {
     "copies": SecretKind(notice="secret_of_copies", is_chosen=True),
     "file": SecretKind("file", "nodes"),
     "storage-key": SecretKind("file"),
+    "subscription": SecretKind("line", "node", precedes_plan=True),
     "token": SecretKind("token"),
     "user": SecretKind(is_chosen=True),
 }

@@ -306,6 +306,7 @@ print_other_files() {
         esac
         [ ! -r "$file" ] || awk -v file="$file" -v shown="$shown" '
             /^acme(domain[0-5])?:/ || !/^[a-z][a-z0-9_-]*: *[^ ]/ { next }
+            /^(description|startall-onboot-delay|ballooning-target):|^wakeonlan:[^,]*$/ && shown == "options" { next }
             { found = 1 }
             shown == "options" { names = names " " substr($0, 1, index($0, ":") - 1) }
             END { if (found) print "other", file names }' "$file"

@@ -144,7 +144,11 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     node, name = script.node, f"{script.node}.sh"
     member = by_node.get(script.values["member"])
     admits = member is not None and member.values["admits"]
-    found = [Task("sum", node, f"sha256sum {name}"), Task("check", node, f"sh {name}")]
+    found = [Task("sum", node, f"sha256sum {name}")]
+    # Without the key, check refuses to use the enterprise repository.
+    if script.values["has_subscription"]:
+        found.append(Task("secret", node, f"sh {name} secret subscription", facts={"name": "subscription"}))
+    found.append(Task("check", node, f"sh {name}"))
     facts: dict[str, Any] = {"creates": script.values["creates"], "by_api": script.values["by_api"], "admits": admits}
     apply = f"sh {name} apply"
     if member is not None and script.values["by_api"]:

@@ -66,7 +66,7 @@ _OF_MANAGER = {"etcnet": ["want_absent"]}
 _OPTIONS = {
     "new": (("creates_cluster",), ""),
     "fingerprint": (("by_api",), "option_fingerprint"),
-    "password_fd": (("by_api", "has_accounts", "has_object_secrets"), "option_password_fd"),
+    "password_fd": (("by_api", "has_accounts", "has_object_secrets", "has_subscription"), "option_password_fd"),
     "token_file": (("has_object_secrets",), "option_token_file"),
     "cert_file": (("has_custom_certificate",), "option_cert_file"),
     "key_file": (("has_custom_certificate",), "option_key_file"),

@@ -22,10 +22,12 @@ from pvegen.tables import (
     install,
     jobs,
     kernel,
+    node_options,
     packages,
     qdevice,
     site_steps,
     storage,
+    subscription,
     units,
     watch,
     web,
@@ -35,8 +37,10 @@ from pvegen.tables.keys import Stage, TableKeys, list_key_paths
 
 class AllTableKeys(
     install.Keys,
+    subscription.Keys,
     packages.Keys,
     certificate.Keys,
+    node_options.Keys,
     # An account may own a file.
     accounts.Keys,
     # Files precede the modules and services that read them.

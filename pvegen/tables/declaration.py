@@ -21,7 +21,7 @@ if TYPE_CHECKING:  # a build without tables does not load these
     from pvegen.tables.dropped_object import DroppedObject
     from pvegen.tables.edit import ChangedStep, Edit
 
-SecretGroup = Literal["objects", "acme-plugins", "accounts", "files", "certificate"]
+SecretGroup = Literal["objects", "acme-plugins", "accounts", "files", "certificate", "subscription"]
 """The kinds of secrets. Each has its own options in a script's `secret` command."""
 
 ImportStage = Literal["nodes", "objects", "host", "validated", "complete"]

@@ -7,13 +7,20 @@ from typing import Any
 
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
+from pvegen.describe.model.kinds import Kind
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.tables.keys import Deletion
 
 
 def list_node_entries(deletion: Deletion, description: Description, node: Node) -> list[tuple[str, str]]:
-    """Returns the identity of each entry of the deletion's key, and its name in reports."""
+    """Returns the identity of each entry of the deletion's key, and its name in reports.
+
+    A key of [[node]] with a single value is one entry. Its identity is the key with hyphens, and it needs no name.
+    """
+    key = deletion.key.removeprefix("node.")
+    if key != deletion.key and key in Node.KEYS and isinstance(Node.KEYS[key].kind, Kind):
+        return [] if getattr(node, key) is None else [(key.replace("_", "-"), "")]
     value = _look_up(description, deletion.key)
     if isinstance(value, tuple) and value and isinstance(value[0], Table):
         identifier = value[0].ID_KEY

@@ -125,6 +125,7 @@ need_safe_package_changes() {
     # shellcheck disable=SC2046 # one argument for each package
     set -- $(print_apt_arguments "$missing_packages" "$unwanted_packages")
     if [ -n "$missing_packages" ] && ! update_apt_lists; then
+        if "${subscription_requester:-false}" "$actual"; then return 0; fi
         lists_advice={{ m("packages.no_lists_do") }}
         if is_word bridge "$step_names"; then lists_advice="$lists_advice "{{ m("packages.no_network", again=v("$again")) }}; fi
         reject_packages {{ fault("packages.no_lists") }} "$lists_advice" "$actual"

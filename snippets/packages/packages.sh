@@ -28,9 +28,11 @@ want_source() {
     source_uri=$(get_source_field 4) source_suites=$(get_source_field 5)
     source_release=${source_suites%%[ /-]*}
     source_records=$(list_planned_sources "$source_release")
-    # Without a subscription, any enterprise repository makes every apt-get update fail.
+    # Without a subscription, any enterprise repository makes every apt-get update fail. A described one is requested.
     source_is_on='' source_shut=/
-    if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
+    if [ "$1" = proxmox ] && ! is_word subscription "$step_names" && ! has_subscription; then
+        source_shut=https://enterprise.
+    fi
     set -- "$1" "$source_uri" "$source_suites" "$(get_source_field 6)" "$source_shut"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         # Each of pvegen's own files is for one kind only.
@@ -114,6 +116,7 @@ need_source() {
     if [ "$packages_by" != dpkg ]; then source_index=${2%% *}/base/release; fi
     case $1 in
         https://enterprise.*)
+            if "${subscription_requester:-false}" "$1"; then return 0; fi
             need {{ check("packages.key", uri=v("$1")) }} {{ m("packages.key_do") }} has_subscription
             ;;
         *)

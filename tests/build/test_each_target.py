@@ -23,6 +23,7 @@ from pvegen.commands.targets import find_differing_os_properties
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
+from pvegen.pve.versions import target_lacks_feature
 from pvegen.shell import layout, lint
 from pvegen.shell.render import RenderedScript
 from pvegen.shell.snippets import read_builtin_file
@@ -43,7 +44,8 @@ FUNCTIONS = {
     for name in re.findall(r"^([a-z_]+)\(\) \{$", read_builtin_file(path).decode(), re.MULTILINE)
 }
 VLAN_AWARE = re.compile(r"^vlan_aware = .*\n", re.MULTILINE)
-DEBIAN_ONLY_KEYS = re.compile(r"^(?:proxmox|ceph|security) = .*\n", re.MULTILINE)
+DEBIAN_ONLY_KEYS = re.compile(r"^(?:proxmox|ceph|security|subscription) = .*\n", re.MULTILINE)
+WAKE_ON_LAN = re.compile(r"^wakeonlan = .*\n", re.MULTILINE)
 COEFFICIENT = re.compile(r"^token_coefficient = .*\n", re.MULTILINE)
 
 
@@ -55,6 +57,8 @@ def describe_for_target(cluster: str, name: str) -> str:
         text = LINK.sub("", text)
     if not known.network["vlan_aware"]:
         text = VLAN_AWARE.sub("", text)
+    if target_lacks_feature(known, "5.4"):
+        text = WAKE_ON_LAN.sub("", text)
     if known.packages["form"] == "rpm":
         text = DEBIAN_ONLY_KEYS.sub("", text)
     return text if known.corosync["token_coefficient_from"] else COEFFICIENT.sub("", text)

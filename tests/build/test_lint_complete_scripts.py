@@ -51,6 +51,8 @@ ROLES = {
     "host-pve-9": workstation.WITHOUT_NIC
     + format_table("[[linux_group]]", name="ops")
     + format_table("[[account]]", name="anna", keys=[f"{ALL_KEY_OPTIONS} {make_key('anna')}"]),
+    "subscribed-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"])
+    + 'subscription = true\ndescription = "Rack 4"\n',
     "single-alt-p8": workstation.describe_small_cluster(target="alt-p8", nodes=["pve1"]),
     "single-pve-9": workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]),
     "chain-alt-p8": workstation.describe_small_cluster(target="alt-p8") + CHAIN,

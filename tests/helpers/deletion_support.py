@@ -24,5 +24,8 @@ def describe_node(deletions: Iterable[Deletion], format_number: int = 1) -> str:
     }
     for deletion in deletions:
         for key, value in tomllib.loads(deletion.example).items():
-            data[key] = data[key] | value if key in data else value
+            if key == "node":
+                data[key][0] |= value[0]
+            else:
+                data[key] = data[key] | value if key in data else value
     return tomli_w.dumps(data)

@@ -138,11 +138,11 @@ def test_every_kind_of_object_is_created_verified_and_imported(member: Nodes) ->
 
     # The probe lists the settings that no table can describe.
     box.put("/etc/pve/sdn/fabrics.cfg", "openfabric_fabric: core\n\tip_prefix 10.1.0.0/24\n")
-    box.put("/etc/pve/nodes/pve1/config", "wakeonlan: 02:ab:cd:00:00:09\n")
+    box.put("/etc/pve/nodes/pve1/config", "location: latitude=1,longitude=2\nwakeonlan: 02:ab:cd:00:00:09\n")
     others = parse_facts("pve1", box.run(PROBE).check().stdout.encode()).lines["other"]
     assert others == [
         "/etc/pve/sdn/fabrics.cfg core",
-        "/etc/pve/local/config wakeonlan",
+        "/etc/pve/local/config location",
     ]
 
     found: dict[str, Any] = {}

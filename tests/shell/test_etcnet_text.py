@@ -576,6 +576,7 @@ def test_only_the_link_mtu_in_a_hook_overrides_the_files(command: str, overrides
 def test_the_calls_in_the_own_part_give_the_described_lines_in_their_order(target: str, tmp_path: Path) -> None:
     """The calls group the lines by their marks. The order decides how the written files look."""
     text = (workstation.ROOT / "tests/golden/rich.toml").read_text("utf-8").replace('"alt-p11"', f'"{target}"')
+    text = re.sub(r"(?m)^(subscription|wakeonlan) = .*\n", "", text)
     text = re.sub(r"(?m)^(vlan_aware|proxmox|ceph|security|token_coefficient) = .*\n|^\[\[link\]\]\n(.+\n)+", "", text)
     script = plan_node_scripts(workstation.load_view_from_text(text, tmp_path), load_builtin_target(target))[0]
     [lines] = [step.values["files"] for step in script.steps if step.name == "bridge"]

@@ -29,6 +29,7 @@ from pvegen.tables.ceph.model import Ceph, CephConfig, CephFs, CephPool, Erasure
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
 from pvegen.tables.install.model import Install
 from pvegen.tables.kernel.model import Kernel
+from pvegen.tables.node_options import model as node_options
 from pvegen.tables.packages.model import Packages, Repository
 from pvegen.targets import Target
 
@@ -97,6 +98,16 @@ TARGET_DEPENDENT = {
     "dataset.special_small_blocks": [
         KeyCase("[[dataset]]", f"special_small_blocks = 0 {HERE}", "PVE606", lambda one: not target_lacks_feature(one, disks.SPECIAL_SINCE))
     ],
+    **{
+        f"{table}.subscription": [KeyCase(line, f"subscription = true {HERE}", "PVE576", lambda one: one.packages["form"] != "rpm")]
+        for table, line in (("cluster", "[cluster]"), ("node", 'joins = "pve1"'))
+    },
+    **{
+        f"node.{name}": [
+            KeyCase('joins = "pve1"', f"{name} = {Node.KEYS[name].example} {HERE}", "PVE606", lambda one, since=option.since: not target_lacks_feature(one, since))  # type: ignore[misc]
+        ]
+        for name, option in node_options.OPTIONS.items()
+    },
     "network.vlan_aware": [KeyCase("[network]", f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],
     "network.vlans": [KeyCase("[network]", f'vlan_aware = true {HERE}\nvlans = "10 20-29"', "PVE506", supports_vlan_aware)],
     "node.vlan_aware": [KeyCase('address = "10.0.0.2/24"', f"vlan_aware = true {HERE}", "PVE506", supports_vlan_aware)],

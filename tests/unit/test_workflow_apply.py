@@ -241,6 +241,34 @@ def test_a_missing_secret_is_offered_once_and_a_new_one_is_followed_by_a_plan(
     assert offer and "user/a" in summary and "pvegen secret" not in summary
 
 
+@pytest.mark.parametrize(
+    ("name", "is_skipped", "next_plan", "actions", "last_line"),
+    [
+        ("subscription", False, ScriptResult(2, plan=build_plan("pve1", JOIN)), "plan plan apply verify", None),
+        ("subscription", False, ScriptResult(78), "plan plan", "failed_plan_with_secrets"),
+        ("subscription", True, ScriptResult(78), "plan", "failed_plan"),
+        ("user/a", False, ScriptResult(78), "plan", "failed_plan"),
+    ],
+)
+def test_only_a_secret_that_a_refused_plan_needs_is_offered_first(
+    site: Site,
+    monkeypatch: pytest.MonkeyPatch,
+    name: str,
+    is_skipped: bool,
+    next_plan: ScriptResult,
+    actions: str,
+    last_line: str | None,
+) -> None:
+    site.cluster.nodes[0] = make_node(script=f"secret_names={name}\n".encode())
+    site.pve1 = site.cluster.nodes[0].ssh
+    site.pve1.set_results("plan", ScriptResult(78, [f"secret {name}"]), next_plan)
+    monkeypatch.setattr(application, "can_ask", lambda: True)
+    monkeypatch.setattr(application, "ask_for_secrets", lambda found, _: (found * is_skipped, []))
+    outcome, _ = apply(site)
+    assert site.list_actions() == actions
+    assert outcome == ((f"{message(last_line, nodes='pve1')} {REPEAT}", 1) if last_line else COMPLETE)
+
+
 @pytest.mark.parametrize(("network_steps", "actions"), [({}, "plan"), (dict.fromkeys(NAMES, "bridge"), "plan apply")])
 def test_apply_ends_with_the_manual_steps_that_must_come_first(
     site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture, network_steps: dict[str, str], actions: str

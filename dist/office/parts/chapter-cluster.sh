@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster d5b28399743aca88e5f5d30996e98c074304ceacbb82ee3f4154b206eca36fa7
+# CHAPTER cluster 47104eb03b477000d10827e118deeb0d9f4cab1427bf671d9eb698527aa0fdfa
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -164,17 +164,6 @@ report_outcome() {
         failed --fault "thing.unchanged|thing=$thing" "$thing could not be created or changed" said "$run_output" \
             found "$(decode_escapes "$thing_lacks")" help "The Proxmox VE configuration does not show the change after: $thing_ran. Fix the cause, then run apply again. Completed changes are kept."
     fi
-}
-
-# decode_escapes TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded. Those of quotes and control
-# characters stay, so that a value cannot end its argument or its line.
-decode_escapes() {
-    case $1 in *%*) ;; *) printf '%s\n' "$1" && return 0 ;; esac
-    printf '%s\n' "$1" | perl -pe '
-        sub letters { my ($text, $which) = @_; $text =~ s/%($which)/chr hex $1/ge; $text }
-        s{((?:--|^[-+])(?:comment|firstname|lastname|description)[ =])(\047.*?\047|[^\047 ].*?(?= --|$))}
-            {$1 . letters($2, "(?![01]|27|7F)[0-9A-F]{2}")}ge;
-        $_ = letters($_, "[89A-F][0-9A-F]")'
 }
 
 # works COMMAND...: returns whether the command succeeds, and discards its output.

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS b14ef2bc746eeab39d6c3efb56b0ea771127d086fa49f2295b6cc6e9cdbc5cee
+# HANDS 67c60ca446a44380dc55175193e32bf6380a3f5767d4526bdf23bee8bb5a230a
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='67cdcb58ff063d6af3593fbdceff96adcb0cc31783b3e9fbff6d7bb959bf7b7e'
+digest='13ba3b482282f7595550007fea150df105cf630ce213475cdfa2fabc22a4d4b0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

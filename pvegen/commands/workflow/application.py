@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
@@ -19,6 +19,7 @@ from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.receipts.parser import Receipt
+from pvegen.node_output.secret_kinds import get_secret_kind
 from pvegen.pull import pull_message
 from pvegen.remote import run_message
 from pvegen.remote.applied_state import are_unchanged_since_apply
@@ -116,7 +117,7 @@ class Application:
         self._confirm(plans)
         receipts = self._skip_repeated_apply() or self._apply(plans)
         for _ in range(_MAX_ROUNDS - 1):
-            has_new_secrets = self._set_missing_secrets(receipts)
+            has_new_secrets = self._ask_for_secrets({node: one.missing_secrets for node, one in receipts.items()})
             can_remove = not self._approval.withholds_removals and any(one.removals for one in receipts.values())
             if not (has_new_secrets or can_remove):
                 break
@@ -159,11 +160,15 @@ class Application:
 
     def _plan(self, *, is_first: bool = True, may_install: bool = False) -> Session:
         """Plan the selected nodes. Raises _Stop if one of them returns no plan, or manual steps must come first."""
+        action = "replan" if self.has_started else "plan"
         session = self._deployment.run("plan", needs_all=True, may_install=may_install)
         if is_first:
             self._announce_manual_steps(session)
+        if self._ask_for_secrets(_list_secrets_for_plans(session)):
+            self.has_started, action = True, "plan_with_secrets"
+            session = self._deployment.run("plan", needs_all=True)
         if session.plans.keys() != set(self._deployment.names):
-            raise _Stop(describe_failure(self._deployment, session, "replan" if self.has_started else "plan"))
+            raise _Stop(describe_failure(self._deployment, session, action))
         self._planned = session
         return session
 
@@ -268,9 +273,8 @@ class Application:
             print_wrapped(run_message("left_behind"))
             print(session.manual_steps, "", sep="\n")
 
-    def _set_missing_secrets(self, receipts: Mapping[str, Receipt]) -> bool:
-        """Ask once for each secret that the receipts report as missing, and return whether any was set."""
-        requested = {node: receipt.missing_secrets for node, receipt in receipts.items()}
+    def _ask_for_secrets(self, requested: Mapping[str, Sequence[str]]) -> bool:
+        """Ask once for each secret that the nodes have requested, and return whether any was set."""
         tasks = group_secret_requests(self._deployment.cluster.prepare_next_run({}).nodes, requested)
         tasks = [task for task in tasks if (task.name, task.nodes[0].name) not in self._offered_secrets]
         if not tasks or not can_ask():
@@ -287,6 +291,15 @@ class Application:
 def _stop_on(outcome: Outcome | None) -> None:
     if outcome:
         raise _Stop(outcome)
+
+
+def _list_secrets_for_plans(planned: Session) -> dict[str, list[str]]:
+    """Return the secrets that each node without a plan needs for one. All others wait until the plan is applied."""
+    return {
+        node: [name for name in receipt.missing_secrets if get_secret_kind(name).precedes_plan]
+        for node, receipt in planned.parse_receipts().items()
+        if node not in planned.plans
+    }
 
 
 def _has_changes(plans: Mapping[str, SavedPlan]) -> bool:

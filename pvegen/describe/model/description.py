@@ -75,6 +75,15 @@ class Cluster(Table):
         default=None,
         derived="the default of pvecm",
     )
+    subscription: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether each node must have a Proxmox VE subscription. Its key is a secret, which `pvegen apply` asks for. "
+        "If false, an existing key is left unchanged.",
+        "`pvesh set /nodes/<node>/subscription`, which writes `/etc/subscription` and APT's credentials",
+        "true",
+        default=None,
+        derived="false",
+    )
     accepted_warnings: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.WARNING_CODE),
         "The warnings that you have read and accept. They are no longer printed, and do not fail `--strict`.",

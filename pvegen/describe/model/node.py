@@ -27,6 +27,7 @@ from pvegen.tables.files.model import declare_values_key
 from pvegen.tables.firewall.model import NodeFirewall
 from pvegen.tables.install.model import Install
 from pvegen.tables.kernel.model import Kernel, declare_sysctl_key
+from pvegen.tables.node_options.model import NOTES, declare_node_option
 from pvegen.tables.packages.model import NodePackages
 
 
@@ -172,6 +173,36 @@ class Node(Table):
         "true",
         default=None,
         derived="false",
+    )
+    subscription: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether this node must have a Proxmox VE subscription.",
+        "`pvesh set /nodes/<node>/subscription`",
+        "true",
+        default=None,
+        derived="`cluster.subscription`",
+    )
+    description: str | None = declare_node_option(
+        "description", NOTES, "The node's notes in the web interface, in Markdown.", '"Rack 4"'
+    )
+    wakeonlan: str | None = declare_node_option(
+        "wakeonlan",
+        kinds.MAC,
+        "The MAC address to which other nodes send wake-on-LAN packets for this node. It does not enable wake-on-LAN "
+        "in the NIC or the firmware.",
+        '"52:54:00:12:34:56"',
+    )
+    startall_onboot_delay: int | None = declare_node_option(
+        "startall_onboot_delay",
+        kinds.make_integer_value_type(0, 300, "seconds"),
+        "The delay before the node starts its guests at boot.",
+        "60",
+    )
+    ballooning_target: int | None = declare_node_option(
+        "ballooning_target",
+        kinds.make_integer_value_type(0, 100),
+        "The node's memory usage, in percent, up to which ballooning gives memory to VMs.",
+        "70",
     )
     ceph_disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_DISK),

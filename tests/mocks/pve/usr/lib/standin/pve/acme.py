@@ -1,4 +1,4 @@
-"""Mock of ACME in pve-manager: PVE::API2::ACMEAccount, PVE::API2::ACME and the ACME options of PVE::NodeConfig.
+"""Mock of ACME in pve-manager: PVE::API2::ACMEAccount, PVE::API2::ACME and the options of PVE::NodeConfig.
 
 It opens no connection. The setting `acme-meta` is the server's metadata, and the failures `acme-unreachable`,
 `acme-untrusted`, `acme-register` and `acme-challenge` are its faults. tests/lab/test_acme.py runs the real programs.
@@ -7,14 +7,17 @@ It opens no connection. The setting `acme-meta` is the server's metadata, and th
 import base64
 import json
 import re
+import string
 import subprocess
 from pathlib import Path
+from urllib.parse import quote
 
 from . import command
 from .settings import die, failing, setting
 
 USAGE = "pvenode <COMMAND> [ARGS] [OPTIONS]"
 NODE_OPTIONS = {"acme", *(f"acmedomain{number}" for number in range(6))}
+NODE_OPTIONS |= {"description", "wakeonlan", "startall-onboot-delay", "ballooning-target"}
 PLUGINS = "priv/acme/plugins.cfg"
 
 
@@ -79,10 +82,16 @@ def main(words: list[str]) -> None:
 
 
 def _set_node_options(found: dict[str, str]) -> None:
-    """set_options in PVE::API2::NodeConfig, with verify_conf."""
-    options = dict(line.split(": ", 1) for line in command.content("local/config").splitlines())
+    """set_options in PVE::API2::NodeConfig, with verify_conf and write_node_config."""
+    lines = command.content("local/config").splitlines()
+    options = dict(line.split(": ", 1) for line in lines if not line.startswith("#"))
     deleted = found.pop("delete", "").split(",")
-    text = "".join(f"{key}: {value}\n" for key, value in sorted((options | found).items()) if key not in deleted)
+    notes = [line for line in lines if line.startswith("#") and "description" not in deleted]
+    if "description" in found:
+        plain = " " + string.punctuation.replace("%", "").replace(":", "")
+        notes = [f"#{quote(line, plain)}" for line in found.pop("description").splitlines()]
+    text = "".join(f"{line}\n" for line in notes)
+    text += "".join(f"{key}: {value}\n" for key, value in sorted((options | found).items()) if key not in deleted)
     for plugin in re.findall(r"plugin=([\w-]+)", text):
         if f"dns: {plugin}\n" not in command.content(PLUGINS):
             die(f"plugin '{plugin}' not found!\n")

@@ -1,0 +1,15 @@
+"""The Proxmox VE subscription of each node. Its key is a secret."""
+
+from __future__ import annotations
+
+from pvegen.tables.keys import Deletion, Outline, TableKeys
+
+
+class Keys(TableKeys):
+    OUTLINE = Outline(
+        deletions=(
+            Deletion("cluster.subscription", "stays"),
+            Deletion("node.subscription", "stays"),
+        ),
+        further_keys=("cluster.subscription", "node.subscription"),
+    )
