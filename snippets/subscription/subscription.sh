@@ -3,7 +3,7 @@
 # are stored outside /etc/pve, so the key can be set before the node joins a cluster.
 # CHAPTER subscription {{ digest }}
 
-# The steps of [packages] call this function before they refuse a repository.
+# shellcheck disable=SC2034 # the steps of [packages] call this function before they refuse a repository
 subscription_requester='refuse_until_subscribed'
 
 # want_subscription: ensures that the node has a subscription key, which must be active if APT needs it.

@@ -35,7 +35,7 @@ def describe(options: str) -> str:
 
 def read_options(nodes: Lab) -> dict[str, Any]:
     found = json.loads(nodes["pve2"].run("pvesh get /nodes/pve2/config --output-format json").check().stdout)
-    return {name: str(value) for name, value in found.items() if name != "digest"}
+    return {name: str(value) for name, value in found.items() if name != "digest" and value != ""}
 
 
 def test_a_first_apply_asks_for_the_keys_and_sets_the_options_after_the_join(lab: MakeLab, tmp_path: Path) -> None:

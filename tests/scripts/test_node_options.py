@@ -37,6 +37,8 @@ def test_options_are_set_and_undone_without_disturbing_others() -> None:
         assert box.read(CONFIG) == AFTER
         assert support.run(box, "check", *ONLY).expect(0).changes == 0
 
-        box.put(support.PLACE, support.build(TEXT)["pve1"])
-        assert support.apply(box, *ONLY).expect(0).changes == 3
+        box.put(support.PLACE, support.build(f"{TEXT}startall_onboot_delay = 0\n")["pve1"])
+        assert support.apply(box, *ONLY).expect(0).changes == 2
+        assert box.read(CONFIG) == BEFORE.replace(ACME, f"{ACME}startall-onboot-delay: 0\n")
+        support.run(box, "rollback", *ONLY).expect(0)
         assert box.read(CONFIG) == BEFORE
