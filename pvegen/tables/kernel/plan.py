@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.script import Step
@@ -55,7 +56,7 @@ def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
         )
         if is_used
     ]
-    values = {
+    values: dict[str, Any] = {
         "parameters": " ".join(parameters),
         "selectors": " ".join(selectors),
         "grub_block": {"path": ALT_GRUB_DEFAULTS, "text": grub} if parameters and is_alt else None,
