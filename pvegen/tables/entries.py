@@ -31,9 +31,14 @@ def list_node_entries(deletion: Deletion, description: Description, node: Node) 
 
 
 def list_node_items(path: str, description: Description, node: Node) -> list[str]:
-    """Returns the items of a list or a map, with those of the node's key of the same name. A boolean has none."""
-    values = (_look_up(description, path), _look_up(node, path))
-    return [item for value in values if not isinstance(value, bool) for item in value]
+    """Returns a key's items or its string, with those of the node's key of the same name. A boolean has none."""
+    items: list[str] = []
+    for value in (_look_up(description, path), _look_up(node, path)):
+        if isinstance(value, str):
+            items.append(value)
+        elif not isinstance(value, bool):
+            items.extend(value)
+    return items
 
 
 def _look_up(table: object, path: str) -> Any:

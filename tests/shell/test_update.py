@@ -15,9 +15,20 @@ from pvegen.shell import lint
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize("target", ["pve-7", "pve-9", "alt-p10", "alt-p11"])
-def test_state_changing_functions_come_first_and_the_script_passes_shellcheck(tmp_path: Path, target: str) -> None:
-    script = build_script(tmp_path, target=target)
+@pytest.mark.parametrize(
+    ("target", "tables"),
+    [
+        ("pve-7", ""),
+        ("pve-9", ""),
+        ("alt-p10", ""),
+        ("alt-p11", ""),
+        pytest.param("pve-9", '[kernel]\npin = "6.14"\nremove_old = true\n', id="kernel"),
+    ],
+)
+def test_state_changing_functions_come_first_and_the_script_passes_shellcheck(
+    tmp_path: Path, target: str, tables: str
+) -> None:
+    script = build_script(tmp_path, tables, target=target)
     changing, read_only = script.split("# --- Read-only functions\n")
     findings = ShellCode([read_only], [changing]).list_findings()
     assert not findings, "\n".join([*findings, ADVICE])

@@ -97,7 +97,7 @@ def test_a_node_overrides_the_pin_and_only_a_pinned_node_gets_its_code(tmp_path:
     ("old", "new", "text"),
     [
         ('pin = "6.8"', 'pin = "6.14"', "takes effect after a reboot"),
-        ('pin = "6.8"', "", "kernel.pin["),
+        ('pin = "6.8"', "", "kernel.pin[6.8] on pve1"),
         ("", "remove_old = true", "removes old kernels"),
     ],
 )

@@ -9,12 +9,13 @@ check_upgrade() {
 # require_unpinned_kernel: refuses an upgrade after which a node would boot a kernel of the old release.
 require_unpinned_kernel() {
 {% if kernel_pins %}
-    refuse 'the description pins a kernel. Delete pin from [kernel], and apply that with the old target first.'
-{% else %}
+    # The pin of any node counts, because the upgrade must not stop halfway through the cluster.
+    [ -z "$(list_described_pins)" ] ||
+        refuse 'the description pins a kernel. Delete pin from [kernel], and apply that with the old target first.'
+{% endif %}
     if pin=$(find_kernel_pin); then
         refuse "$pin pins a kernel. Before the upgrade, run: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
     fi
-{% endif %}
 }
 
 # check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such

@@ -1,6 +1,10 @@
-# get_described_pin: prints the kernel release or series that is described for this node, if any.
+# list_described_pins: prints "NODE PIN" for each node that has a kernel release or series in the description.
+list_described_pins() {
+    say {{ kernel_pins }}
+}
+
 get_described_pin() {
-    say {{ kernel_pins }} | select_value "$here"
+    list_described_pins | select_value "$here"
 }
 
 # get_pinned_series: prints the described series. A node that has yet to be upgraded has none: see check_upgrade.
