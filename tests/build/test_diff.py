@@ -55,6 +55,7 @@ WITH_POOLS = (
     + format_pool_table("zfs", "tank", "ab", raidlevel="mirror", add_storage=False)
     + format_pool_table("lvmthin", "fast", "c", add_storage=False)
     + format_pool_table("directory", "files", "d", add_storage=False)
+    + '[[dataset]]\nname = "tank/media"\n'
 )
 WITH_CEPH = workstation.describe_small_cluster(target="pve-9") + (
     '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1", "pve2"]\nmetadata_servers = ["pve1"]\n[[ceph.fs]]\nname = "files"\n'
@@ -176,8 +177,8 @@ def check_changed_keys_are_reported(
                 assert f"{key[0].name}: " in report
             made = {script.node: script.text for script in workstation.render_scripts(view)}
             differing = {node for node in made if made[node] != right.get(node)}
-            # A node that loses a step of the site, or a Linux group, has nothing to do.
-            is_left = leaf.path[::2] in (("step", "nodes"), ("linux_group", "nodes"))
+            # A node that loses a step of the site, a Linux group or a dataset has nothing to do.
+            is_left = leaf.path[::2] in (("step", "nodes"), ("linux_group", "nodes"), ("dataset", "nodes"))
             assert set(comparison.run) == (set() if is_left else differing), leaf.path
             effects = {node for one in comparison.changes for effect in one.effects for node in effect.nodes}
             assert differing - set(comparison.added) <= effects, (leaf.path, report)
@@ -192,7 +193,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
         workstation.load_view_from_text(WITH_CLUSTER_TABLES, tmp_path), own=True, once=True
     )
     seen |= check_changed_keys_are_reported(
-        workstation.load_view_from_text(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory")
+        workstation.load_view_from_text(WITH_POOLS, tmp_path), only=("Zfs", "LvmThin", "Directory", "Dataset")
     )
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_CEPH, tmp_path),
