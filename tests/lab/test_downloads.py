@@ -191,9 +191,11 @@ def test_an_unmounted_or_dead_storage_is_named_and_not_written_to(nodes: Lab) ->
     run(nodes, "echo 'tmpfs /srv/disk tmpfs noauto' >>/etc/fstab")
     assert call(nodes, 0, "apply", "--only", "downloads").count("not mounted or not responding") == 2
     run(nodes, f"systemd-run -u dead sh -c '{DEAD_MOUNT}'")
-    Lab.until(lambda: "/srv/disk" in nodes["pve1"].read("/proc/mounts"), "the dead file system is mounted")
-    assert call(nodes, 1, "verify", "--only", "downloads").count("id: download.unavailable") == 2
-    run(nodes, "systemctl stop dead; umount -l /srv/disk; sed -i '$d' /etc/fstab")
+    try:
+        Lab.until(lambda: "/srv/disk" in run(nodes, "cat /proc/mounts"), "the dead file system is mounted")
+        assert call(nodes, 1, "verify", "--only", "downloads").count("id: download.unavailable") == 2
+    finally:
+        run(nodes, "systemctl stop dead; umount -l /srv/disk; sed -i '$d' /etc/fstab")
     assert take_downloads(nodes) == []
 
 
