@@ -11,6 +11,8 @@ from sandbox import Sandbox
 
 from . import support
 from .login_support import is_key_accepted
+from .test_downloaded_files import PATH as DOWNLOADED_PATH
+from .test_downloaded_files import apply_with_server, format_download
 from .test_host_files import OTHER_NODE, format_file, install, list_faults
 from .test_site_steps import ONLY, install_script
 
@@ -151,3 +153,12 @@ def test_root_login_applies_to_a_single_node_unless_the_run_needs_the_password(b
     assert "TODO by hand" in output and "permitrootlogin yes" in box.run("sshd -T").stdout
     status, output = run_over_ssh(box, "apply --only root-login")
     assert status == 0 and "permitrootlogin yes" not in box.run("sshd -T").stdout and can_log_in(box)
+
+
+@pytest.mark.weekly
+def test_a_download_that_locks_root_out_is_put_back(box: Sandbox) -> None:
+    box.put(f"{DROP_INS}/keys.conf", f"AuthorizedKeysFile {DOWNLOADED_PATH}\n")
+    box.run(f"install -D -m 644 /root/admin.pub {DOWNLOADED_PATH} && systemctl restart ssh").check()
+    install(box, format_download("no-key"))
+    assert "# id: condition.reverted" in apply_with_server(box, 1)
+    assert can_log_in(box)
