@@ -59,7 +59,7 @@ path = "/"
 users = ["anna@pve"]
 roles = ["PVEAuditor"]
 """
-DELETED_USER = '[[user]]\nname = "eve@pve"\n'
+DELETED_USER = '[[user]]\nname = "eve@pve"\nneeds_password = false\n'
 
 
 def describe(count: int, tables: str) -> str:
@@ -149,10 +149,11 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     token = reader.run(0, "secret", "token/anna@pve!ci").stdout.strip()
     reader.run(0, "secret", "account/anna", given=f"{PASSWORD}\n")
     apply(reader, 0)
-    run(pve1, f"{CREATE_GUEST} && pveum user add manual@pve && pvesm add dir manual --path /srv/tank/manual")
+    run(pve1, f"{CREATE_GUEST} && pveum user add manual@pve && pvesm add dir manual --path /srv/manual")
     restored_files = "cd /etc/pve; cat qemu-server/100.conf storage.cfg priv/shadow.cfg priv/token.cfg"
     configuration = run(pve1, restored_files)
     (tmp_path / "ca.pem").write_text(pve1.read("/etc/pve/pve-root-ca.pem"))
+    run(pve1, "mkdir /etc/pve/pvegen-firewall && touch /etc/pve/pvegen-firewall/pending")
     reader.fetch_new_copy(pve1)
 
     # After the copy, a user leaves the description, and the workstation gets a key that the copy does not have.
@@ -167,6 +168,7 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     run(pve1, MOUNT_DATA_DISK)
     output = reader.follow(pve1, steps.pop(4) + steps.pop(5))
     assert "can log in as root again" in output and SECRET not in output
+    assert not pve1.exists("/etc/pve/pvegen-firewall")
     assert run(pve1, restored_files) == configuration
     assert run(pve1, "ls /run/pvegen; readlink .ssh/authorized_keys").split() == [
         "lock",
