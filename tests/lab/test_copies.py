@@ -50,8 +50,10 @@ def list_failures(nodes: Lab, name: str) -> list[str]:
 
 def run_service(node: Node) -> str:
     """Runs the timer's service, and returns its output."""
-    node.run("systemctl start pvegen-copy; journalctl --sync", timeout=240)
-    return node.run("journalctl -u pvegen-copy -o cat --invocation=0").check().stdout
+    read_journal = "journalctl --sync && journalctl -u pvegen-copy -o cat"
+    earlier = node.run(read_journal).check().stdout
+    node.run("systemctl start pvegen-copy", timeout=240)
+    return node.run(read_journal).check().stdout.removeprefix(earlier)
 
 
 def test_two_members_write_prune_and_verify_their_copies(lab: MakeLab, tmp_path: Path) -> None:
