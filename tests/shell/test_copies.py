@@ -185,14 +185,14 @@ SYSTEM_DISK, UNMOUNTED, UNKNOWN = "is on the system disk", "is not a mountpoint"
         ({"storage-mount": "zfs tank/copies\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, ""),
         ({"storage-mount": "autofs systemd-1\nnfs4 nas:/srv\n"}, ""),
         ({"device": "root\n"}, SYSTEM_DISK),
-        ({"pve/storage.cfg": "nfs: nas\n\tpath ROOT/nas\n"}, UNMOUNTED),
-        ({"pve/storage.cfg": "cifs: nas\n\tpath ROOT/nas\n", "mount-points": "ROOT/nas\n"}, ""),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint yes\n"}, UNMOUNTED),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint ROOT\n"}, UNMOUNTED),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tis_mountpoint ROOT\n", "mount-points": "ROOT\n"}, ""),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas/missing\n"}, "No such file"),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tdisable\n"}, UNKNOWN),
-        ({"pve/storage.cfg": "dir: nas\n\tpath ROOT/nas\n\tnodes pve10\n"}, UNKNOWN),
+        ({"pve/storage.cfg": "nfs: nas\n\tpath HERE/nas\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "cifs: nas\n\tpath HERE/nas\n", "mount-points": "HERE/nas\n"}, ""),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas\n\tis_mountpoint yes\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas\n\tis_mountpoint HERE\n"}, UNMOUNTED),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas\n\tis_mountpoint HERE\n", "mount-points": "HERE\n"}, ""),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas/missing\n"}, "No such file"),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas\n\tdisable\n"}, UNKNOWN),
+        ({"pve/storage.cfg": "dir: nas\n\tpath HERE/nas\n\tnodes pve10\n"}, UNKNOWN),
         ({"pve/storage.cfg": "zfspool: nas\n\tpool tank\n"}, UNKNOWN),
         ({"pve/storage.cfg": ""}, UNKNOWN),
         ({SECRET_FILE: ""}, "is waiting for its secret"),
@@ -201,9 +201,7 @@ SYSTEM_DISK, UNMOUNTED, UNKNOWN = "is on the system disk", "is not a mountpoint"
 def test_a_copy_needs_the_secret_and_a_mounted_storage_on_another_disk(
     node: Node, files: dict[str, str], reason: str
 ) -> None:
-    write_files(node.root, {name: text.replace("ROOT/nas", f"{node.root}/nas") for name, text in files.items()})
-    for name in ("pve/storage.cfg", "mount-points"):
-        write_files(node.root, {name: (node.root / name).read_text().replace("ROOT", str(node.root))})
+    write_files(node.root, {name: text.replace("HERE", str(node.root)) for name, text in files.items()})
     assert (reason or "The copy of /etc/pve is in") in node.run("call_copy")
     assert len([*node.root.glob("nas/**/*.copy")]) == (not reason)
     assert (node.root / "nas/pvegen-copies").exists() == (not reason)
