@@ -19,10 +19,10 @@ secret_names='copies'
 member_undoes_files='time packages web copy watch'
 member_undoes_units='time copy watch'
 # The watch reports the findings of these steps once for the whole cluster.
-cluster_steps='storage'
+cluster_steps=''
 
 # The steps, in order.
-step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web storage health copy watch'
+step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web health copy watch'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -40,7 +40,6 @@ each_step() {
     if step kernel 'kernel pin, parameters and modules'; then step_kernel; fi
     if step sysctl 'sysctl settings'; then step_sysctl; fi
     if step web 'access to the web interface'; then step_web; fi
-    if step storage 'cluster storages'; then step_storage; fi
     if step health 'disks below the system and the storages'; then step_health; fi
     if step copy 'scheduled copies'; then step_copy; fi
     if step watch 'drift detection'; then step_watch; fi
@@ -57,11 +56,10 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd connman dhcpcd
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build 6511ad393fd6d4a4 pve1
+    need_cluster_build d7ca2f952df1a348 pve1
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'
-storage/spare
 END
 }
 
@@ -470,21 +468,6 @@ DENY_FROM=""
 POLICY="deny"
 END
     settle pveproxy systemctl restart pveproxy spiceproxy
-}
-
-# Each storage is defined once for all nodes. The options before -- cannot be changed later; KEY+=VALUE sets one part
-# of an option.
-step_storage() {
-    made_by pve1 # names the node whose script applies this step
-    # Runs "pvesm add" or "pvesm set", which edit /etc/pve/storage.cfg. The options before "--" can never be changed.
-    # Passwords and keys are kept in /etc/pve/priv/storage and /etc/pve/priv/ceph.
-    want_storage dir spare path=/srv/spare \
-        --
-    tell_others storage # makes verify list up to twenty objects of these kinds that are not described
-    # expect_storages ID...: checks that each storage is active on this node, and writable if it holds backups or guest
-    # disks
-    expect_storages spare
-    report_other_storages # makes verify list the inactive storages that are not described
 }
 
 # Tests their redundancy, mounts and free space, whether or not they are described. It changes nothing.
