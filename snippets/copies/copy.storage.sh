@@ -14,15 +14,15 @@ access_copy_storage() {
 # find_copy_folder: sets $copy_root to the storage's directory, and $copy_folder to this node's folder in it. Fails,
 # with the reason in $actual, unless the storage is mounted, responds, and is not on the system disk.
 find_copy_folder() {
-    read -r copy_root copy_mount_point <<END
-$(print_storage_paths "$copy_storage")
+    read -r copy_root copy_mount_point _ <<END
+$(locate_storage "$copy_storage" "$node")
 END
     copy_folder=$copy_root/pvegen-copies/$cluster/$node
     actual={{ m("copy.no_directory") }}
     [ -n "$copy_root" ] || return 1
     # This also triggers an automount.
     actual=$(access_copy_storage stat -f "$copy_root") || return 1
-    if [ -n "$copy_mount_point" ]; then
+    if [ "$copy_mount_point" != - ]; then
         actual=$(access_copy_storage mountpoint "$copy_mount_point") || return 1
     fi
     actual=$(access_copy_storage findmnt -n -r -v -o FSTYPE,SOURCE -T "$copy_root") || return 1
@@ -31,27 +31,6 @@ END
     actual={{ m("copy.system_disk", path=v("$copy_root")) }}
     if printf '%s\n' "$storage_disks" | grep -q -x -F -e "$system_disks"; then return 1; fi
     actual=''
-}
-
-# print_storage_paths ID: prints "DIRECTORY [MOUNT-POINT]" of a file-based storage that is enabled on this node. The
-# mount point is the one that Proxmox VE requires (activate_storage and parse_is_mountpoint of the storage plugins).
-print_storage_paths() {
-    if ! read_storages | awk -v id="$1" -v node="$node" '
-        $1 == id && $4 == 1 && ($5 == "-" || index("," $5 ",", "," node ",")) { is_enabled = 1 }
-        END { exit !is_enabled }'; then
-        return 0
-    fi
-    awk -v id="$1" "$awk_sections"'
-        SectionId == id && !(Key in option) { option[Key] = Value; type = SectionType }
-        END {
-            mount_point = option["is_mountpoint"]
-            if (type ~ /^(nfs|cifs|cephfs|glusterfs)$/) {
-                if (option["path"] == "") option["path"] = "/mnt/pve/" id
-                mount_point = "yes"
-            }
-            if (tolower(mount_point) ~ /^(1|on|yes|true)$/) mount_point = option["path"]
-            print option["path"], (mount_point ~ /^\// ? mount_point : "")
-        }' "$(existing /etc/pve/storage.cfg)"
 }
 
 # list_disks_of_mount "TYPE SOURCE": prints the ZFS pool or the disks of a file system, or else its source. If mounts

@@ -26,6 +26,28 @@ parse_storages() {
         }'
 }
 
+# locate_storage ID NODE: prints "DIRECTORY MOUNT-POINT CONTENT-DIRS" if the storage is file-based and enabled on the
+# node. The last two may be "-". The mount point is the one that Proxmox VE requires (activate_storage and
+# parse_is_mountpoint of the storage plugins).
+locate_storage() {
+    read_storages | awk -v id="$1" -v node="$2" '
+        $1 == id && $4 == 1 && ($5 == "-" || index("," $5 ",", "," node ",")) { is_enabled = 1 }
+        END { exit !is_enabled }' || return 0
+    read_sections /etc/pve/storage.cfg | awk -v id="$1" '
+        $1 == id && !($3 in option) { type = $2; option[$3] = $4 }
+        END {
+            path = id == "local" ? "/var/lib/vz" : option["path"]
+            mount_point = option["is_mountpoint"]
+            if (type ~ /^(nfs|cifs|cephfs|glusterfs)$/) {
+                if (path == "") path = "/mnt/pve/" id
+                mount_point = path
+            }
+            if (tolower(mount_point) ~ /^(1|on|yes|true)$/) mount_point = path
+            if (mount_point !~ /^\//) mount_point = "-"
+            if (path != "") print path, mount_point, (option["content-dirs"] == "" ? "-" : option["content-dirs"])
+        }'
+}
+
 # read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).
 read_replication_jobs() {
     read_sections /etc/pve/replication.cfg | awk '$3 == "target" { print $1, substr($1, 1, index($1, "-") - 1), $4 }'

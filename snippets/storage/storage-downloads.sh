@@ -74,7 +74,7 @@ with_download_command() {
 look_at_download() {
     download_root='' download_path='' download_stamp=''
     # shellcheck disable=SC2046 # these paths have no blanks
-    set -- $(read_sections /etc/pve/storage.cfg | locate_download "$(existing /etc/fstab)")
+    set -- $(locate_storage "$download_storage" "$node" | locate_download "$(existing /etc/fstab)")
     if [ "$#" = 0 ]; then return 0; fi
     download_root=$1 download_path=$2/$download_name
     shift 2
@@ -94,26 +94,20 @@ print_download_stamp() {
         print @status ? "$status[7]:$status[9]" : $!{ENOENT} && !-l $ARGV[0] ? "missing" : ""' "$download_path"
 }
 
-# locate_download FSTAB <SECTIONS: prints the directories of the storage and of the content type (get_subdir in
-# PVE::Storage::Plugin), and the mount points that they rest on. It prints nothing unless the storage is enabled here.
+# locate_download FSTAB <LOCATION: prints, for a record of locate_storage, the directories of the storage and of the
+# content type (get_subdir in PVE::Storage::Plugin), and the mount points that they rest on.
 locate_download() {
-    awk -v id="$download_storage" -v content="$download_content" -v node="$node" '
-        !is_fstab && $1 == id { type = $2; option[$3] = $4 }
+    awk -v content="$download_content" '
+        !is_fstab { path = $1; required_point = $2; overrides = "," $3 }
         is_fstab && $1 !~ /^#/ && sub(/\/*$/, "/", $2) && $2 ~ /^\/./ { mount_points[$2] }
         END {
-            is_network = type ~ /^(nfs|cifs|cephfs)$/
-            path = id == "local" ? "/var/lib/vz" : option["path"]
-            if (path == "" && is_network) path = "/mnt/pve/" id
-            if (path == "" || option["disable"] == "1") exit
-            if (option["nodes"] != "" && ("," option["nodes"] ",") !~ "[,;]" node "[,;]") exit
+            if (path == "") exit
             directory = content == "iso" ? "template/iso" : content == "vztmpl" ? "template/cache" : content
-            overrides = "," option["content-dirs"]
             if (match(overrides, "," content "=[^,]*"))
                 directory = substr(overrides, RSTART + length(content) + 2, RLENGTH - length(content) - 2)
             directory = path "/" directory
             print path, directory
-            if (is_network || tolower(option["is_mountpoint"]) ~ /^(1|yes|on|true)$/) print path
-            else if (option["is_mountpoint"] ~ /^\//) print option["is_mountpoint"]
+            if (required_point != "-") print required_point
             for (point in mount_points) if (index(directory "/", point) == 1) print point
         }' - is_fstab=1 "$1"
 }
