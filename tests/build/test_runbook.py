@@ -421,9 +421,8 @@ def test_hostile_text_cannot_change_the_structure_of_a_runbook(text: str) -> Non
 def test_no_placeholder_is_left_unfilled(path: Path) -> None:
     """Only COUNT and STEP, which the runbook explains, and arguments in usage lines may appear in capitals."""
     placeholders = {name.upper() for names in workstation.get_renderer().messages.fields.values() for name in names}
-    usage = (
-        r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE|(unpack|restore) DATE( FOLDER)?"
-    )
+    usage = r"(--token-file|pvegen plan) FILE|--confirm-within SECONDS|(quorum|guests) NODE"
+    usage += r"|(unpack|restore) COPY( FOLDER)?"
     usage += r"|\| GROUP [a-z]+"  # a firewall rule
     words = set(re.findall(r"\b[A-Z]{3,}\b", re.sub(usage, "", get_markdown(load_runbook(path)))))
     acronyms = {"API", "MAC", "MTU", "NIC", "VLAN", "DNS", "SSH", "OSD", "SDN"}

@@ -102,7 +102,8 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     url = "https://chat/{{ secrets.room }}/{{ secrets.key }}"
     tables += format_table("[[notifications.webhook]]", name="chat", method="post", url=url)
     sdn = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
-    pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror") + format_pool_table("lvmthin", "fast", "c")
+    pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror", cache="e")
+    pools += format_pool_table("lvmthin", "fast", "c")
     pools += format_pool_table("directory", "files", "d")
     disks = workstation.load_view_from_text(
         workstation.describe_small_cluster(target="pve-9") + 'zfs_arc_max = "8GiB"\n' + pools, tmp_path
@@ -124,6 +125,8 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     files += '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
     files += '[[user]]\nname = "ben@pve"\ngroups = ["existing"]\n'
     options = '[[node.osd]]\ndev = "/dev/disk/by-id/ata-A"\nencrypted = true\ndb_dev = "/dev/disk/by-id/ata-B"\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
+    options += "[ceph.config]\nosd = { osd_max_scrubs = 2 }\n"
+    options += '[[ceph.pool]]\nname = "archive"\nerasure_coding = { k = 2, m = 2 }\n'
     options += '[[storage]]\nid = "pbs"\ntype = "pbs"\nserver = "10.0.0.8"\ndatastore = "a"\nusername = "a@pbs"\nencrypt = true\n'
     for view in (
         workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + options, tmp_path),

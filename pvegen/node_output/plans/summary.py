@@ -35,6 +35,9 @@ _LEVEL_OF_STEP_RISK = {
     "joining": "cluster",
     "guests": "cluster",
     "shared": "cluster",
+    "dataset": "service",
+    "subscription": "service",
+    "download": "low",
     "service": "service",
     "harmless": "low",
 }
