@@ -125,7 +125,7 @@ want_existing_dataset() {
 want_dataset_properties() {
     for dataset_setting in "$@"; do
         dataset_key=${dataset_setting%%=*} dataset_value=${dataset_setting#*=}
-        # Quotas are never inherited, and ZFS may show the source "default" for a quota that was set to "none".
+        # Quotas are never inherited, so their source does not matter.
         dataset_found=$(query_dataset "$dataset_name" "$dataset_key" | awk -F '\t' '
             { print $2 ($3 ~ /^(local|received)$/ || $1 ~ /quota$/ ? "" : " (" $3 ")") }')
         if [ "$dataset_found" = "$dataset_value" ]; then

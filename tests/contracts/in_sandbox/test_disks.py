@@ -101,10 +101,10 @@ def test_a_zfs_pool_has_the_defaults_of_the_api(node: Node) -> None:
 
 
 def test_a_dataset_shows_its_own_and_its_inherited_properties(node: Node) -> None:
-    node.run("zfs create -o recordsize=16384 -o acltype=posixacl -o xattr=dir tank/a && zfs create tank/a/b").check()
+    node.run("zfs create -o recordsize=16384 -o acltype=posixacl -o xattr=sa tank/a && zfs create tank/a/b").check()
     get = "zfs get -H -p -o property,value,source"
     assert read_rows(node, f"{get} recordsize,acltype,xattr,quota tank/a") == [
-        ["recordsize", "16384", "local"], ["acltype", "posix", "local"], ["xattr", "dir", "local"], ["quota", "0", "default"],
+        ["recordsize", "16384", "local"], ["acltype", "posix", "local"], ["xattr", "on", "local"], ["quota", "0", "default"],
     ]  # fmt: skip
     assert read_rows(node, f"{get} type,recordsize,canmount,mounted,mountpoint tank/a/b") == [
         ["type", "filesystem", "-"], ["recordsize", "16384", "inherited", "from", "tank/a"], ["canmount", "on", "default"],

@@ -12,11 +12,11 @@ DATASETS = Path("/var/lib/standin/zfs-datasets")
 """{name: {property: value}}, with the properties that are set on the dataset itself."""
 _INHERITED = {
     "compression": "on", "recordsize": "131072", "special_small_blocks": "0", "atime": "on", "sync": "standard",
-    "xattr": "sa", "acltype": "off",
+    "xattr": "on", "acltype": "off",
 }  # fmt: skip
 _NOT_INHERITED = {"quota": "0", "refquota": "0", "canmount": "on", "encryption": "off"}
 _READ_ONLY = {"type": "filesystem", "mounted": "yes"}
-_ALIASES = {"posixacl": "posix", "none": "0"}
+_ALIASES = {"posixacl": "posix", "sa": "on", "none": "0"}
 
 
 def _read_datasets() -> dict[str, dict[str, str]]:
