@@ -18,12 +18,10 @@ cluster = { name = "alone", target = "pve-9", domain = "example.org" }
 name = "pve1"
 address = "10.0.0.251/24"
 """
-OPTIONS = 'description = "- Süd: 4\\n\\n100% "\nwakeonlan = "52:54:00:12:34:5A"\nstartall_onboot_delay = 0\n'
+OPTIONS = 'description = "- Süd: 4\\n\\n100%41 "\nwakeonlan = "52:54:00:12:34:5A"\nstartall_onboot_delay = 0\n'
 ACME = "acme: domains=pve1.example.org\n"
 BEFORE = f"#Old%3A notes\n{ACME}wakeonlan: 52:54:00:00:00:01,bind-interface=vmbr0\n"
-AFTER = (
-    f"#- S%C3%BCd%3A 4\n#\n#100%25\n{ACME}startall-onboot-delay: 0\nwakeonlan: 52:54:00:12:34:5a,bind-interface=vmbr0\n"
-)
+AFTER = f"#- S%C3%BCd%3A 4\n#\n#100%2541\n{ACME}startall-onboot-delay: 0\nwakeonlan: 52:54:00:12:34:5a,bind-interface=vmbr0\n"
 ONLY = ("--only", "node-options")
 
 
@@ -32,7 +30,7 @@ def test_options_are_set_and_undone_without_disturbing_others() -> None:
         box.put(CONFIG, BEFORE)
         box.put(support.PLACE, support.build(TEXT + OPTIONS)["pve1"])
         assert len(support.run(box, "verify", *ONLY).expect(1).failures) == 3
-        assert "\n+description=- Süd: 4%0A%0A100%\n" in make_plan(box, *ONLY)
+        assert "\n+description=- Süd: 4%0A%0A100%41\n" in make_plan(box, *ONLY)
         apply_exactly(box, *ONLY)
         assert box.read(CONFIG) == AFTER
         assert support.run(box, "check", *ONLY).expect(0).changes == 0

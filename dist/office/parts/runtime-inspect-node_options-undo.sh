@@ -47,7 +47,9 @@ with_node_option() {
 
 # describe_set_node_option OPTION VALUE: describes the command, for a plan.
 describe_set_node_option() {
-    decode_escapes "$(with_node_option "$1" "$2" describe_call run pvenode config set)"
+    echo 'command pvenode'
+    decode_escapes "$(with_node_option "$1" "$2" print_plan_command run pvenode config set)"
+    print_change_difference
     if is_cluster_state_unknown; then echo 'mark unknown'; fi
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e81ff8bda21fc6d68c6dddd6cadffc743b3bf6cc796ed51643483bcf16b88a4b'
+digest='1daf23cd533be341e6c4eadfab2667ae78811ffd368d944622fe9a5f3775aa62'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='13ba3b482282f7595550007fea150df105cf630ce213475cdfa2fabc22a4d4b0'
+digest='d10548f3ea444eeba0397f614da3f3a11da58fefe5f8606d046ed5bc9273e6e0'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
