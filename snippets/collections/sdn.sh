@@ -9,7 +9,7 @@ want_sdn_running() {
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0
-    if [ -z "$makes" ] && [ "$call" != verify ] && is_sdn_missing_after_join; then
+    if [ "$call" != verify ] && is_sdn_missing_here; then
         can_reload_networks || return 0
         reload_own_network || return 0
         within "$limit_network" is_sdn_active || :
@@ -37,18 +37,19 @@ want_sdn_running() {
     fi
 }
 
-# is_sdn_missing_after_join: returns whether the cluster's SDN is active, and this node has never loaded it. A
-# join does not create the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
-is_sdn_missing_after_join() {
+# is_sdn_missing_here: returns whether the cluster's SDN is active, and this node has never loaded it. Neither a join
+# nor a restore creates the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
+is_sdn_missing_here() {
     [ -e /etc/pve/sdn/.running-config ] && [ ! -s /etc/network/interfaces.d/sdn ] && ! is_sdn_pending && ! is_sdn_active
 }
 
 # reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
 reload_own_network() {
+    set -- "$makes"
     makes=yes
     change_thing pvesh set "/nodes/$node/network"
-    set -- "$?"
-    makes=''
+    set -- "$?" "$1"
+    makes=$2
     return "$1"
 }
 

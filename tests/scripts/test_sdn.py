@@ -38,6 +38,10 @@ def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid
         box.remove(EXTRA_FILE)
         nodes.apply("pve1", "--only", "sdn-running").expect(0)
         assert box.exists("/etc/pve/sdn/.running-config")
+        # A restored node has the active configuration, but not its interfaces.
+        box.remove("/etc/network/interfaces.d/sdn")
+        nodes.apply("pve1", "--only", "sdn-running").expect(0)
+        assert box.exists("/etc/network/interfaces.d/sdn")
 
 
 @pytest.mark.weekly
