@@ -33,16 +33,32 @@ END
     actual=''
 }
 
-# list_disks_of_mount "TYPE SOURCE": prints the ZFS pool or the disks of a file system, or else its source. If mounts
-# are stacked, findmnt has listed the visible one last.
+# list_disks_of_mount "TYPE SOURCE": prints the ZFS pool or the source of a file system, and the disks below it. If
+# mounts are stacked, findmnt has listed the visible one last.
 list_disks_of_mount() {
     set -- "${1##*"$line_break"}"
     case $1 in
-        'zfs '*) printf '%s\n' "${1%%/*}" ;;
+        'zfs '*)
+            set -- "${1%%/*}"
+            printf '%s\n' "$1"
+            for pool_member in $(list_pool_members "${1#* }"); do list_disks_below "$pool_member"; done
+            ;;
         *' /dev/'*)
             printf '%s\n' "$1"
-            lsblk --inverse -n -r -o TYPE,KNAME "${1#* }" 2>/dev/null | grep '^disk '
+            list_disks_below "${1#* }"
             ;;
         *) printf '%s\n' "$1" ;;
     esac
+}
+
+# list_pool_members POOL: prints the devices with the label of this ZFS pool. A guest's pool may have the same name, so
+# volumes do not count.
+list_pool_members() {
+    lsblk -n -r -p -o KNAME,FSTYPE,LABEL 2>/dev/null |
+        awk -v pool="$1" '$2 == "zfs_member" && $3 == pool && $1 !~ /^\/dev\/(zd|rbd)/ { print $1 }'
+}
+
+# list_disks_below DEVICE: prints "disk NAME" for each disk that holds a part of it.
+list_disks_below() {
+    lsblk --inverse -n -r -o TYPE,KNAME "$1" 2>/dev/null | grep '^disk '
 }

@@ -56,7 +56,11 @@ actual=''
 """
 PROGRAMS = {
     "findmnt": 'case $* in *" /") cat "$T/root-mount" ;; *) cat "$T/storage-mount" ;; esac',
-    "lsblk": 'case $* in *sda? | *pve-*) echo "disk sda" ;; *) echo "disk sdb" ;; esac',
+    "lsblk": """case $* in
+        *LABEL) printf '/dev/%s zfs_member %s\\n' sda3 rpool sda4 rest sdb1 tank zd0p3 rpool ;;
+        *sda? | *pve-*) echo "disk sda" ;;
+        *) echo "disk sdb" ;;
+    esac""",
     "mountpoint": 'grep -q -x -e "$1" "$T/mount-points" || { echo "$1 is not a mountpoint"; exit 1; }',
     "stat": 'case $* in "-c %d /") echo root ;; "-c %d .") cat "$T/device" ;; *) exec /usr/bin/stat "$@" ;; esac',
 }
@@ -182,6 +186,8 @@ SYSTEM_DISK, UNMOUNTED, UNKNOWN = "is on the system disk", "is not a mountpoint"
         ({"storage-mount": "ext4 /dev/mapper/pve-root\n"}, SYSTEM_DISK),
         ({"storage-mount": "ext4 /dev/sda4\n"}, SYSTEM_DISK),
         ({"storage-mount": "zfs rpool/copies\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, SYSTEM_DISK),
+        ({"storage-mount": "zfs rest/copies\n"}, SYSTEM_DISK),
+        ({"storage-mount": "ext4 /dev/sda5\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, SYSTEM_DISK),
         ({"storage-mount": "zfs tank/copies\n", "root-mount": "zfs rpool/ROOT/pve-1\n"}, ""),
         ({"storage-mount": "autofs systemd-1\nnfs4 nas:/srv\n"}, ""),
         ({"device": "root\n"}, SYSTEM_DISK),
