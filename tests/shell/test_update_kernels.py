@@ -101,8 +101,10 @@ def test_a_series_is_not_followed_to_a_kernel_that_cannot_import_the_root_pool(t
     assert re.match(f"! the ZFS of kernel {NEWER} lacks .*: longname[.]", describe_packages(node))
 
 
-def test_a_series_must_be_applied_first_so_that_its_undo_is_recorded(tmp_path: Path) -> None:
-    assert describe_packages(start_node(tmp_path, 'pin = "6.8"')).startswith("! its kernel pin has not been applied")
+@pytest.mark.parametrize("pin", ["6.8", RUNNING])
+def test_a_pin_must_be_applied_before_an_update(tmp_path: Path, pin: str) -> None:
+    node = start_node(tmp_path, f'pin = "{pin}"')
+    assert describe_packages(node).startswith("! its kernel pin has not been applied")
 
 
 def test_the_update_does_not_warn_about_the_series_that_it_installs(tmp_path: Path) -> None:
@@ -122,6 +124,8 @@ def test_an_upgrade_is_refused_while_a_kernel_is_pinned(tmp_path: Path, keys: st
     node = start_node(tmp_path, keys)
     node.set_version("8.4.1")
     node.write(pin_file, f"{RUNNING}\n")
+    # The status shows it, so the update stops before any node is upgraded.
+    assert re.match(f"! .*{cause}", describe_packages(node))
     done = node.call("main", "guests")
     assert done.returncode == 78 and cause in done.stderr
     assert not (node.root / LOCK).exists() and not (node.root / "etc/apt/trixie").exists()

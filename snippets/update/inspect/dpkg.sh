@@ -1,21 +1,8 @@
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
-    require_unpinned_kernel
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
     run_checker check_monitor_roles
-}
-
-# require_unpinned_kernel: refuses an upgrade after which a node would boot a kernel of the old release.
-require_unpinned_kernel() {
-{% if kernel_pins %}
-    # The pin of any node counts, because the upgrade must not stop halfway through the cluster.
-    [ -z "$(list_described_pins)" ] ||
-        refuse 'the description pins a kernel. Delete pin from [kernel], and apply that with the old target first.'
-{% endif %}
-    if pin=$(find_kernel_pin); then
-        refuse "$pin pins a kernel. Before the upgrade, run: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
-    fi
 }
 
 # check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
@@ -118,6 +105,21 @@ describe_held_packages() {
 # find_kernel_pin: prints the file in which proxmox-boot-tool has pinned the kernel for the next boot, if any.
 find_kernel_pin() {
     grep -s -l . /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin | sed -n 1p | grep .
+}
+
+# describe_pin_problem: prints why the kernel pin prevents this update, and fails if it does not. After an upgrade, a
+# pinned node would boot a kernel of the old release.
+describe_pin_problem() {
+{% if kernel_pins %}
+    if [ "$(get_major_version)" -lt "$oldest_major" ]; then
+        say 'the description pins a kernel. Delete each pin, and apply that with the old target before the upgrade'
+    else
+        is_pin_unapplied && say "its kernel pin has not been applied. Run there: sh $here.sh apply"
+    fi
+{% else %}
+    [ "$(get_major_version)" -lt "$oldest_major" ] && pin=$(find_kernel_pin) || return 1
+    say "$pin pins a kernel. Before the upgrade, run there: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
+{% endif %}
 }
 
 describe_pinned_kernel() {

@@ -7,7 +7,8 @@ get_described_pin() {
     list_described_pins | select_value "$here"
 }
 
-# get_pinned_series: prints the described series. A node that has yet to be upgraded has none: see check_upgrade.
+# get_pinned_series: prints the described series. A node that has yet to be upgraded has none: see
+# describe_pin_problem.
 get_pinned_series() {
     get_described_pin | grep -v -e '-pve$' | while read -r described_series; do
         [ "$(get_major_version)" -lt "$oldest_major" ] || say "$described_series"
@@ -25,6 +26,15 @@ find_missing_series_package() {
 # is_pin_applied: whether the node script has recorded the earlier pin, which deleting the key restores.
 is_pin_applied() {
     grep -q -s '^kernel /etc/kernel/proxmox-boot-pin ' "/var/lib/pvegen/$cluster/entries"
+}
+
+# is_pin_unapplied: whether this node has a described pin that its script has yet to apply.
+is_pin_unapplied() {
+    case $(get_described_pin) in
+        '') false ;;
+        *-pve) [ "$(get_described_pin)" != "$(get_pinned_kernel)" ] ;;
+        *) ! is_pin_applied ;;
+    esac
 }
 
 # find_due_pin: prints the newest installed release of the pinned series. Fails if there is none, or if it is pinned.

@@ -24,9 +24,9 @@ describe_packages() {
 {% endif %}
     elif has_outdated_boot_files; then
         say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
-{% if kernel_pins %}
-    elif [ -n "$(get_pinned_series)" ] && ! is_pin_applied; then
-        say "! its kernel pin has not been applied. Run there: sh $here.sh apply"
+{% if not by_rpm %}
+    elif pin_problem=$(describe_pin_problem); then
+        say "! $pin_problem"
 {% endif %}
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
