@@ -15,11 +15,21 @@ want_ceph_setting() {
     elif change_thing timeout 300 ceph -c /etc/pve/ceph.conf config set "$@"; then
         report_outcome is_ceph_setting_stored
     fi
+    if [ "$1" = global ]; then warn_of_specific_settings; fi
     actual=$(read_ceph_conf | list_overriding_settings "$@")
     if [ -n "$actual" ]; then
         leave_to_people {{ fault("ceph.setting_overridden", section=v("$1"), name=v("$2")) }} "$thing" \
             {{ m("ceph.setting_overridden_todo") }} {{ m("ceph.setting_overridden_do") }} false
     fi
+}
+
+# warn_of_specific_settings: warns of each section that overrides the global option, as after a moved line.
+warn_of_specific_settings() {
+    for specific_section in $(printf '%s\n' "${ceph_settings:-}" | awk -v name="$setting_name" \
+        -v wanted="$setting_value" "$awk_ceph_value"'
+        $1 ~ /^(mon|mgr|osd|mds)$/ && $2 == name && normalize_value($3) != wanted "" { print $1 }'); do
+        note_warning {{ m("ceph.setting_specific", section=v("$specific_section"), name=v("$setting_name")) }}
+    done
 }
 
 # read_ceph_settings: sets $ceph_settings to the records of list_ceph_settings; fails if Ceph does not answer.

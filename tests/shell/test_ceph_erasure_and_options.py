@@ -81,6 +81,14 @@ def test_another_value_in_ceph_conf_is_reported(line: str, is_overridden: bool) 
     assert results == (["same", "ceph.setting_overridden"] if is_overridden else ["same"])
 
 
+@pytest.mark.parametrize(("specific", "results"), [("2", ["same"]), ("3", ["same", "warning"])])
+def test_a_section_that_overrides_a_global_option_is_named(specific: str, results: list[str]) -> None:
+    stored = {"global": "2", "osd": specific}
+    dump = [{"section": name, "name": "osd_max_scrubs", "value": value, "mask": ""} for name, value in stored.items()]
+    mocks = "list_osd_map() { true; }\nread_ceph_conf() { true; }\nnote_warning() { echo warning; }\n"
+    assert run_with_answers({"config dump": dump}, f"{mocks}want_ceph_setting global osd_max_scrubs 2") == results
+
+
 def test_no_option_is_set_if_ceph_does_not_list_them() -> None:
     commands = "list_osd_map() { true; }\nread_ceph_conf() { true; }\nwant_ceph_setting osd osd_max_scrubs 1"
     assert run_with_answers({}, commands) == ["ceph.silent"]

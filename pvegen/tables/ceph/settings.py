@@ -73,8 +73,9 @@ SETTINGS = {
     "osd_scrub_begin_week_day": Setting("osd", _integer(0, 6)),
     "osd_scrub_end_week_day": Setting("osd", _integer(0, 6)),
     "osd_scrub_min_interval": Setting("osd", _SCRUB_INTERVAL),
-    "osd_scrub_max_interval": Setting("osd", _SCRUB_INTERVAL),
-    "osd_deep_scrub_interval": Setting("osd", _SCRUB_INTERVAL),
+    # The manager needs these two as well, for its warnings of overdue scrubs (PGMap::get_health_checks).
+    "osd_scrub_max_interval": Setting("global", _SCRUB_INTERVAL),
+    "osd_deep_scrub_interval": Setting("global", _SCRUB_INTERVAL),
     "osd_scrub_load_threshold": Setting("osd", _make_float_type(0, 1000)),
     "osd_scrub_during_recovery": Setting("osd", kinds.BOOLEAN),
     "osd_scrub_auto_repair": Setting("osd", kinds.BOOLEAN),
