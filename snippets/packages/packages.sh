@@ -28,11 +28,14 @@ want_source() {
     source_uri=$(get_source_field 4) source_suites=$(get_source_field 5)
     source_release=${source_suites%%[ /-]*}
     source_records=$(list_planned_sources "$source_release")
-    # Without a subscription, any enterprise repository makes every apt-get update fail. A described one is requested.
+    # Without a subscription, any enterprise repository makes every apt-get update fail.
     source_is_on='' source_shut=/
-    if [ "$1" = proxmox ] && ! is_word subscription "$step_names" && ! has_subscription; then
-        source_shut=https://enterprise.
-    fi
+    if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
+    case $source_uri in
+        # The key of a described subscription is requested instead.
+        https://enterprise.*) if is_word subscription "$step_names"; then source_shut=/; fi ;;
+        *) ;;
+    esac
     set -- "$1" "$source_uri" "$source_suites" "$(get_source_field 6)" "$source_shut"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         # Each of pvegen's own files is for one kind only.
