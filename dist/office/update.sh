@@ -1570,6 +1570,8 @@ describe_packages() {
         say 'repair packages are partly installed'
     elif has_outdated_boot_files; then
         say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
+    elif pin_problem=$(describe_pin_problem); then
+        say "! $pin_problem"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -1875,17 +1877,9 @@ describe_ceph_upgrade() {
 
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
-    require_unpinned_kernel
     command -v "$checker" >/dev/null ||
         refuse "$checker is missing. The last update of the current release installs it."
     run_checker check_monitor_roles
-}
-
-# require_unpinned_kernel: refuses an upgrade after which a node would boot a kernel of the old release.
-require_unpinned_kernel() {
-    if pin=$(find_kernel_pin); then
-        refuse "$pin pins a kernel. Before the upgrade, run: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
-    fi
 }
 
 # check_upgraded_node: runs the checker again before the first boot of the new release. Some faults count only now, such
@@ -2115,6 +2109,13 @@ describe_held_packages() {
 # find_kernel_pin: prints the file in which proxmox-boot-tool has pinned the kernel for the next boot, if any.
 find_kernel_pin() {
     grep -s -l . /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin | sed -n 1p | grep .
+}
+
+# describe_pin_problem: prints why the kernel pin prevents this update, and fails if it does not. After an upgrade, a
+# pinned node would boot a kernel of the old release.
+describe_pin_problem() {
+    [ "$(get_major_version)" -lt "$oldest_major" ] && pin=$(find_kernel_pin) || return 1
+    say "$pin pins a kernel. Before the upgrade, run there: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
 }
 
 describe_pinned_kernel() {

@@ -5,7 +5,10 @@
 download_host_file() {
     if ! has_checksum "$1" "$3"; then
         downloaded_file=$state_dir/download.new
-        if ! run "$1" with_download_proxy timeout --foreground -k 10 3600 curl -q -f -s -S -g -L \
+        # A wrong URL must not fill the system disk, which holds the content up to four times.
+        download_limit=$(stat -f -c '%a %S' "$state_dir" | awk '{ printf "%.0f\n", $1 * $2 / 5 + 1 }')
+        if ! run "$1" with_download_proxy timeout --foreground -k 10 3600 \
+            curl -q -f -s -S -g -L --max-filesize "$download_limit" \
             --connect-timeout 30 --speed-time 60 --speed-limit 1 -o "$downloaded_file" "$2"; then
             tidy
             stop {{ m("files.not_downloaded", path=v("$1")) }} {{ m("download.failed_do") }} "$run_output"

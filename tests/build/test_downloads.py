@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -47,6 +48,13 @@ def test_a_description_without_these_features_gets_none_of_their_code(tmp_path: 
 def test_each_node_downloads_unless_the_storage_is_shared(keys: str, makers: list[str], tmp_path: Path) -> None:
     steps = [text.partition("\nstep_downloads()")[2] for text in render(STORAGE + keys + DOWNLOAD, tmp_path)]
     assert [step.partition("set_maker ")[2][:4] for step in steps] == makers
+
+
+@pytest.mark.parametrize(("portal", "is_valid"), [("fd00::9", True), ("san:3260", False), ("[fd00::9]:3260", False)])
+def test_the_portal_of_zfs_over_iscsi_has_no_port(portal: str, is_valid: bool) -> None:
+    storage = re.sub(r'portal = ".*"', f'portal = "{portal}"', ZFS)
+    loaded = load_description_text("cluster.toml", describe(storage))
+    assert all(one.is_warning for one in loaded.diagnostics) == is_valid
 
 
 @pytest.mark.parametrize(("target", "codes"), [("pve-6", ["PVE606"]), ("pve-7", [])])

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
 # also activates any pending interfaces.new, and does not report its result.
-# CHAPTER sdn ebf458d66c6afae9b570ba5043e404bc30bbcf0c4b0018a6a15a22ad29389764
+# CHAPTER sdn dc2c559b2333b583aadb90a800a2a92fc39360bcd39f61c0a2ae54bbc62f745f
 
 # want_sdn_running: ensures that the SDN configuration is active on every node.
 want_sdn_running() {
@@ -9,7 +9,7 @@ want_sdn_running() {
     thing='the active SDN configuration' thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0
-    if [ -z "$makes" ] && [ "$call" != verify ] && is_sdn_missing_after_join; then
+    if [ "$call" != verify ] && is_sdn_missing_here; then
         can_reload_networks || return 0
         reload_own_network || return 0
         within "$limit_network" is_sdn_active || :
@@ -37,18 +37,19 @@ want_sdn_running() {
     fi
 }
 
-# is_sdn_missing_after_join: returns whether the cluster's SDN is active, and this node has never loaded it. A
-# join does not create the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
-is_sdn_missing_after_join() {
+# is_sdn_missing_here: returns whether the cluster's SDN is active, and this node has never loaded it. Neither a join
+# nor a restore creates the SDN interfaces; only a reload does (PVE::API2::Network, reload_network_config).
+is_sdn_missing_here() {
     [ -e /etc/pve/sdn/.running-config ] && [ ! -s /etc/network/interfaces.d/sdn ] && ! is_sdn_pending && ! is_sdn_active
 }
 
 # reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
 reload_own_network() {
+    set -- "$makes"
     makes=yes
     change_thing pvesh set "/nodes/$node/network"
-    set -- "$?"
-    makes=''
+    set -- "$?" "$1"
+    makes=$2
     return "$1"
 }
 

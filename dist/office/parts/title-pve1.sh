@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ea56638945be0b1afa69b1b5cff17dc371272b8312107e2891aaf26fc7e338a6'
+digest='a11505d47ce05191dd2f97f5d1a868d984feede2dc23cb49ae575dd3130a7576'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -66,9 +66,17 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
         needs.append("monhost")
     if storage.type == "zfs" and storage.iscsiprovider == "LIO":
         needs.append("lio_tpg")
+    if storage.type == "zfs" and storage.portal and _has_port(storage.portal):
+        # Proxmox VE passes the portal to ssh (zfs_request in PVE::Storage::ZFSPlugin).
+        form = "host name or IP address, without a port or brackets"
+        context.report("wrong_value_format", (*here, "portal"), value=storage.portal, key="portal", form=form)
     missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
     if missing:
         context.report("missing_storage_keys", here, "key", type=storage.type, keys=missing)
+
+
+def _has_port(portal: str) -> bool:
+    return portal.startswith("[") or portal.count(":") == 1
 
 
 def _check_version_supports_storage(context: CheckContext, here: Path, storage: Storage) -> None:
