@@ -131,7 +131,7 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
 def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[str, Any]:
     """Return the kind of an entry, and the function that prints its content or its lines."""
     if file.url:
-        return {"kind": "download", "function": "", "url": file.url, "sha256": file.sha256}
+        return {"kind": "download", "function": "", "url": file.url, "sha256": file.sha256 or ""}
     if file.link:
         return {"kind": "link", "function": "", "target": file.link}
     if file.directory or file.secret or file.absent:
