@@ -84,6 +84,12 @@ WITH_EXCLUSIVE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1
 WITH_FILES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]) + (
     '[[file]]\npath = "/etc/motd"\ncontent = "a"\n'
 )
+WITH_STORAGES = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + (
+    '[[storage]]\nid = "images"\ntype = "dir"\npath = "/srv/images"\ncontent = ["iso"]\n'
+    f'[[storage.download]]\nurl = "http://10.0.0.9/a.iso"\nfilename = "b.iso"\nsha256 = "{"a" * 64}"\n'
+    '[[storage]]\nid = "san"\ntype = "zfs"\nportal = "10.0.0.9"\ntarget = "iqn.2004-05.org.example:disks"\n'
+    'pool = "tank"\niscsiprovider = "iet"\nblocksize = "16k"\n'
+)
 WITH_PACKAGES = workstation.describe_small_cluster(target="alt-p11", nodes=["pve1"]) + (
     '[[packages.repository]]\nname = "own"\nurl = "http://10.0.0.9/own"\nsigner = "p11"\n'
 )
@@ -157,7 +163,7 @@ def check_changed_keys_are_reported(
             report = format_comparison(comparison, rich)
             key = [one for one in comparison.changes if one.key.split(".")[-1] == leaf.path[-1]]
             identifiers = ("name", "parent", "id", "network", "to", "domain", "user", "sid", "rule", "group", "dev")
-            identifiers += ("path",) * (table in ("File", "Acl"))
+            identifiers += ("path",) * (table in ("File", "Acl")) + ("filename",)
             is_sdn_id = leaf.path[0] == "sdn" and leaf.path[-1] == leaf.path[1]
             if (leaf.path[-1] in identifiers or is_sdn_id) and table not in ("Cluster",):
                 # Changing the key that identifies a table makes it a different table.
@@ -207,6 +213,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
         workstation.load_view_from_text(WITH_EXCLUSIVE, tmp_path), own=True, only=("User", "Exclusive")
     )
     seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_FILES, tmp_path), only=("File",))
+    seen |= check_changed_keys_are_reported(workstation.load_view_from_text(WITH_STORAGES, tmp_path), own=True)
     seen |= check_changed_keys_are_reported(
         workstation.load_view_from_text(WITH_PACKAGES, tmp_path), only=("Repository",)
     )

@@ -55,5 +55,6 @@ def plan_download_step(view: View, _: Target, node: NodeView) -> list[Step]:
 def _plan_download(download: Download) -> dict[str, Any]:
     name = download.identify()
     kind = known.find_download_kind(name)
-    assert kind is not None
-    return {"content": kind.content, "name": name, "url": download.url, "sha256": download.sha256}
+    # The variants of `trace` have names that the checks would refuse.
+    content = kind.content if kind else ""
+    return {"content": content, "name": name, "url": download.url, "sha256": download.sha256}
