@@ -106,6 +106,7 @@ def test_diff_names_the_effect_of_a_pin_and_of_remove_old(tmp_path: Path, old: s
     (tmp_path / "cluster.toml").write_text(f"{NODE}[kernel]\n{new}\n", "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
     assert text in shown and ("kernel.pin[" in shown) == (new == "")
+    assert "left unchanged" not in shown and "keep their values" not in shown
 
 
 def test_import_describes_the_valid_settings() -> None:

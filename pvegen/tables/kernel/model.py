@@ -97,7 +97,7 @@ class Kernel(Table):
         "`proxmox-boot-tool kernel pin`",
         '"6.14"',
         default=None,
-        unmanaged=True,
+        derived="no pin, or the one that the node had before",
     )
     remove_old: bool | None = declare_toml_key(
         BOOLEAN,
