@@ -80,7 +80,7 @@ class GuideReader(Administrator):
 
     def __init__(self, nodes: Lab, folder: Path) -> None:
         super().__init__(nodes, folder)
-        (folder / "key.pub").write_text(get_root_key("desk")[1])
+        (folder / "key.pub").write_text(get_root_key("workstation")[1])
         (folder / ".ssh").mkdir()
         # Like the workstation's ssh, these use only the files in its folder.
         programs = {
