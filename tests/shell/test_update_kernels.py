@@ -143,7 +143,8 @@ def start_node_with_old_kernels(folder: Path, keys: str) -> ScriptedNode:
     ]
     listing = node.write("packages", "\n".join([*packages, ""]))
     node.mock("dpkg-query", f"case $* in *Package*) cat {listing} ;; *Version*) echo 9.0.3 ;; esac")
-    node.mock("proxmox-boot-tool", f"printf '%s\\n' 'Manually selected kernels:' 6.8.12-2-pve '' {RUNNING}")
+    kept = f"{RUNNING} 6.8.12-3-pve"
+    node.mock("proxmox-boot-tool", f"printf '%s\\n' 'Manually selected kernels:' 6.8.12-2-pve '' {kept}")
     simulate_purge = """
         for word; do case $word in *kernel*) echo "Purg $word [1]" ;; esac; done
         case $* in *6.2.16*) echo 'Purg proxmox-kernel-6.2 [1]' ;; *6.5.13*) echo 'Inst proxmox-kernel-6.5.13-6-pve (1)' ;; esac"""
@@ -154,7 +155,7 @@ def start_node_with_old_kernels(folder: Path, keys: str) -> ScriptedNode:
 
 
 def test_only_unprotected_images_of_proxmox_are_removed(tmp_path: Path) -> None:
-    node = start_node_with_old_kernels(tmp_path, 'remove_old = true\npin = "6.8.12-3-pve"')
+    node = start_node_with_old_kernels(tmp_path, "remove_old = true")
     assert node.call("main", "back").returncode == 0
     removals = node.list_calls("^systemd-run .* purge (.*)")
     assert [call.partition(" purge ")[2] for call in removals] == [
@@ -162,11 +163,13 @@ def test_only_unprotected_images_of_proxmox_are_removed(tmp_path: Path) -> None:
     ]
 
 
-@pytest.mark.parametrize("obstacle", ["other kernel", "new failure", "force", "no list", "other node"])
+@pytest.mark.parametrize("obstacle", ["other kernel", "new failure", "force", "no list", "other node", "new pin"])
 def test_no_kernel_is_removed_without_a_good_boot(tmp_path: Path, obstacle: str) -> None:
     keys = "remove_old = true"
     if obstacle == "other node":
         keys = "remove_old = false\n[node.kernel]\nremove_old = true"
+    elif obstacle == "new pin":
+        keys += '\npin = "6.8.12-1-pve"'
     node = start_node_with_old_kernels(tmp_path, keys)
     if obstacle == "other kernel":
         install_kernel(node, NEWER)

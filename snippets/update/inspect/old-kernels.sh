@@ -10,10 +10,6 @@ list_old_kernel_packages() {
     # (kernel_keep_versions in proxmox-boot/functions).
     kept_kernels=$(proxmox-boot-tool kernel list) || return 0
     say "$kept_kernels" | grep -q -x -F -e "$(uname -r)" || return 0
-{% if kernel_pins %}
-    # The described pin may not be applied yet.
-    kept_kernels=$(say "$kept_kernels" "$(get_described_pin)")
-{% endif %}
     list_kernel_packages | while read -r old_package old_release; do
         if ! say "$kept_kernels" | grep -q -x -F -e "$old_release" && can_purge_alone "$old_package"; then
             say "$old_package"
