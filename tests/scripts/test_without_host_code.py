@@ -20,6 +20,13 @@ pytestmark = pytest.mark.sandbox
 
 BARE = describe_node([], 2)
 WITH_ADVICE = BARE + "[sysctl]\n"
+KEYS_AFTER_0_6 = (
+    "kernel.pin",
+    "node.description",
+    "node.wakeonlan",
+    "node.startall_onboot_delay",
+    "node.ballooning_target",
+)
 WITH_ACCESS = describe_node([one for one in UNDONE if one.key in ("account", "ssh.root_keys")], 2)
 STORE = f"{support.STATE}/alone"
 
@@ -83,9 +90,10 @@ def test_the_journal_of_a_killed_step_needs_the_guard(box: Sandbox) -> None:
 @pytest.mark.parametrize("description", [describe_node([], 1), WITH_ADVICE], ids=["format-1", "format-2"])
 def test_every_host_table_of_release_0_6_is_undone(box: Sandbox, tmp_path: Path, description: str) -> None:
     key = publish_repository(box, tmp_path)
-    released = build_with_release("0b56c44a", describe_node(UNDONE), ("vendor.asc", key))["pve1"]
+    known = {one: table for one, table in UNDONE.items() if one.key not in KEYS_AFTER_0_6}
+    released = build_with_release("0b56c44a", describe_node(known), ("vendor.asc", key))["pve1"]
     applied = apply_script(box, released)
-    assert all(applied & {step.name for step in table.OUTLINE.undo_steps} for table in UNDONE.values())
+    assert all(applied & {step.name for step in table.OUTLINE.undo_steps} for table in known.values())
     install(box, BARE)
     left = support.verify(box).expect(1).failure_ids
     assert {one.removeprefix("no_host_code.left|step=") for one in left} == applied & set(list_undo_steps())
