@@ -13,7 +13,8 @@ from .test_host_files import format_file, install, list_faults, read_attributes,
 pytestmark = pytest.mark.sandbox
 
 PATH = "/usr/local/bin/agent"
-# Runs its arguments while it answers each request with the requested name, which it also logs.
+# Runs its arguments while it answers each request with the requested name, which it also logs. The answer to "huge"
+# announces a petabyte.
 SERVER = r"""
 use IO::Socket::INET;
 my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:8080", Listen => 1, ReuseAddr => 1) or die $!;
@@ -22,7 +23,8 @@ while (my $client = $server->accept) {
     my ($name) = do { local $/ = "\r\n\r\n"; <$client> } =~ m{^GET /(\S+)};
     open my $log, ">>", "/root/requests";
     print $log "$name\n";
-    print $client "HTTP/1.0 200 OK\r\n\r\n$name";
+    my $length = $name eq "huge" ? 1 << 50 : length $name;
+    print $client "HTTP/1.0 200 OK\r\nContent-Length: $length\r\n\r\n$name";
 }
 """
 
@@ -51,11 +53,13 @@ def test_a_download_is_planned_guarded_and_undone_like_any_other_content() -> No
         assert "has another checksum" in apply_with_server(box, 1)
         install(box, format_download("three", validate=["grep", "valid", "%s"]))
         assert "validate command rejects" in apply_with_server(box, 1)
+        install(box, format_download("huge"))
+        assert "Maximum file size exceeded" in apply_with_server(box, 1)
         # Another mode needs no server.
         install(box, format_download("one", mode="0700"))
         run(box, "apply").expect(0)
         assert (box.read(PATH), read_attributes(box, PATH)) == ("one", ["700 root:root"])
-        assert box.read("/root/requests").split() == ["one", "two", "three"]
+        assert box.read("/root/requests").split() == ["one", "two", "three", "huge"]
         assert not box.exists(f"{support.STATE}/download.new")
 
         box.put(PATH, "edited")

@@ -37,6 +37,11 @@ def test_the_key_precedes_the_packages_and_an_active_one_is_never_lost() -> None
         assert node.run("check", "--only", "packages").expect(0).changes == 0
         assert node.verify().expect(1).failure_ids == ["subscription.missing|node=pve1"]
 
+        # With an own mirror nothing waits for the key, so that repository would make every apt-get update fail.
+        box.put(support.PLACE, support.build(TEXT.replace('"enterprise"', '"http://10.0.0.9/pve"'))["pve1"])
+        assert "ceph.sources" in " ".join(node.run("verify", "--only", "packages").expect(1).failures)
+        box.put(support.PLACE, support.build(TEXT)["pve1"])
+
         node.set_key(UNKNOWN_KEY).expect(1)
         assert not box.exists("/etc/subscription")
         assert node.set_key(KEY).expect(0).changes == 1
