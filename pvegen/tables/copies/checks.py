@@ -46,9 +46,7 @@ def _is_file_based(storage: Storage) -> bool:
 
 def _list_nodes(context: CheckContext, storage: Storage) -> Collection[str]:
     """Return the nodes on which the storage is enabled."""
-    if storage.disable:
-        return []
-    return storage.nodes or [node.name for node in context.view.nodes]
+    return [node.name for node in context.view.nodes if storage.is_enabled_on(node.name)]
 
 
 def _report_faults(context: CheckContext, name: str, is_file_based: bool, nodes: Collection[str]) -> None:

@@ -29,7 +29,7 @@ def _list_storage_datasets(view: View, node: NodeView) -> list[str]:
     """Returns the datasets of the node's enabled zfspool storages, unless the installer or Proxmox VE creates them."""
     names = []
     for storage in view.description.storage:
-        if storage.type != "zfspool" or storage.disable or node.name not in (storage.nodes or [node.name]):
+        if storage.type != "zfspool" or not storage.is_enabled_on(node.name):
             continue
         name = str(storage.pool)
         is_reserved = name == disks.INSTALLER_DATASET or disks.GUEST_VOLUME.search(name)
