@@ -38,7 +38,7 @@ _SYNONYMS_BY_TABLE = {
     "user": {"username": "name", "expires": "expire", "mail": "email"},
     "watch": {"frequency": "every", "interval": "every", "schedule": "every"},
 }
-_TABLE_SYNONYMS = {"dns": "network", "ntp": "time", "hosts": "node", "servers": "node"}
+_TABLE_SYNONYMS = {"copy": "copies", "dns": "network", "ntp": "time", "hosts": "node", "servers": "node"}
 
 
 def is_basic_table(table: str) -> bool:
