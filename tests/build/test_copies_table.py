@@ -1,4 +1,4 @@
-"""The risks that `pvegen diff` names for [copies], and the age limit that each schedule has."""
+"""[copies] on the workstation: its risks in `pvegen diff`, the age limit of each schedule, and the runbook."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, flatten_effects, format_comparison
+from helpers.runbook_support import build_runbook, get_markdown
 
 from pvegen.describe.derivation.views import View
 from pvegen.messages.catalogue import format_message
@@ -41,3 +42,9 @@ def test_diff_names_the_risk(tmp_path: Path, before: str, after: str, risk: str)
 def test_the_newest_copy_may_be_two_periods_old(tmp_path: Path, every: str, hours: int) -> None:
     (script,) = workstation.render_scripts(load_with(TABLE.replace("03:00", every), tmp_path))
     assert f"\ncopy_hours={hours}\n" in script.head
+
+
+def test_the_runbook_says_how_to_create_the_secret(tmp_path: Path) -> None:
+    runbook = get_markdown(build_runbook(load_with(TABLE, tmp_path)))
+    (row,) = (line for line in runbook.splitlines() if line.startswith("| `sh pve1.sh secret copies`"))
+    assert "`openssl rand -base64 24`" in row
