@@ -11,7 +11,6 @@ from pathlib import Path
 import pytest
 from helpers.account_support import declare_account
 from scripts.nodes import PASSWORD as ROOT_PASSWORD
-from scripts.nodes import get_root_key
 from scripts.support import ROOT
 
 from . import states
@@ -34,13 +33,23 @@ MOUNT_DATA_DISK = (
 CREATE_GUEST = (
     "qm create 100 --name web --kvm 0 --memory 64 --scsi0 tank:100/vm-100-disk-0.raw,cache=writeback,aio=threads"
 )
+# The root volume of this container is on the system disk. Its second volume and its backup are on the data disk.
+CREATE_CONTAINER = """
+    set -e
+    mkdir -p /root/template/etc && echo saved >/root/template/etc/data
+    tar -c -z -f /root/template.tar.gz -C /root/template .
+    pct create 102 /root/template.tar.gz --ostype unmanaged --arch amd64 --unprivileged 0 --rootfs system:0
+    pct set 102 --net0 name=eth0,bridge=vmbr0 --mp0 tank:0,mp=/srv --protection 1
+    echo survives >/srv/tank/images/102/subvol-102-disk-0.subvol/data
+    vzdump 102 --storage tank --mode stop
+"""
 COPIES = """
 [[storage]]
 id = "tank"
 type = "dir"
 path = "/srv/tank"
 is_mountpoint = true
-content = ["images", "backup"]
+content = ["images", "rootdir", "backup"]
 
 [copies]
 storage = "tank"
@@ -58,6 +67,18 @@ privsep = false
 path = "/"
 users = ["anna@pve"]
 roles = ["PVEAuditor"]
+"""
+CONTAINER_TABLES = """
+[[storage]]
+id = "system"
+type = "dir"
+path = "/srv/system"
+content = ["rootdir"]
+
+[[acl]]
+path = "/vms/102"
+users = ["anna@pve"]
+roles = ["PVEVMUser"]
 """
 DELETED_USER = '[[user]]\nname = "eve@pve"\nneeds_password = false\n'
 
@@ -80,7 +101,7 @@ class GuideReader(Administrator):
 
     def __init__(self, nodes: Lab, folder: Path) -> None:
         super().__init__(nodes, folder)
-        (folder / "key.pub").write_text(get_root_key("workstation")[1])
+        (folder / "key.pub").write_text(self._public)
         (folder / ".ssh").mkdir()
         # Like the workstation's ssh, these use only the files in its folder.
         programs = {
@@ -139,7 +160,7 @@ class GuideReader(Administrator):
 
 
 def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: MakeLab, tmp_path: Path) -> None:
-    tables = ACCESS + declare_account("anna", needs_password=True)
+    tables = ACCESS + CONTAINER_TABLES + declare_account("anna", needs_password=True)
     nodes = lab(describe(1, tables + DELETED_USER), password_login=True)
     reader, pve1 = GuideReader(nodes, tmp_path), nodes["pve1"]
     run(pve1, MOUNT_DATA_DISK)
@@ -148,6 +169,8 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     reader.run(0, "secret", "user/anna@pve", given=f"{PASSWORD}\n")
     token = reader.run(0, "secret", "token/anna@pve!ci").stdout.strip()
     reader.run(0, "secret", "account/anna", given=f"{PASSWORD}\n")
+    run(pve1, CREATE_CONTAINER)
+    reader.run_shell(f"scp -r root@{get_address(1)}:/srv/tank .")
     apply(reader, 0)
     run(pve1, f"{CREATE_GUEST} && pveum user add manual@pve && pvesm add dir manual --path /srv/manual")
     restored_files = "cd /etc/pve; cat qemu-server/100.conf storage.cfg priv/shadow.cfg priv/token.cfg"
@@ -166,6 +189,7 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     steps = read_guide_commands("Restore a single node")
     reader.follow(pve1, steps.pop(2))
     run(pve1, MOUNT_DATA_DISK)
+    reader.run_shell(f"scp -r tank/dump tank/images root@{get_address(1)}:/srv/tank/")
     output = reader.follow(pve1, steps.pop(4) + steps.pop(5))
     assert "can log in as root again" in output and SECRET not in output
     assert not pve1.exists("/etc/pve/pvegen-firewall")
@@ -176,8 +200,13 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     ]
     assert pve1.read("/etc/ssh/ssh_host_rsa_key.pub").split()[1] in pve1.read("/etc/pve/local/ssh_known_hosts")
     assert reader.get_api_status("access/ticket", "-d", f"username=anna@pve&password={PASSWORD}") == "200"
+    # Only Proxmox's build of QEMU can save and restore the disks of a VM.
+    steps[8] = [line.replace("local-lvm", "system") for line in steps[8] if "101" not in line]
+    steps[8] = [line.replace("BACKUP", "/srv/tank/dump/*.tar") for line in steps[8]]
     reader.follow(pve1, [line for lines in steps.values() for line in lines])
 
+    assert run(pve1, "cat /srv/system/images/102/*/etc/data /srv/tank/images/102/*/data") == "saved\nsurvives\n"
+    assert "unused0: tank:102/subvol-102-disk-0.subvol" in run(pve1, "pct rescan && pct config 102")
     assert reader.get_api_status("access/ticket", "-d", f"username=anna@pve&password={PASSWORD}") == "200"
     assert reader.get_api_status("access/ticket", "-d", "username=anna@pve&password=wrong") == "401"
     assert reader.get_api_status("nodes/pve1/qemu/100/config", "-H", f"Authorization: PVEAPIToken={token}") == "200"
