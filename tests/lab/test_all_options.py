@@ -52,6 +52,7 @@ def test_all_options_are_applied_once_changed_and_imported() -> None:
         node = nodes["pve1"]
         node.run("mkdir -p /var/tmp/pve/dumps /var/tmp/images").check()
         assert_nothing_to_do(nodes, "apply")
+        nodes.call("pve1", "secret", "storage/esxi", "--password-fd", "0", stdin="word\n").expect(0)
         stamp = "stat -c %y /etc/pve/*.cfg"
         before = node.run(stamp).stdout
         assert_nothing_to_do(nodes, "apply", "verify")
@@ -96,7 +97,7 @@ def check_encryption_keys(nodes: Lab, head: str) -> None:
     ):
         run = nodes.call("pve1", "secret", *arguments, stdin="word\n")
         assert run.status == status and "S0VZ" not in str(run), run
-    assert node.run("ls /etc/pve/priv/storage").stdout.split() == ["new.enc", "new.pw", "old.enc", "old.pw"]
+    assert node.run("ls /etc/pve/priv/storage").stdout.split() == ["esxi.pw", "new.enc", "new.pw", "old.enc", "old.pw"]
     assert node.run("cat /etc/pve/priv/storage/*.enc").stdout.split("\n\n")[:2] == [KEY, KEY]
     assert node.read("/etc/pve/storage.cfg").count(f"encryption-key {FINGERPRINT}") == 2
     assert node.run("grep -r -l S0VZ /var/log").stdout == ""
