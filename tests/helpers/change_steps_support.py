@@ -11,7 +11,8 @@ from pvegen.runbook.change import SCRIPT
 
 MOCKS = {
     "uname": "cat $box/host",
-    "sleep": ":",
+    # The mode of /etc/pve/local shows a new quorum only after a moment.
+    "sleep": "[ ! -e $box/pve/local ] || chmod u+w $box/pve/local",
     # Corosync reports one link for the local node.
     "corosync-cmapctl": """own=$(tr -dc 0-9 <$box/host)
         echo "stats.knet.node$own.link0.connected (u8) = 1"
@@ -22,11 +23,14 @@ MOCKS = {
     "ssh-keyscan": """grep -s "^$3 " $box/keys""",
     "poweroff": """sed -i "/$(cat $box/host)\\"/s/online\\": 1/online\\": 0/" $box/pve/.members""",
     "pvecm": """case "$1 $2" in
-        'expected 1') sed -i 's/"quorate": 0/"quorate": 1/' $box/pve/.members ;;
+        'expected 1')
+            sed -i 's/"quorate": 0/"quorate": 1/' $box/pve/.members
+            mkdir -p $box/pve/local && chmod a-w $box/pve/local ;;
         'qdevice remove') sed -i -e '/device {/d' -e '/host:/d' $box/pve/corosync.conf ;;
         'qdevice setup') sed -i "s/^quorum {/quorum {\\n  device {\\n      host: $3/" $box/pve/corosync.conf ;;
         delnode*)
-            grep -q '"quorate": 1' $box/pve/.members || { echo 'cluster not ready - no quorum?'; exit 255; }
+            grep -q '"quorate": 1' $box/pve/.members && [ -z "$(find $box/pve -name local ! -perm -200)" ] ||
+                { echo 'cluster not ready - no quorum?'; exit 255; }
             sed -i "/\\"$2\\"/d" $box/pve/.members
             awk -v node="$2" '/^  node {/ { held = "" } { held = held $0 "\\n" }
                 /}/ { if (held !~ "name: " node "\\n") printf "%s", held; held = "" }' $box/pve/corosync.conf >$box/new

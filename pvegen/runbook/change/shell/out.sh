@@ -17,8 +17,13 @@ list_blockers_out() {
 }
 do_out() {
     # In a two-node cluster, the remaining node has no quorum.
-    has_quorum || { run pvecm expected 1 && wait_for 30 has_quorum; } || return
+    has_quorum || { run pvecm expected 1 && wait_for 30 pvecm_sees_quorum; } || return
     # "Could not kill node" is expected, because the node is powered off. Only the resulting member list is checked.
     run pvecm delnode "$1"
     wait_for 10 is_done_out "$1"
+}
+# pvecm_sees_quorum: tests the mode that check_cfs_quorum in PVE::Cluster tests. The kernel caches it for a second, so
+# it changes later than the result of has_quorum.
+pvecm_sees_quorum() {
+    case $(stat -c %A /etc/pve/local) in ??w*) ;; *) return 1 ;; esac
 }
