@@ -34,7 +34,7 @@ def test_create_is_refused_until_the_root_login_step_has_run() -> None:
             nodes.apply("pve1", "--only", step).expect(0)
         refused = nodes.apply("pve1", "--from", "create").expect(78)
         assert refused.failures == ["create: PermitRootLogin is not configured yet; pvecm would set it to yes"]
-        assert "sh /root/pve1.sh apply, without" in refused.tap.failures()[0].yaml["help"]
+        assert "Run all steps: sh /root/pve1.sh apply" in refused.tap.failures()[0].yaml["help"]
         assert list_create_and_add_calls(box) == []
         nodes.apply("pve1").expect(0)
         assert read_root_login_settings(box)[0] == "prohibit-password"
