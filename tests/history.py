@@ -22,6 +22,7 @@ RELEASED_VERSIONS = {
     "0b56c44a": "0.6.0",
     "08d23c54": "0.7.0",
     "f806bde4": "0.8.0",
+    "92457771": "0.9.0",
 }
 """Every released commit, oldest first, with the version that its runtime states."""
 RELEASES = tuple(RELEASED_VERSIONS)

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f858f125d45ef0634b5112fce21ed8b78c05cf549645aba40a55a637edf31ffd'
+digest='baf7bda427541e05796524e8a2bc858a2cae3b3d9d546dfe05e9c6d914151a9f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3246,7 +3246,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.9.0 etcnet e5675e08ff97c4b96f7334c9938a013429eb33702bf0d74c859b4dc4bd8c3c05
+# RUNTIME 0.10.0 etcnet 55c3e710a7974778d9339ad5c0dbbeb4cf779d436a4ee8c38ce71747b1e990e7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5368,7 +5368,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.9.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.10.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
@@ -6112,7 +6112,7 @@ hide_machine_id() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.9.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.10.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.9.0 etcnet e5675e08ff97c4b96f7334c9938a013429eb33702bf0d74c859b4dc4bd8c3c05
+# RUNTIME 0.10.0 etcnet 55c3e710a7974778d9339ad5c0dbbeb4cf779d436a4ee8c38ce71747b1e990e7
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
