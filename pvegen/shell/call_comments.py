@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 from pvegen.shell import quote
 
@@ -34,10 +34,19 @@ def parse_function_comment(name: str, function: str) -> tuple[str, str]:
     return call, summary.partition(". ")[0].rstrip(".")
 
 
-def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], known: set[str]) -> str:
+def summarize_functions(functions: Mapping[str, str]) -> dict[str, str]:
+    """Maps each function's name to "SYNOPSIS: first sentence", or to "" if it has no comment."""
+    summaries = {}
+    for name, code in functions.items():
+        synopsis, sentence = parse_function_comment(name, code)
+        summaries[name] = f"{synopsis}: {sentence}" if sentence else ""
+    return summaries
+
+
+def add_comments_to_first_function_calls(step: str, find_summary: Callable[[str], str], known: set[str]) -> str:
     """Adds an explanatory comment to the first call of each library function in a step's shell code.
 
-    - `uses`: maps each function name to its comment.
+    - `find_summary`: returns the comment for a function name, or "".
     - `known`: the functions that already have a comment. This set is updated.
     """
     lines: list[str] = []
@@ -47,14 +56,14 @@ def add_comments_to_first_function_calls(step: str, uses: Mapping[str, str], kno
         is_continuation = bool(heredoc_end or open_quote) or is_continuation
         open_quote = "" if heredoc_end else _find_unclosed_quote(open_quote + bare)
         found = _CALL.match(line)
-        if found and not is_continuation and found[2] in uses and found[2] not in known:
+        if found and not is_continuation and found[2] not in known and find_summary(found[2]):
             known.add(found[2])
             if not _has_own_comment(bare, lines[-1] if lines else ""):
-                call, _, summary = uses[found[2]].partition(": ")
+                call, _, summary = find_summary(found[2]).partition(": ")
                 if not open_quote and _can_be_appended(found[0], quote.remove_internal_markers(bare), call, summary):
                     line += f" # {summary}"
                 else:
-                    lines += _wrap_comment(uses[found[2]], found[1])
+                    lines += _wrap_comment(find_summary(found[2]), found[1])
         lines.append(line)
         is_continuation = bare.endswith("\\")
         if heredoc_end:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 # Only a script's last line calls it. In a function, this word is data, such as the name of a routing table.
 _ENTRY_POINT = "main"
-_FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$")
+_FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
 # Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
 _NO_NAME = re.compile(r"^\s*(?:#.*|[\w |*-]+\))|\$\{[^{}(]*\}", re.MULTILINE)
@@ -35,9 +35,14 @@ def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
     """Maps each shell function's name to the functions that it may call. `texts` maps the names to their code."""
     graph = {}
     for name, text in texts.items():
-        code = _NO_CALL.sub(" ", "".join(_strip_literals(text)))
-        graph[name] = frozenset((_find_names(code) & texts.keys()) - {name, _ENTRY_POINT})
+        graph[name] = frozenset((texts.keys() & find_called_names(text)) - {name})
     return graph
+
+
+def find_called_names(function: str) -> set[str]:
+    """Returns the words in the code of a shell function that may be calls."""
+    code = _NO_CALL.sub(" ", "".join(_strip_literals(function)))
+    return _find_names(code) - {_ENTRY_POINT}
 
 
 def _strip_literals(code: str) -> Iterator[str]:
@@ -82,6 +87,16 @@ def find_mentioned_names(text: str) -> set[str]:
 def _find_names(code: str) -> set[str]:
     # Most words repeat, and splitting is much faster than the search.
     return set(_NAME.findall(" ".join(set(code.split()))))
+
+
+def list_function_names(text: str) -> list[str]:
+    """Returns the names of the functions that a shell file or its template defines."""
+    return _FUNCTION.findall(text)
+
+
+def map_functions(text: str) -> dict[str, str]:
+    """Maps the name of each function in a shell file to its comment and code."""
+    return {name: code for name, code in split_functions(text) if name}
 
 
 def split_functions(text: str) -> list[tuple[str, str]]:

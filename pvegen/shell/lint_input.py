@@ -20,11 +20,19 @@ _FUNCTION = re.compile(rf"^({_NAME})\(\)", re.MULTILINE)
 
 def build_lint_input(script: RenderedScript) -> str:
     """Returns the node-specific part of a script, followed by a stub that replaces the shared code."""
-    assigned, read, words = scan_identifiers(script.shared)
+    assigned, read, words = set[str](), set[str](), set[str]()
+    for module in (script.runtime.text, *(chapter.text for chapter in script.chapters)):
+        module_assigned, module_read, module_words = scan_identifiers(module)
+        assigned |= module_assigned
+        read |= module_read
+        words |= module_words
     # Variables defined above the steps may be read only by chapters that this script does not include.
     above = script.head.partition("\nstep_")[0]
+    read |= scan_identifiers(above)[0]
     called = sorted(words & set(_FUNCTION.findall(script.head)))
-    return script.head + build_stub_function(assigned, read | scan_identifiers(above)[0], called) + END
+    # Other variables cannot cause a finding in the node's part, and would take most of ShellCheck's time.
+    mentioned = set(re.findall(_NAME, script.head))
+    return script.head + build_stub_function(assigned & mentioned, read & mentioned, called) + END
 
 
 @cache

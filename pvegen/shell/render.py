@@ -25,8 +25,10 @@ from pvegen.script import NO_NETWORK, Script, Step, site_steps
 from pvegen.shell import awk, layout, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
+from pvegen.shell.chapters import Chapter
 from pvegen.shell.library import insert_library
-from pvegen.shell.runtime import END, NO_DIGEST, Chapter, Piece, Runtime, RuntimeBuilder, Variant
+from pvegen.shell.pieces import NO_DIGEST, Piece
+from pvegen.shell.runtime import END, Runtime, RuntimeBuilder, Variant
 from pvegen.shell.snippets import Messages, SnippetError, SnippetLoader, locate_snippet, make_snippet_error
 from pvegen.support.bytecode import TemplateCache
 from pvegen.tables import list_undo_steps
@@ -195,7 +197,7 @@ class Renderer:
             self._reject_network_calls(parts, runtime)
         added_steps = [step for step in script.steps if step.snippet == site_steps.SNIPPET]
         for step in added_steps:
-            site_code.reject_unknown_functions(step.values["script"], step.values["code"], runtime.calls)
+            site_code.reject_unknown_functions(step.values["script"], step.values["code"], runtime.functions)
         callers = "\n".join([bare, *called])
         # A custom snippet, or a key such as zfs_arc_max, may rely on the host code too.
         if not script.values["has_host_code"] and not runtime.calls_host_code(callers):
@@ -218,7 +220,7 @@ class Renderer:
 
     def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
         """Raises SnippetError if a custom step calls a network function in a script built without network code."""
-        missing = self.get_runtime("ifupdown2").calls.keys() - runtime.calls.keys()
+        missing = self.get_runtime("ifupdown2").functions - runtime.functions
         for part in parts:
             code = _QUOTED.sub("", quote.strip_data(part["text"]))
             own = set(re.findall(r"^(\w+) ?\(\)", code, re.MULTILINE))
@@ -256,10 +258,10 @@ class Renderer:
         """
         values = quote.mark_as_data(script.values)
         parts = [self._render_step(step, values) for step in script.steps]
-        uses, known = self.get_runtime(script.values["manager"]).uses, set[str]()
+        find_summary, known = self.get_runtime(script.values["manager"]).find_summary, set[str]()
         for step, part in zip(script.steps, parts, strict=True):
             if step.snippet != site_steps.SNIPPET:
-                part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], uses, known))
+                part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], find_summary, known))
         values |= {
             "version": quote.Data(__version__),
             "steps": parts,
@@ -281,9 +283,10 @@ class Renderer:
         if snippet == "script.sh":
             made, _ = marked._render_node_specific_code(script)
         else:
-            runtime = self.render_script(script).runtime
+            rendered = self.render_script(script)
+            runtime = rendered.runtime
             variant = Variant(script.values["manager"], bool(runtime.host_functions))
-            pieces = [*runtime.pieces, *(piece for chapter in runtime.chapters for piece in chapter.pieces)]
+            pieces = [*runtime.pieces, *(piece for chapter in rendered.chapters for piece in chapter.pieces)]
             digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
             digested = digest[0] if digest else NO_DIGEST
             made = marked._render_shared_file(snippet, variant, digested)

@@ -1,6 +1,6 @@
 """Benchmarks pvegen. Each result is a ratio to a baseline that is measured in the same run.
 
-    python tests/bench/run.py [a b c d e f g h i j]
+    python tests/bench/run.py [a b c d e f g h i j k]
 
 Each ratio compares medians. Its two sides run alternately, so that other load on the
 machine affects both. d, e, g, i and j need the sandbox (root, namespaces).
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ipaddress
 import os
+import shutil
 import statistics
 import subprocess
 import sys
@@ -25,6 +26,8 @@ sys.path[:0] = [str(ROOT), str(ROOT / "tests")]
 CHECK_AIMS = {"a5470cbf": 0.5, "6464c695": 1}
 # The last commit whose `verify` tested only the described disks.
 BEFORE_HEALTH_STEP = "f806bde4"
+# The last commit that rendered every chapter, and gave ShellCheck every shared variable.
+BEFORE_LAZY_CHAPTERS = "92457771"
 HEAD = """\
 format = 1
 [cluster]
@@ -73,6 +76,15 @@ class Workstation:
         """Builds without cached ShellCheck results."""
         (self.folder / "cache" / "pvegen" / "templates" / "shellcheck").unlink(missing_ok=True)
         return self.build(path)
+
+    def build_with_empty_cache(self, path: Path) -> float:
+        """Builds as a new user does, and returns the processor seconds, including those of ShellCheck."""
+        for name in ("cache", "dist"):
+            shutil.rmtree(self.folder / name, ignore_errors=True)
+        before = os.times()
+        self.build(path)
+        after = os.times()
+        return after.children_user + after.children_system - before.children_user - before.children_system
 
     def write_description(self, name: str, nodes: int, target: str = "alt-p11") -> Path:
         """Writes a description with the given number of identical nodes, and returns its path."""
@@ -285,6 +297,22 @@ def bench_j(workstation: Workstation) -> None:
     print_ratio("j. check of a plain node in format 3, to format 2", new, old, 1.15, note)
 
 
+def bench_k(workstation: Workstation) -> None:
+    """Compares the processor time of a first build of three nodes with that of an earlier commit."""
+    from history import export_release
+
+    sources = workstation.folder / BEFORE_LAZY_CHAPTERS
+    sources.mkdir()
+    export_release(BEFORE_LAZY_CHAPTERS, sources, "pvegen", "snippets")
+    before = Workstation(workstation.folder / "eager", sources)
+    path = ROOT / "examples/office.toml"
+    now, then = measure_alternately(
+        3, lambda: workstation.build_with_empty_cache(path), lambda: before.build_with_empty_cache(path)
+    )
+    note = f"{format_milliseconds(now)} of processor time, against {format_milliseconds(then)}"
+    print_ratio(f"k. three nodes with an empty cache, to {BEFORE_LAZY_CHAPTERS}", now, then, 0.4, note)
+
+
 def main() -> None:
     benches = {
         "a": bench_a,
@@ -297,6 +325,7 @@ def main() -> None:
         "h": bench_h,
         "i": bench_i,
         "j": bench_j,
+        "k": bench_k,
     }
     chosen = sys.argv[1:] or list(benches)
     if unknown := set(chosen) - set(benches):

@@ -301,8 +301,8 @@ def test_a_new_target_needs_only_one_new_file(name: str, tmp_path: Path) -> None
     difference = workstation.run_pvegen("targets", "diff", neighbour, name, "--targets", "mine", cwd=tmp_path)
     assert f"\n{len(changes) - 1} of " in difference.stdout, difference.stdout
     built = workstation.run_pvegen("build", "--targets", "mine", cwd=tmp_path)
-    # The rich cluster has an address in a VLAN of a bridge's port, on purpose.
-    assert built.returncode == 0 and set(re.findall(r"PVE\d+", built.stderr)) <= {"PVE927"}, built.stderr
+    # The rich cluster has an address in a VLAN of a bridge's port and an undescribed storage, on purpose.
+    assert built.returncode == 0 and set(re.findall(r"PVE\d+", built.stderr)) <= {"PVE927", "PVE951"}, built.stderr
     made = [(tmp_path / "dist" / "rich" / f"pve{number}.sh").read_text("utf-8") for number in (1, 2, 3)]
     for script in made:
         assert [part for part in shown if part not in script] == [] and [part for part in gone if part in script] == []

@@ -15,8 +15,8 @@ from helpers.run_support import run_on_terminal
 
 from pvegen.remote.node_printer import NodePrinter
 from pvegen.shell import layout
+from pvegen.shell.call_graph import split_functions
 from pvegen.shell.library import link_library
-from pvegen.shell.runtime import split_functions
 
 LOCAL = workstation.ROOT / "examples/local.toml"
 SEED = 20261220

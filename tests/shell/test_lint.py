@@ -11,6 +11,7 @@ import re
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from helpers import workstation
@@ -20,7 +21,7 @@ from pvegen.messages.errors import EXIT_BUG, EXIT_FAILURE
 from pvegen.shell import layout, lint, quote, snippets
 from pvegen.shell.lint_input import build_lint_input, build_stub_function, scan_identifiers
 from pvegen.shell.render import RenderedScript
-from pvegen.shell.runtime import END, Runtime
+from pvegen.shell.runtime import END
 
 SIXTEEN_NODES = next(path for path in workstation.FIXTURES if path.stem == "sixteen_nodes")
 SHAPE_COUNTS = {"sixteen_nodes": 2, "thirty_two_nodes": 2}
@@ -359,7 +360,7 @@ def test_a_line_is_traced_to_its_snippet() -> None:
 
 # ShellCheck itself.
 
-MINIMAL_RUNTIME = Runtime("main() {\n    :\n}\n", "digest", [], [], {}, {}, {}, {}, frozenset())
+MINIMAL_RUNTIME = SimpleNamespace(text="main() {\n    :\n}\n", digest="digest")
 MINIMAL_SCRIPT = RenderedScript("pve1", "#!/bin/sh\nprintf x\n", "shape", [], MINIMAL_RUNTIME, [(1, "script.sh")])
 
 
@@ -399,6 +400,15 @@ def test_shellcheck_opts_from_the_environment_is_ignored(monkeypatch: pytest.Mon
     monkeypatch.setenv("SHELLCHECK_OPTS", "--exclude=SC2086")
     found = lint.lint_scripts([MINIMAL_SCRIPT._replace(head="#!/bin/sh\nprintf %s $1\n")])
     assert [one.code for one in found] == [2086]
+
+
+def test_the_stub_has_only_mentioned_variables_and_hides_no_fault() -> None:
+    shared = 'main() {\n    provided=1 unrelated=2\n    printf %s "$consumed"\n    step_a\n}\n'
+    head = "#!/bin/sh\nstep_a() {\n    consumed=$provided\n    unused=$unassigned\n}\n"
+    script = MINIMAL_SCRIPT._replace(head=head, runtime=SimpleNamespace(text=shared))
+    assert "unrelated" not in build_lint_input(script)
+    findings = _list_findings(build_lint_input(script))
+    assert [finding.partition(":")[0] for finding in findings] == ["SC2034 line 4", "SC2154 line 4"]
 
 
 def test_two_checks_run_in_parallel(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:

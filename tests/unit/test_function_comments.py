@@ -18,7 +18,7 @@ the last'
 '
 }"""
     assert (
-        add_comments_to_first_function_calls(step, USES, set())
+        add_comments_to_first_function_calls(step, USES.get, set())
         == """\
 step_note() {
     want_setting /etc/motd NOTE 'it'\\''s the first line
@@ -38,28 +38,30 @@ def test_value_markers_do_not_count_towards_the_line_length() -> None:
     line = "    want_copy " + "y" * 43
     value = line.replace("y" * 43, f"\ue000{'y' * 43}\ue001")
     assert (
-        add_comments_to_first_function_calls(value, {"want_copy": f"want_copy FILE: {comment}"}, set())
+        add_comments_to_first_function_calls(value, {"want_copy": f"want_copy FILE: {comment}"}.get, set())
         == f"{value} # {comment}"
     )
     assert (
-        add_comments_to_first_function_calls(f"{value}y", {"want_copy": f"want_copy FILE: {comment}"}, set())
+        add_comments_to_first_function_calls(f"{value}y", {"want_copy": f"want_copy FILE: {comment}"}.get, set())
         != f"{value}y # {comment}"
     )
 
 
 def test_a_long_explanation_is_wrapped_instead_of_cut() -> None:
     use = f"want_block PATH TAG: {'keeps these lines, ' * 8}between two markers"
-    *comment, call = add_comments_to_first_function_calls("    want_block /a b", {"want_block": use}, set()).split("\n")
+    *comment, call = add_comments_to_first_function_calls("    want_block /a b", {"want_block": use}.get, set()).split(
+        "\n"
+    )
     assert (" ".join(line.removeprefix("    # ") for line in comment), len(comment)) == (use, 2)
     assert call == "    want_block /a b"
 
 
 def test_an_explanation_that_names_a_parameter_comes_with_the_synopsis() -> None:
     use = "want_link LINK TARGET: LINK is a link"
-    commented = add_comments_to_first_function_calls("    want_link /a /b", {"want_link": use}, set())
+    commented = add_comments_to_first_function_calls("    want_link /a /b", {"want_link": use}.get, set())
     assert commented == f"    # {use}\n    want_link /a /b"
 
 
 def test_a_call_that_the_step_comments_on_gets_no_second_comment() -> None:
     step = '    want_link /a /b # runs "ln"\n    # Runs "chmod".\n    want_mode /a 600'
-    assert add_comments_to_first_function_calls(step, USES, set()) == step
+    assert add_comments_to_first_function_calls(step, USES.get, set()) == step
