@@ -49,6 +49,8 @@ run_guests() {
     require_ceph_can_spare_node
     require_working_ha
     require_stable_nic_names
+    boot_problem=$(describe_boot_problem "$(predict_next_kernel)")
+    [ -z "$boot_problem" ] || refuse "$boot_problem"
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
@@ -114,6 +116,10 @@ run_reboot() {
     rename_old_link_files
     add_link_files_to_initramfs
     add_notes confirmed "$warnings"
+    # Any write may have activated a pool feature since "guests", even that of the initramfs.
+    boot_problem=$(describe_boot_problem "$(get_next_kernel)")
+    [ -z "$boot_problem" ] ||
+        fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
     if has_ha && would_lose_quorum; then
         suspend_ha
     fi
@@ -150,6 +156,7 @@ run_back() {
     fi
     warn_of_old_ceph_keys
     renew_node_setup
+    restore_failback
     [ -n "$force" ] || require_no_new_failures
     leave_maintenance
     return_guests
@@ -202,6 +209,7 @@ run_exclusively() {
 #   evacuated         "guests" has been run; a small update does without it
 #   qm ID, pct ID     this guest was running here
 #   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
+#   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
@@ -293,7 +301,7 @@ carry_out_plan() {
         [ "$method" = "$2" ] || continue
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
-            ha-request) request_migration "$here" "$tool" "$id" "${targets%%,*}" ;;
+            ha-request) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
             *) shut_down_guest "$tool" "$id" ;;
         esac || continue # evacuate_guests reports what is left
     done || exit 1
@@ -411,6 +419,25 @@ leave_maintenance() {
         is_ha_active || return 0
         wait_for 300 'HA to end the maintenance mode' is_online_for_ha || fail_on_silent_ha
     fi
+}
+
+# request_ha_migration TOOL ID TARGET: queues a migration, even to a node that the guest's rule does not prefer. The
+# request cannot wait for the maintenance mode, because HA then selects a target at once.
+request_ha_migration() {
+    if is_blocked_by_failback "$@"; then
+        add_notes failback "$(format_ha_id "$1" "$2")"
+        run ha-manager set "$(format_ha_id "$1" "$2")" --failback 0 || return 1
+    fi
+    request_migration "$here" "$@"
+}
+
+# restore_failback: reverts request_ha_migration. This must precede verify, because the option may be described.
+restore_failback() {
+    for failback_service in $(list_notes failback); do
+        if ! has_failback "${failback_service#*:}"; then
+            run ha-manager set "$failback_service" --failback 1 || exit 1
+        fi
+    done
 }
 
 # suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
@@ -1013,7 +1040,7 @@ plan_guests() {
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
             plan_shutdown "$tool" "$id" "$obstacles"
-        elif migration=$(select_migration_method "$tool" "$id") && [ "$migration" = ha-migrate ]; then
+        elif migration=$(select_migration_method "$tool" "$id" "$obstacles") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
             say "$tool $id $migration $targets $(describe_migration "$tool") to ${targets%%,*}"
@@ -1026,15 +1053,17 @@ $running
 END
 }
 
-# select_migration_method TOOL ID: HA selects a node without regard to storages and mappings (select_service_node in
-# PVE::HA::Manager). So the script names the target if some node cannot take the guest.
+# select_migration_method TOOL ID OBSTACLES: HA selects a node without regard to storages and mappings
+# (select_service_node in PVE::HA::Manager). So the script names the target if some node cannot take the guest.
 select_migration_method() {
     if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
         say migrate
-    elif [ -z "$(list_config_obstacles "$1" "$2")" ]; then
+    elif [ -z "$3" ]; then
         say ha-migrate
-    else
+    elif [ -n "$(list_config_obstacles "$1" "$2")" ] || has_both_affinities "$1" "$2"; then
         say ha-request
+    else
+        say ha-migrate
     fi
 }
 
@@ -1235,24 +1264,52 @@ list_ha_obstacles() {
     has_ha || return 0
     read_ha_nodes | sed -n 's/ maintenance$/ is in maintenance mode/p' | grep -v -e "^$here "
     is_ha_guest "$2" || return 0
-    allowed=$(list_restricted_nodes "$2")
-    if [ -n "$allowed" ]; then
-        list_other_nodes | grep -v -x -F -e "$allowed" | sed 's/$/ is outside its strict HA rule or group/'
-    fi
-    # Resource affinity rules exist from Proxmox VE 9 on, and so does this call for containers.
-    if [ "$1" = pct ]; then
-        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null | list_excluded_nodes
-    elif precondition=$(query_api "/nodes/$here/qemu/$2/migrate"); then
-        say "$precondition" | list_excluded_nodes
-    else
+    if ! precondition=$(query_precondition "$1" "$2"); then
         say "? \"pvesh get /nodes/$here/qemu/$2/migrate\" fails"
+    fi
+    # Guests that must run together share their node affinity rule.
+    companions=$(say "$precondition" | sed -n 's|^/dependent-ha-resources/[0-9]* [a-z]*:||p')
+    for ruled_guest in "$2" $companions; do
+        # shellcheck disable=SC2046 # one argument for each node
+        list_forbidden_nodes "$ruled_guest" $(list_other_nodes) | sed 's/$/ is outside its strict HA rule or group/'
+    done
+    # Node affinity also blocks the nodes that are merely not preferred, but only while a preferred one is available
+    # (get_resource_motion_info in PVE::HA::Helpers).
+    say "$precondition" | list_blocked_nodes |
+        awk '$2 != "node-affinity" { print $1, "is excluded by an HA rule for " $3 }'
+}
+
+# query_precondition TOOL ID: prints the migration precondition. Containers have one only from Proxmox VE 9 on.
+query_precondition() {
+    if [ "$1" = pct ]; then
+        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null || return 0
+    else
+        query_api "/nodes/$here/qemu/$2/migrate"
     fi
 }
 
-# list_excluded_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
-list_excluded_nodes() {
-    awk 'split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" &&
-        path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
+# list_blocked_nodes <PRECONDITION: prints "NODE CAUSE SID" for each node to which HA refuses a requested migration.
+# The key has underscores for VMs, and hyphens for containers.
+list_blocked_nodes() {
+    awk '
+        split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" {
+            entry = path[3] "/" path[5]
+            node[entry] = path[3]
+            value[entry, path[6]] = $2
+        }
+        END { for (entry in node) print node[entry], value[entry, "cause"], value[entry, "sid"] }' | sort
+}
+
+# is_blocked_by_failback TOOL ID NODE: whether HA refuses to migrate the guest there because it prefers another node.
+is_blocked_by_failback() {
+    has_failback "$2" && query_precondition "$1" "$2" | list_blocked_nodes | grep -q -e "^$3 node-affinity "
+}
+
+# has_both_affinities TOOL ID: whether HA may find no target by itself. It considers only the preferred nodes, even if
+# resource affinity excludes all of them (select_service_node in PVE::HA::Manager).
+has_both_affinities() {
+    blocked_nodes=$(query_precondition "$1" "$2" | list_blocked_nodes)
+    say "$blocked_nodes" | grep -q ' node-affinity ' && say "$blocked_nodes" | grep -q ' resource-affinity '
 }
 
 # list_started_ha_guests: prints "TOOL ID" for the guests that HA wants to run, and still has on this node. They need
@@ -1497,8 +1554,11 @@ require_no_new_failures() {
     job_failure='[[:blank:]]((backup|manager): backup[.]last_run|replication: replication[.]last_runs)[|]'
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
-    say "$failures" | grep -E -e "$job_failure" -e "$other_build" | cut -f 1 | sed 's/^/Warning: /'
-    failures=$(say "$failures" | grep -v -E -e "$job_failure" -e "$other_build" | drop_noted_failures)
+    # The node works until its next boot, which "reboot" refuses.
+    old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
+    tolerated="$job_failure|$other_build|$old_zfs"
+    say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
+    failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done
@@ -1798,6 +1858,32 @@ get_fat_space() {
     fsck.fat -n -v "$1" | awk '
         / bytes per cluster$/ { size = $1 }
         $NF == "clusters" && split($(NF - 1), count, "/") == 2 { printf "%.0f\n", (count[2] - count[1]) * size / 1024 }'
+}
+
+# describe_boot_problem RELEASE: prints why the node would not boot this kernel, and the fix; nothing if it would.
+describe_boot_problem() {
+    [ -n "$1" ] || return 0
+    missing_features=$(list_missing_pool_features "$1" | join_lines ', ')
+    [ -n "$missing_features" ] || return 0
+    printf 'the next kernel, %s, cannot import the root pool: its ZFS lacks the active features %s. %s\n' \
+        "$1" "$missing_features" "$(describe_kernel_fix)"
+}
+
+# describe_kernel_fix: prints how to select another kernel for the next boot.
+describe_kernel_fix() {
+    if [ -n "$(get_next_boot_pin)" ]; then
+        say "Run on $here: proxmox-boot-tool kernel unpin --next-boot; proxmox-boot-tool refresh"
+    elif [ -n "$(get_pinned_kernel)" ]; then
+        say "Run on $here: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
+    else
+        say "Reinstall it, or run on $here: proxmox-boot-tool kernel pin $(uname -r); proxmox-boot-tool refresh"
+    fi
+}
+
+# predict_next_kernel: prints the installed kernel that the node would boot after the update, which moves the pin of a
+# described series. It prints nothing if that series has yet to be installed.
+predict_next_kernel() {
+    get_next_kernel
 }
 
 # check_repositories SIMULATION: prints "error TEXT" for each reason why APT's simulated update must not be installed,
@@ -2916,19 +3002,38 @@ is_ha_guest() {
     case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
 }
 
-# list_restricted_nodes VMID: prints the only nodes on which HA may run the guest; nothing if any node will do.
-# Proxmox VE 9 has strict node affinity rules for that, earlier versions have restricted groups.
-list_restricted_nodes() {
+# list_forbidden_nodes VMID NODE...: prints those of the nodes on which HA must not run the guest. Proxmox VE 9 has
+# strict node affinity rules for that, earlier versions have restricted groups. A negative rule lists nodes to avoid.
+list_forbidden_nodes() {
+    restricted_guest=$1
+    shift
     for ha_file in resources groups rules; do
         read_sections "/etc/pve/ha/$ha_file.cfg"
-    done | awk -v id="$1" '
+    done | awk -v id="$restricted_guest" -v candidates="$*" '
+        function is_forbidden(node,    rule, is_listed) {
+            for (rule in applies) {
+                if (strict[rule] != 1 || disabled[rule] == 1) continue
+                is_listed = nodes[rule] ~ "(^|,)" node "([:,]|$)"
+                if (affinity[rule] == "negative" ? is_listed : !is_listed) return 1
+            }
+            return 0
+        }
         $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
         $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
         $3 == "nodes" { nodes[$2, $1] = $4 }
         $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
         $3 == "disable" { disabled[$2, $1] = $4 }
-        END { for (rule in applies) if (strict[rule] == 1 && disabled[rule] != 1) print nodes[rule] }' |
-        tr , '\n' | sed 's/:.*//'
+        $3 == "affinity" { affinity[$2, $1] = $4 }
+        END {
+            count = split(candidates, names, " ")
+            for (number = 1; number <= count; number++) if (is_forbidden(names[number])) print names[number]
+        }'
+}
+
+# has_failback VMID: returns whether HA keeps the guest on the nodes that its rule prefers, which is the default. The
+# option exists from Proxmox VE 9 on (select_service_node in PVE::HA::Manager).
+has_failback() {
+    ! read_sections /etc/pve/ha/resources.cfg | grep -q -x -E -e "$1 (vm|ct) failback 0"
 }
 
 # read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
@@ -3117,6 +3222,40 @@ list_reboot_reasons() {
         $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
         $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
         END { if (!is_named && (is_rebuilt || first != last)) print "/boot" }'
+}
+
+# get_pinned_kernel: prints the release that is pinned permanently, if any (pin_kernel in proxmox-boot-tool).
+get_pinned_kernel() {
+    head -n 1 /etc/kernel/proxmox-boot-pin 2>/dev/null
+}
+
+# get_next_boot_pin: prints the release that is pinned for the next boot only, if any. It takes precedence.
+get_next_boot_pin() {
+    head -n 1 /etc/kernel/next-boot-pin 2>/dev/null
+}
+
+# list_missing_pool_features RELEASE [enabled]: prints the root pool's active features that this kernel's ZFS lacks.
+# It could not import the pool for writing (spa_features_check in zfeature.c). With "enabled", it prints those that are
+# not active yet.
+list_missing_pool_features() {
+    root_dataset=$(findmnt -n -v -t zfs -o SOURCE /)
+    if [ -z "$root_dataset" ] || [ "$1" = "$(uname -r)" ]; then return 0; fi
+    root_pool_features=$(zpool get -H -o property,value all "${root_dataset%%/*}" |
+        sed -n "s/^feature@\(.*\)\t${2:-active}\$/\1/p")
+    list_missing_words "$root_pool_features" "$(list_kernel_pool_features "$1")"
+}
+
+# list_kernel_pool_features RELEASE: prints the pool features that this kernel's ZFS supports, and a few other words.
+# The module has the GUID of each, which ends with its name (zpool_feature_init in zfeature_common.c). Before OpenZFS
+# 2.2, that code is in the module zcommon.
+list_kernel_pool_features() {
+    find "/lib/modules/$1/" -name 'zfs.ko*' -o -name 'zcommon.ko*' 2>/dev/null | while read -r zfs_module; do
+        case $zfs_module in
+            *.xz) xzcat "$zfs_module" ;;
+            *.zst) zstdcat "$zfs_module" ;;
+            *) cat "$zfs_module" ;;
+        esac
+    done | grep -a -o -E -e '(com|org)[.][a-z-]+:[a-z0-9_]+' | sed 's/.*://'
 }
 
 # format_link_file NAME MATCH: prints a systemd link file that pins the name of a NIC. The policy keeps the alternative

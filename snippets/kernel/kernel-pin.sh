@@ -8,9 +8,11 @@ want_kernel_pin() {
         need_pin_support
         need_bootable_kernel "$1"
     elif [ "$(get_pinned_kernel)" = "$1" ] && does_boot_pinned_kernel; then
+        warn_of_enabled_features "$1"
         want_entry {{ m("pin.kernel", release=v("$1")) }} "$kernel_pin_entry" "$1"
         await_kernel "$1"
     elif may_update_boot_files boot-entries; then
+        warn_of_enabled_features "$1"
         differs {{ fault("pin.differs", release=v("$1")) }} {{ m("pin.subject") }} {{ m("pin.set", release=v("$1")) }} '' \
             set_kernel_pin "$1"
         if ! is_changing; then return 0; fi
@@ -60,6 +62,16 @@ need_bootable_kernel() {
     missing_features=$(list_missing_pool_features "$1" | paste -s -d ' ' -)
     if [ -n "$missing_features" ]; then
         need_failed {{ fault("pin.old_zfs", release=v("$1"), features=v("$missing_features")) }} {{ m("pin.old_zfs_do") }}
+    fi
+}
+
+# warn_of_enabled_features RELEASE: warns of the pool features that the running kernel can activate, and this one lacks.
+# For example, any cloned block activates block_cloning_endian (brt_vdev_create in brt.c).
+warn_of_enabled_features() {
+    if [ "$call" = verify ]; then return 0; fi
+    missing_features=$(list_missing_pool_features "$1" enabled | paste -s -d ' ' -)
+    if [ -n "$missing_features" ]; then
+        note_warning {{ m("pin.enabled_features", release=v("$1"), features=v("$missing_features")) }}
     fi
 }
 

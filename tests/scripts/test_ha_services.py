@@ -25,6 +25,7 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
         ("pve-9", f"{RESOURCE}{RULE}strict = true\n", "pve1 pve2"),
         ("pve-9", f"{RESOURCE}{RULE}strict = true\ndisable = true\n", "pve1 pve2 pve3"),
         ("pve-9", f'{RESOURCE}[[ha.resource]]\nsid = "ct:101"\n{RULE}strict = true\n', "pve1 pve2 pve3"),
+        ("pve-9", f'{RESOURCE}{RULE.replace(":2", "")}strict = true\naffinity = "negative"\n', "pve3"),
         ("pve-8", RESOURCE + GROUP, "pve1 pve2 pve3"),
         ("pve-8", f"{RESOURCE}{GROUP}restricted = true\n", "pve1 pve2"),
     ],

@@ -75,6 +75,18 @@ def test_a_kernel_whose_zfs_lacks_an_active_feature_of_the_root_pool_is_refused(
     assert run(tmp_path, f"{ON_ZFS}\nphase=need feature={feature}; {pins}") == refusals
 
 
+@pytest.mark.parametrize(("call", "release", "count"), [("check", NEW, 1), ("verify", NEW, 0), ("check", RUNNING, 0)])
+@pytest.mark.parametrize("pinned", ["", NEW])
+def test_an_enabled_feature_that_the_kernel_lacks_is_a_warning(
+    tmp_path: Path, call: str, release: str, count: int, pinned: str
+) -> None:
+    write_files(tmp_path, {f"lib/modules/{NEW}/zfs/zfs.ko": MODULE.decode(), PIN: pinned})
+    setup = f'{ON_ZFS}\nnote_warning() {{ echo "$1"; }}; call={call} feature=large_blocks'
+    *warnings, result = run(tmp_path, f"{setup}; want_kernel_pin {release}")
+    assert [": longname." in warning for warning in warnings] == [True] * count
+    assert result.endswith(release)
+
+
 def test_a_pin_is_refused_during_the_trial_boot_and_without_the_tool(tmp_path: Path) -> None:
     write_files(tmp_path, {"boot/grub/custom.cfg": "# BEGIN pvegen-default\n"})
     assert run(tmp_path, "phase=need; proxmox_boot_tool() { :; }; want_kernel_series 7.0") == ["pin.tool", "pin.trial"]

@@ -101,6 +101,48 @@ def test_a_series_is_not_followed_to_a_kernel_that_cannot_import_the_root_pool(t
     assert re.match(f"! the ZFS of kernel {NEWER} lacks .*: longname[.]", describe_packages(node))
 
 
+def pin_kernel_with_old_zfs(node: ScriptedNode, pin_file: str = PIN) -> None:
+    release = "6.5.13-6-pve"
+    install_kernel(node, release)
+    node.write(pin_file, f"{release}\n")
+    node.write(f"lib/modules/{release}/zfs/zfs.ko", "com.delphix:hole_birth\0")
+    node.mock("findmnt", "echo rpool/ROOT/pve-1")
+    node.mock("zpool", r"printf 'feature@%s\tactive\n' hole_birth longname")
+
+
+@pytest.mark.parametrize(
+    ("described", "pin_file", "fix"),
+    [("6.5", PIN, "[kernel]"), ("", PIN, "kernel unpin;"), ("6.8", "etc/kernel/next-boot-pin", "unpin --next-boot")],
+)
+def test_no_guest_moves_if_the_next_kernel_cannot_import_the_root_pool(
+    tmp_path: Path, described: str, pin_file: str, fix: str
+) -> None:
+    node = start_pinned_node(tmp_path, described) if described else start_node(tmp_path)
+    pin_kernel_with_old_zfs(node, pin_file)
+    done = node.call("main", "guests", answer="yes\n")
+    assert done.returncode == 78 and "longname" in done.stderr and fix in done.stderr
+    assert not (node.root / LOCK).exists()
+
+
+def test_an_update_may_replace_the_kernel_that_cannot_import_the_root_pool(tmp_path: Path) -> None:
+    node = start_pinned_node(tmp_path, "6.14")
+    pin_kernel_with_old_zfs(node)
+    assert node.call("main", "guests").returncode == 0
+
+
+def test_a_newly_active_pool_feature_prevents_the_reboot_but_not_the_return_of_the_guests(tmp_path: Path) -> None:
+    node = start_pinned_node(tmp_path, "6.5")
+    pin_kernel_with_old_zfs(node)
+    node.write(LOCK, "format 2\nevacuated\n")
+    done = node.call("main", "reboot", answer="yes\n")
+    assert done.returncode == 1 and "longname" in done.stderr
+    assert node.list_calls("^systemctl reboot") == []
+    report = "# Subtest: requirements\n    # id: pin.old_zfs|release=6.5\n    not ok 1 - kernel: old ZFS"
+    (tmp_path / "pve1.sh").write_text(f"echo '{report}'; exit 1")
+    done = node.call("main", "back")
+    assert done.returncode == 0 and "Warning: requirements: kernel: old ZFS" in done.stdout
+
+
 @pytest.mark.parametrize("pin", ["6.8", RUNNING])
 def test_a_pin_must_be_applied_before_an_update(tmp_path: Path, pin: str) -> None:
     node = start_node(tmp_path, f'pin = "{pin}"')

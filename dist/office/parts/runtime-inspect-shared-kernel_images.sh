@@ -13,13 +13,15 @@ is_kernel_installed() {
     [ -f "/boot/vmlinuz-$1" ] && [ -f "/boot/initrd.img-$1" ]
 }
 
-# list_missing_pool_features RELEASE: prints the active features of the root pool that this kernel's ZFS lacks. It could
-# not import the pool for writing (spa_features_check in zfeature.c).
+# list_missing_pool_features RELEASE [enabled]: prints the root pool's active features that this kernel's ZFS lacks.
+# It could not import the pool for writing (spa_features_check in zfeature.c). With "enabled", it prints those that are
+# not active yet.
 list_missing_pool_features() {
-    set -- "$1" "$(findmnt -n -v -t zfs -o SOURCE /)"
-    if [ -z "$2" ] || [ "$1" = "$(uname -r)" ]; then return 0; fi
-    list_missing_words "$(zpool get -H -o property,value all "${2%%/*}" | sed -n 's/^feature@\(.*\)\tactive$/\1/p')" \
-        "$(list_kernel_pool_features "$1")"
+    root_dataset=$(findmnt -n -v -t zfs -o SOURCE /)
+    if [ -z "$root_dataset" ] || [ "$1" = "$(uname -r)" ]; then return 0; fi
+    root_pool_features=$(zpool get -H -o property,value all "${root_dataset%%/*}" |
+        sed -n "s/^feature@\(.*\)\t${2:-active}\$/\1/p")
+    list_missing_words "$root_pool_features" "$(list_kernel_pool_features "$1")"
 }
 
 # list_kernel_pool_features RELEASE: prints the pool features that this kernel's ZFS supports, and a few other words.

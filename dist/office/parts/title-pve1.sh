@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e582a72c4a8f22c970fb3e701e72704b0eb9a8d9b32106af826a33cc5bddf35a'
+digest='c2d9a7b5f6990394789ee12c46fb403db80af592193b1ef377469a356b3c02de'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

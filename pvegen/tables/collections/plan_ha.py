@@ -25,8 +25,15 @@ def _may_node_run_ha_resource(view: View, node: NodeView, resource: Any) -> bool
         if one.restricted and one.group == resource.group
     ]
     rules = [one for one in list_described_objects(view.description, "ha.rule") if one.strict and not one.disable]
-    limits = [*groups, *(rule for rule in rules if resource.sid in rule.resources)]
-    return all(node.name in _strip_ha_node_priorities(limit.nodes) for limit in limits)
+    if any(node.name not in _strip_ha_node_priorities(group.nodes) for group in groups):
+        return False
+    return all(_does_rule_allow_node(rule, node) for rule in rules if resource.sid in rule.resources)
+
+
+def _does_rule_allow_node(rule: Any, node: NodeView) -> bool:
+    """Return whether a strict node affinity rule allows the node. A negative rule lists the nodes to avoid."""
+    is_listed = node.name in _strip_ha_node_priorities(rule.nodes)
+    return not is_listed if rule.affinity == "negative" else is_listed
 
 
 def _strip_ha_node_priorities(nodes: Iterable[str]) -> set[str]:

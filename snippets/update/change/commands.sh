@@ -5,6 +5,8 @@ run_guests() {
     require_ceph_can_spare_node
     require_working_ha
     require_stable_nic_names
+    boot_problem=$(describe_boot_problem "$(predict_next_kernel)")
+    [ -z "$boot_problem" ] || refuse "$boot_problem"
     if [ "$kind" = upgrade ] && [ ! -e "$upgrade_started" ]; then
         try_next_release
     fi
@@ -77,6 +79,10 @@ run_reboot() {
     add_link_files_to_initramfs
 {% endif %}
     add_notes confirmed "$warnings"
+    # Any write may have activated a pool feature since "guests", even that of the initramfs.
+    boot_problem=$(describe_boot_problem "$(get_next_kernel)")
+    [ -z "$boot_problem" ] ||
+        fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
     if has_ha && would_lose_quorum; then
         suspend_ha
     fi
@@ -113,6 +119,7 @@ run_back() {
     fi
     warn_of_old_ceph_keys
     renew_node_setup
+    restore_failback
     [ -n "$force" ] || require_no_new_failures
     leave_maintenance
     return_guests

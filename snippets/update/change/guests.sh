@@ -22,7 +22,7 @@ carry_out_plan() {
         [ "$method" = "$2" ] || continue
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
-            ha-request) request_migration "$here" "$tool" "$id" "${targets%%,*}" ;;
+            ha-request) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
             *) shut_down_guest "$tool" "$id" ;;
         esac || continue # evacuate_guests reports what is left
     done || exit 1

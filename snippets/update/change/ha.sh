@@ -15,6 +15,25 @@ leave_maintenance() {
     fi
 }
 
+# request_ha_migration TOOL ID TARGET: queues a migration, even to a node that the guest's rule does not prefer. The
+# request cannot wait for the maintenance mode, because HA then selects a target at once.
+request_ha_migration() {
+    if is_blocked_by_failback "$@"; then
+        add_notes failback "$(format_ha_id "$1" "$2")"
+        run ha-manager set "$(format_ha_id "$1" "$2")" --failback 0 || return 1
+    fi
+    request_migration "$here" "$@"
+}
+
+# restore_failback: reverts request_ha_migration. This must precede verify, because the option may be described.
+restore_failback() {
+    for failback_service in $(list_notes failback); do
+        if ! has_failback "${failback_service#*:}"; then
+            run ha-manager set "$failback_service" --failback 1 || exit 1
+        fi
+    done
+}
+
 # suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
 suspend_ha() {
     if [ -z "$(get_disarm_mode)" ] && can_disarm_ha; then

@@ -55,24 +55,52 @@ list_ha_obstacles() {
     has_ha || return 0
     read_ha_nodes | sed -n 's/ maintenance$/ is in maintenance mode/p' | grep -v -e "^$here "
     is_ha_guest "$2" || return 0
-    allowed=$(list_restricted_nodes "$2")
-    if [ -n "$allowed" ]; then
-        list_other_nodes | grep -v -x -F -e "$allowed" | sed 's/$/ is outside its strict HA rule or group/'
-    fi
-    # Resource affinity rules exist from Proxmox VE 9 on, and so does this call for containers.
-    if [ "$1" = pct ]; then
-        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null | list_excluded_nodes
-    elif precondition=$(query_api "/nodes/$here/qemu/$2/migrate"); then
-        say "$precondition" | list_excluded_nodes
-    else
+    if ! precondition=$(query_precondition "$1" "$2"); then
         say "? \"pvesh get /nodes/$here/qemu/$2/migrate\" fails"
+    fi
+    # Guests that must run together share their node affinity rule.
+    companions=$(say "$precondition" | sed -n 's|^/dependent-ha-resources/[0-9]* [a-z]*:||p')
+    for ruled_guest in "$2" $companions; do
+        # shellcheck disable=SC2046 # one argument for each node
+        list_forbidden_nodes "$ruled_guest" $(list_other_nodes) | sed 's/$/ is outside its strict HA rule or group/'
+    done
+    # Node affinity also blocks the nodes that are merely not preferred, but only while a preferred one is available
+    # (get_resource_motion_info in PVE::HA::Helpers).
+    say "$precondition" | list_blocked_nodes |
+        awk '$2 != "node-affinity" { print $1, "is excluded by an HA rule for " $3 }'
+}
+
+# query_precondition TOOL ID: prints the migration precondition. Containers have one only from Proxmox VE 9 on.
+query_precondition() {
+    if [ "$1" = pct ]; then
+        query_api "/nodes/$here/lxc/$2/migrate" 2>/dev/null || return 0
+    else
+        query_api "/nodes/$here/qemu/$2/migrate"
     fi
 }
 
-# list_excluded_nodes: reads a migration precondition. The key has underscores for VMs, and hyphens for containers.
-list_excluded_nodes() {
-    awk 'split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" &&
-        path[6] == "sid" { print path[3], "is excluded by an HA rule for " $2 }'
+# list_blocked_nodes <PRECONDITION: prints "NODE CAUSE SID" for each node to which HA refuses a requested migration.
+# The key has underscores for VMs, and hyphens for containers.
+list_blocked_nodes() {
+    awk '
+        split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" {
+            entry = path[3] "/" path[5]
+            node[entry] = path[3]
+            value[entry, path[6]] = $2
+        }
+        END { for (entry in node) print node[entry], value[entry, "cause"], value[entry, "sid"] }' | sort
+}
+
+# is_blocked_by_failback TOOL ID NODE: whether HA refuses to migrate the guest there because it prefers another node.
+is_blocked_by_failback() {
+    has_failback "$2" && query_precondition "$1" "$2" | list_blocked_nodes | grep -q -e "^$3 node-affinity "
+}
+
+# has_both_affinities TOOL ID: whether HA may find no target by itself. It considers only the preferred nodes, even if
+# resource affinity excludes all of them (select_service_node in PVE::HA::Manager).
+has_both_affinities() {
+    blocked_nodes=$(query_precondition "$1" "$2" | list_blocked_nodes)
+    say "$blocked_nodes" | grep -q ' node-affinity ' && say "$blocked_nodes" | grep -q ' resource-affinity '
 }
 
 # list_started_ha_guests: prints "TOOL ID" for the guests that HA wants to run, and still has on this node. They need

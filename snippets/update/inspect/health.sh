@@ -71,8 +71,11 @@ require_no_new_failures() {
     job_failure='[[:blank:]]((backup|manager): backup[.]last_run|replication: replication[.]last_runs)[|]'
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
-    say "$failures" | grep -E -e "$job_failure" -e "$other_build" | cut -f 1 | sed 's/^/Warning: /'
-    failures=$(say "$failures" | grep -v -E -e "$job_failure" -e "$other_build" | drop_noted_failures)
+    # The node works until its next boot, which "reboot" refuses.
+    old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
+    tolerated="$job_failure|$other_build|$old_zfs"
+    say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
+    failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
         failures=$(say "$failures" | grep -v -w -e "$offline" -e '^ceph')
     done

@@ -204,3 +204,5 @@ describe_reboot_reason() {
 }
 
 {% include 'update/inspect/kernel-space.sh' %}
+
+{% include 'update/inspect/next-kernel.sh' %}

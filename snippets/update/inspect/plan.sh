@@ -12,7 +12,7 @@ plan_guests() {
             say "$tool $id unknown - cannot be checked: $(say "$obstacles" | sed -n 's/^? //p')"
         elif [ -z "$targets" ]; then
             plan_shutdown "$tool" "$id" "$obstacles"
-        elif migration=$(select_migration_method "$tool" "$id") && [ "$migration" = ha-migrate ]; then
+        elif migration=$(select_migration_method "$tool" "$id" "$obstacles") && [ "$migration" = ha-migrate ]; then
             say "$tool $id ha-migrate - $(describe_migration "$tool") to a node that HA selects"
         else
             say "$tool $id $migration $targets $(describe_migration "$tool") to ${targets%%,*}"
@@ -25,15 +25,17 @@ $running
 END
 }
 
-# select_migration_method TOOL ID: HA selects a node without regard to storages and mappings (select_service_node in
-# PVE::HA::Manager). So the script names the target if some node cannot take the guest.
+# select_migration_method TOOL ID OBSTACLES: HA selects a node without regard to storages and mappings
+# (select_service_node in PVE::HA::Manager). So the script names the target if some node cannot take the guest.
 select_migration_method() {
     if [ -z "$has_maintenance" ] || ! is_ha_guest "$2"; then
         say migrate
-    elif [ -z "$(list_config_obstacles "$1" "$2")" ]; then
+    elif [ -z "$3" ]; then
         say ha-migrate
-    else
+    elif [ -n "$(list_config_obstacles "$1" "$2")" ] || has_both_affinities "$1" "$2"; then
         say ha-request
+    else
+        say ha-migrate
     fi
 }
 
