@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='49b2f2431d3dd235540caed28fbd0ef4258f1a00b18740b1c4eb47f445a62aea'
+digest='bfafade9089118e5670f0c3afa714bbb096ab12085c7d3db116a020d827edea5'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3558,7 +3558,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 55c3e710a7974778d9339ad5c0dbbeb4cf779d436a4ee8c38ce71747b1e990e7
+# RUNTIME 0.10.0 etcnet 46af8a8e9b77802591459707c05b6a1ca7b6d361ff383ed0f9a33c334f9861e6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7296,6 +7296,443 @@ read_realm_user_record() {
     elif [ -n "${last_objects:-}" ] && ! grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then
         printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
     fi
+}
+
+# --- Prompts for missing secrets. This part needs only the functions for plans and questions on a console
+
+# list_missing_secrets RECEIPT...: prints the name of each secret that the receipts request, once.
+list_missing_secrets() {
+    awk '$1 == "secret" && !seen[$2]++ { print $2 }' "$@" </dev/null
+}
+
+# get_secret_scope NAME: prints whether the secret is stored once for the "cluster", with one value on all "nodes" that
+# take it, or for each "node".
+get_secret_scope() {
+    case ${1%%/*} in
+        account | file) echo nodes ;;
+        certificate | subscription) echo node ;;
+        *) echo cluster ;;
+    esac
+}
+
+# get_secret_form NAME: prints what the "secret" command takes: a "line", a "file", a "certificate" with its key, or
+# nothing for a "token".
+get_secret_form() {
+    case ${1%%/*} in
+        acme | file | storage-key) echo file ;;
+        certificate | token) echo "${1%%/*}" ;;
+        *) echo line ;;
+    esac
+}
+
+# is_secret_chosen NAME: returns whether the administrator chooses the secret, so that nothing would reveal a typo.
+is_secret_chosen() {
+    case ${1%%/*} in
+        account | copies | user) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# is_secret_needed_to_plan NAME: returns whether a node may be unable to plan without the secret.
+is_secret_needed_to_plan() {
+    [ "$1" = subscription ]
+}
+
+# prompt_secret NAME NODES: asks for a secret, and fails if the user skips it. It sets $secret_form, and for that form
+# $secret_value, or $secret_path and $secret_key_path.
+prompt_secret() {
+    secret_form=$(get_secret_form "$1")
+    secret_value='' secret_path='' secret_key_path=''
+    case $secret_form in
+        token)
+            read_typed_answer "Create $1 now? Its value is shown only once. [y/N]" || return 1
+            case $typed_answer in [Yy] | [Yy][Ee][Ss]) ;; *) return 1 ;; esac
+            ;;
+        file)
+            prompt_path "File with the content of $1:" || return 1
+            secret_path=$typed_answer
+            ;;
+        certificate)
+            prompt_path "File with the certificate chain of $2:" || return 1
+            secret_path=$typed_answer secret_key_path=$typed_answer
+            if prompt_path 'File with its private key (Enter if it is the same file):'; then secret_key_path=$typed_answer; fi
+            ;;
+        *) prompt_secret_line "$1" "$2" ;;
+    esac
+}
+
+# prompt_path PROMPT: reads the path of an existing file into $typed_answer. Fails if the answer is empty.
+prompt_path() {
+    while read_typed_answer "$1" && [ -n "$typed_answer" ]; do
+        case $typed_answer in
+            /*) ;;
+            \~/*) typed_answer=$HOME/${typed_answer#*/} ;;
+            *) typed_answer=$PWD/$typed_answer ;;
+        esac
+        if [ -f "$typed_answer" ]; then return 0; fi
+        print_wrapped 'There is no such file on this node.'
+    done
+    return 1
+}
+
+# prompt_secret_line NAME NODES: reads $secret_value without an echo, twice if it is chosen. Fails if it is empty.
+prompt_secret_line() {
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the secret
+    secret_prompt="Password or key of $1: "
+    if [ "$(get_secret_scope "$1")" = node ]; then secret_prompt="Key for the $1 of $2: "; fi
+    if [ "$1" = copies ]; then print_wrapped 'Create the secret with: openssl rand -base64 24. Keep it outside the cluster: no copy can be opened without it.'; fi
+    while secret_value=$(read_hidden_line "$secret_prompt") && [ -n "$secret_value" ]; do
+        if ! is_secret_chosen "$1"; then return 0; fi
+        if [ "$(read_hidden_line 'Type it again: ')" = "$secret_value" ]; then return 0; fi
+        print_wrapped 'The two entries differ, so nothing was set.'
+    done
+    return 1
+}
+
+# read_hidden_line PROMPT: prints a line that is typed without an echo. It must run in a subshell.
+read_hidden_line() {
+    exec </dev/tty
+    terminal_settings=$(stty -g) || exit 1
+    trap 'stty "$terminal_settings"; echo >/dev/tty' EXIT
+    trap 'exit 1' HUP INT TERM
+    stty -echo susp undef quit undef || exit 1
+    printf '%s' "$1" >/dev/tty
+    head -n 1
+    exit
+}
+
+# --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+
+# shellcheck disable=SC2016 # awk text
+awk_console_plans='
+# --- console/plans.awk
+# Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
+# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# The environment has the texts, as text_NAME.
+#
+# Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
+
+FNR == 1 { finish_change(); PlanCount++ }
+/^(change|code) / { finish_change() }
+/^change / { begin_change(); next }
+Step != "" { read_detail(); next }
+/^node / { Node = $2 }
+/^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+
+END {
+    finish_change()
+    if (Part == "routine") print_sections("routine note manual")
+    else {
+        print_sections("interruption access irreversible removal warning")
+        print_counts("interruption access irreversible removal")
+    }
+}
+
+function drop_words(line, count) {
+    while (count-- > 0) sub(/^[^ ]* ?/, "", line)
+    return line
+}
+
+# Returns the text for a word of the plan. An unknown word is shown as it is.
+function translate(word,    name) {
+    name = "text_" word
+    gsub(/-/, "_", name)
+    return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+function begin_change() {
+    Step = $2
+    Kind = $3
+    Object = drop_words($0, 3)
+    Title = Marks = Commands = Details = ""
+    IsDeletedFile = 0
+    split("", HasMark)
+    split("", LastSign)
+}
+
+function read_detail(    text) {
+    text = drop_words($0, 1)
+    if ($0 == "after none") IsDeletedFile = 1
+    if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
+    if ($0 ~ /^[-+ ]/) read_diff_line()
+    else if ($1 == "title") Title = text
+    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "run") Commands = Commands "    " text "\n"
+    else if ($1 == "info") Details = Details "      " text "\n"
+    else Details = Details "      " translate($1) " " text "\n"
+}
+
+function read_mark(mark) {
+    # The section says that a change is irreversible.
+    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    HasMark[mark] = 1
+}
+
+function read_diff_line() {
+    # An upgraded package has a line with each sign.
+    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
+    if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
+    Details = Details "      " $0 "\n"
+}
+
+# Returns whether the line is an object'\''s "+KEY=VALUE", and its command has "--KEY VALUE".
+function is_shown_as_option(line,    at, option, value) {
+    if (Kind != "object" || line !~ /^[+][^=]+=/) return 0
+    at = index(line, "=")
+    option = " --" substr(line, 2, at - 2) " "
+    value = substr(line, at + 1)
+    return index(Commands, option value " ") || index(Commands, option value "\n") ||
+        index(Commands, option "\047" value "\047")
+}
+
+function finish_change(    text, at) {
+    if (Step == "") return
+    text = Commands Details
+    # The title of any other change repeats its command.
+    if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
+        gsub(/\n    /, "\n      ", Commands)
+        text = "    " Title "\n" (Commands == "" ? "" : "  " Commands) Details
+    }
+    at = index(text, "\n")
+    add_item(choose_section(), Step, substr(text, 1, at - 1) Marks substr(text, at))
+    Step = ""
+}
+
+function choose_section() {
+    if (is_removal()) return "removal"
+    if ("irreversible" in HasMark) return "irreversible"
+    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
+        return "access"
+    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
+    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
+    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
+}
+
+function is_removal(    name) {
+    if (Kind == "removal" || IsDeletedFile) return 1
+    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
+    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
+    for (name in LastSign) if (LastSign[name] == "-") return 1
+    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+}
+
+# Adds the item, or this node to an equal one of another plan.
+function add_item(section, step, text,    key) {
+    key = section SUBSEP step SUBSEP text
+    key = key SUBSEP (++Repeats[PlanCount, key])
+    if (key in ItemNumber) {
+        Item[ItemNumber[key], "nodes"] = Item[ItemNumber[key], "nodes"] ", " Node
+        return
+    }
+    ItemNumber[key] = ++ItemCount
+    Item[ItemCount, "section"] = section
+    Item[ItemCount, "step"] = step
+    Item[ItemCount, "text"] = text
+    Item[ItemCount, "nodes"] = Node
+    SectionSize[section]++
+    if (step != "") ChangeCount++
+}
+
+function print_sections(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_section(sections[i])
+}
+
+function print_section(section,    i, heading, last_heading) {
+    print "\n" translate(section) ":"
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        if (Item[i, "step"] == "") {
+            print "  " Item[i, "nodes"] ": " Item[i, "text"]
+            continue
+        }
+        heading = "  " Item[i, "nodes"] ": " Item[i, "step"]
+        if (heading != last_heading) print heading
+        last_heading = heading
+        printf "%s", Item[i, "text"]
+    }
+}
+
+function print_counts(names,    sections, count, i, line) {
+    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++)
+        if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
+    print "\n" line
+}
+'
+
+# shellcheck disable=SC2016 # awk text
+awk_console_wrap='
+# --- console/wrap.awk
+# Wraps each line to at most Width bytes, so that one line of output is one row of the terminal. Control characters
+# become "?", because they could overwrite other rows.
+
+{
+    gsub(/\t/, "  ")
+    gsub(/[\001-\037\177]/, "?")
+    wrap_line($0)
+}
+
+# The further rows of an indented line are indented more.
+function wrap_line(text,    margin, at) {
+    if (match(text, /^ +/)) margin = substr(substr(text, 1, RLENGTH) "    ", 1, 10)
+    while (length(text) > Width) {
+        at = find_break(text, length(margin))
+        print substr(text, 1, at)
+        text = substr(text, at + 1)
+        sub(/^ /, "", text)
+        text = margin text
+    }
+    print text
+}
+
+# Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
+function find_break(text, margin_size,    at) {
+    for (at = Width; at > margin_size; at--) if (substr(text, at + 1, 1) == " ") return at
+    for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
+    return at
+}
+'
+
+# has_terminal: returns whether somebody can read a plan and answer a question.
+has_terminal() {
+    [ -t 0 ] && [ -t 1 ] && { true </dev/tty; } 2>/dev/null
+}
+
+# get_screen_size rows|columns: prints that size of the terminal. A serial console reports 0, and counts as 80x24.
+get_screen_size() {
+    stty size 2>/dev/null </dev/tty | awk -v wanted="$1" '
+        BEGIN { size["rows"] = 24; size["columns"] = 80 }
+        $1 >= 5 && $2 >= 20 { size["rows"] = $1; size["columns"] = $2 }
+        END { print size[wanted] }'
+}
+
+# wrap_for_screen <TEXT: prints the text in lines that fit the terminal.
+wrap_for_screen() {
+    awk -v Width="$(($(get_screen_size columns) - 1))" "$awk_console_wrap"
+}
+
+# print_wrapped TEXT...: prints each text as a paragraph that fits the terminal.
+print_wrapped() {
+    printf '%s\n' "$@" | wrap_for_screen
+}
+
+# format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
+format_plans() {
+    formatted_part=$1
+    shift
+    formatted_plans=$(
+        text_routine='Changes' \
+            text_note='Notes' \
+            text_manual='Manual tasks' \
+            text_interruption='Interruptions' \
+            text_access='Access changes' \
+            text_irreversible='Irreversible' \
+            text_removal='Removals' \
+            text_warning='Warnings' \
+            text_total='All changes' \
+            text_nothing='No changes are planned.' \
+            text_conditional='if needed' \
+            text_may_run='if needed': \
+            text_needs_secret='with its secret' \
+            text_stops_guest='stops the guest' \
+            text_grants_access='grants access' \
+            text_grants='grants access': \
+            text_disk='formats' \
+            text_down='also takes down' \
+            text_member='also on' \
+            text_state='afterwards:' \
+            text_with='also removes' \
+            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+    ) || return 1
+    if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
+}
+
+# print_plans PLAN...: prints the plan files without a pause.
+print_plans() {
+    format_plans routine "$@" && format_plans decisions "$@"
+}
+
+# confirm_plans NOTICE PLAN...: pages the plan files and the notice, and returns whether the user approves them.
+confirm_plans() {
+    plan_notice=$1
+    shift
+    routine_rows=$(format_plans routine "$@") || return 1
+    decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
+        return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes 'Apply these changes? Type yes:'
+}
+
+# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
+# starts a new page unless it fits on the present one. Fails if the user cancels.
+page_rows() {
+    page_size=$(($(get_screen_size rows) - 1))
+    required_count=$(printf '%s\n' "$2" | wc -l)
+    unread_rows=$1
+    while [ -n "$unread_rows" ]; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_count=$(printf '%s\n' "$unread_rows" | wc -l)
+        if [ $((unread_count + required_count)) -le "$page_size" ]; then break; fi
+        ask_for_next_page '-- More. Enter: next page, s: skip to the critical changes, q: cancel --' || return 1
+        if [ "$typed_answer" = s ]; then break; fi
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+    done
+    unread_rows=$2
+    while true; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        if [ -z "$unread_rows" ]; then return 0; fi
+        ask_for_next_page '-- More. Enter: next page, q: cancel --' || return 1
+    done
+}
+
+# ask_for_next_page PROMPT: waits for a line, and fails if the user cancels.
+ask_for_next_page() {
+    read_typed_answer "$1" && [ "$typed_answer" != q ]
+}
+
+# read_typed_answer PROMPT: reads a line from the terminal into $typed_answer. Fails at the end of the input.
+read_typed_answer() {
+    printf '%s ' "$(print_wrapped "${1% }")"
+    if read -r typed_answer </dev/tty; then return 0; fi
+    printf '\n'
+    return 1
+}
+
+# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+ask_yes() {
+    while read_typed_answer "$1"; do
+        case $typed_answer in
+            '') ;;
+            [Yy][Ee][Ss]) return 0 ;;
+            *) return 1 ;;
+        esac
+    done
+    return 1
+}
+
+# has_planned_changes PLAN...: returns whether one of the plan files has a change.
+has_planned_changes() {
+    grep -q -e '^change ' "$@" </dev/null
+}
+
+# has_planned_removals PLAN...: returns whether one of the plan files has a removal, which only "apply --plan" makes.
+has_planned_removals() {
+    grep -q -e '^change [^ ]* removal ' "$@" </dev/null
+}
+
+# is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
+# conditional change.
+is_plan_covered() {
+    awk '
+        /^(change|code) / {
+            if (FILENAME == ARGV[1]) approved[change]
+            else if (change ~ /^change / && !(change in approved)) exit 1
+            change = ""
+        }
+        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
 }
 
 # --- The cluster's record of the guests that described objects refer to. A script without such objects only empties it
@@ -13033,6 +13470,16 @@ awk_sections='
 read_sections() {
     [ -r "$1" ] || return 0
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
+# spaces.
+print_section() {
+    [ -f "/etc/pve/$1" ] || return 0
+    awk -v section="$2" '
+        { sub(/#.*/, ""); $1 = $1 }
+        /^\[/ { inside = tolower($0) == tolower(section) }
+        inside && /./' "/etc/pve/$1"
 }
 
 # awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:

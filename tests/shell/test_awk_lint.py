@@ -30,6 +30,8 @@ REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
+    "console-plans": ("console/plans",),
+    "console-wrap": ("console/wrap",),
     "file-lines": ("files/lines", "files/line_matches", "files/line_findings"),
     "grub-entries": ("guard/grub_entries",),
     "running-network": ("shared/words", "shared/addresses", "install/running_network"),

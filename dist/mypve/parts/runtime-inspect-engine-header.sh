@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 55c3e710a7974778d9339ad5c0dbbeb4cf779d436a4ee8c38ce71747b1e990e7
+# RUNTIME 0.10.0 etcnet 46af8a8e9b77802591459707c05b6a1ca7b6d361ff383ed0f9a33c334f9861e6
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

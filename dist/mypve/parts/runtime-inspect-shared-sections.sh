@@ -33,3 +33,13 @@ read_sections() {
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
+# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
+# spaces.
+print_section() {
+    [ -f "/etc/pve/$1" ] || return 0
+    awk -v section="$2" '
+        { sub(/#.*/, ""); $1 = $1 }
+        /^\[/ { inside = tolower($0) == tolower(section) }
+        inside && /./' "/etc/pve/$1"
+}
+

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bedde9b187574605bb406f8962121bec67b090d38fe455daf552963db37d720b'
+digest='898fd467d2e8af7107684d25bf9b9ae6f5b32c20c144b5aca73f850b2437b5f7'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

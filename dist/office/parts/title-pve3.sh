@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='04e0c11a32cd11129acda593df54de67b1b7053b7a67fc7d889c4135199b3348'
+digest='259719a87687ca3d8f3fd2e849a33c712de3c028f49c7e2f708534d2da418416'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,0 +1,333 @@
+# --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+
+# shellcheck disable=SC2016 # awk text
+awk_console_plans='
+# --- console/plans.awk
+# Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
+# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# The environment has the texts, as text_NAME.
+#
+# Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
+
+FNR == 1 { finish_change(); PlanCount++ }
+/^(change|code) / { finish_change() }
+/^change / { begin_change(); next }
+Step != "" { read_detail(); next }
+/^node / { Node = $2 }
+/^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+
+END {
+    finish_change()
+    if (Part == "routine") print_sections("routine note manual")
+    else {
+        print_sections("interruption access irreversible removal warning")
+        print_counts("interruption access irreversible removal")
+    }
+}
+
+function drop_words(line, count) {
+    while (count-- > 0) sub(/^[^ ]* ?/, "", line)
+    return line
+}
+
+# Returns the text for a word of the plan. An unknown word is shown as it is.
+function translate(word,    name) {
+    name = "text_" word
+    gsub(/-/, "_", name)
+    return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+function begin_change() {
+    Step = $2
+    Kind = $3
+    Object = drop_words($0, 3)
+    Title = Marks = Commands = Details = ""
+    IsDeletedFile = 0
+    split("", HasMark)
+    split("", LastSign)
+}
+
+function read_detail(    text) {
+    text = drop_words($0, 1)
+    if ($0 == "after none") IsDeletedFile = 1
+    if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
+    if ($0 ~ /^[-+ ]/) read_diff_line()
+    else if ($1 == "title") Title = text
+    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "run") Commands = Commands "    " text "\n"
+    else if ($1 == "info") Details = Details "      " text "\n"
+    else Details = Details "      " translate($1) " " text "\n"
+}
+
+function read_mark(mark) {
+    # The section says that a change is irreversible.
+    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    HasMark[mark] = 1
+}
+
+function read_diff_line() {
+    # An upgraded package has a line with each sign.
+    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
+    if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
+    Details = Details "      " $0 "\n"
+}
+
+# Returns whether the line is an object'\''s "+KEY=VALUE", and its command has "--KEY VALUE".
+function is_shown_as_option(line,    at, option, value) {
+    if (Kind != "object" || line !~ /^[+][^=]+=/) return 0
+    at = index(line, "=")
+    option = " --" substr(line, 2, at - 2) " "
+    value = substr(line, at + 1)
+    return index(Commands, option value " ") || index(Commands, option value "\n") ||
+        index(Commands, option "\047" value "\047")
+}
+
+function finish_change(    text, at) {
+    if (Step == "") return
+    text = Commands Details
+    # The title of any other change repeats its command.
+    if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
+        gsub(/\n    /, "\n      ", Commands)
+        text = "    " Title "\n" (Commands == "" ? "" : "  " Commands) Details
+    }
+    at = index(text, "\n")
+    add_item(choose_section(), Step, substr(text, 1, at - 1) Marks substr(text, at))
+    Step = ""
+}
+
+function choose_section() {
+    if (is_removal()) return "removal"
+    if ("irreversible" in HasMark) return "irreversible"
+    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
+        return "access"
+    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
+    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
+    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
+}
+
+function is_removal(    name) {
+    if (Kind == "removal" || IsDeletedFile) return 1
+    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
+    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
+    for (name in LastSign) if (LastSign[name] == "-") return 1
+    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+}
+
+# Adds the item, or this node to an equal one of another plan.
+function add_item(section, step, text,    key) {
+    key = section SUBSEP step SUBSEP text
+    key = key SUBSEP (++Repeats[PlanCount, key])
+    if (key in ItemNumber) {
+        Item[ItemNumber[key], "nodes"] = Item[ItemNumber[key], "nodes"] ", " Node
+        return
+    }
+    ItemNumber[key] = ++ItemCount
+    Item[ItemCount, "section"] = section
+    Item[ItemCount, "step"] = step
+    Item[ItemCount, "text"] = text
+    Item[ItemCount, "nodes"] = Node
+    SectionSize[section]++
+    if (step != "") ChangeCount++
+}
+
+function print_sections(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_section(sections[i])
+}
+
+function print_section(section,    i, heading, last_heading) {
+    print "\n" translate(section) ":"
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        if (Item[i, "step"] == "") {
+            print "  " Item[i, "nodes"] ": " Item[i, "text"]
+            continue
+        }
+        heading = "  " Item[i, "nodes"] ": " Item[i, "step"]
+        if (heading != last_heading) print heading
+        last_heading = heading
+        printf "%s", Item[i, "text"]
+    }
+}
+
+function print_counts(names,    sections, count, i, line) {
+    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++)
+        if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
+    print "\n" line
+}
+'
+
+# shellcheck disable=SC2016 # awk text
+awk_console_wrap='
+# --- console/wrap.awk
+# Wraps each line to at most Width bytes, so that one line of output is one row of the terminal. Control characters
+# become "?", because they could overwrite other rows.
+
+{
+    gsub(/\t/, "  ")
+    gsub(/[\001-\037\177]/, "?")
+    wrap_line($0)
+}
+
+# The further rows of an indented line are indented more.
+function wrap_line(text,    margin, at) {
+    if (match(text, /^ +/)) margin = substr(substr(text, 1, RLENGTH) "    ", 1, 10)
+    while (length(text) > Width) {
+        at = find_break(text, length(margin))
+        print substr(text, 1, at)
+        text = substr(text, at + 1)
+        sub(/^ /, "", text)
+        text = margin text
+    }
+    print text
+}
+
+# Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
+function find_break(text, margin_size,    at) {
+    for (at = Width; at > margin_size; at--) if (substr(text, at + 1, 1) == " ") return at
+    for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
+    return at
+}
+'
+
+# has_terminal: returns whether somebody can read a plan and answer a question.
+has_terminal() {
+    [ -t 0 ] && [ -t 1 ] && { true </dev/tty; } 2>/dev/null
+}
+
+# get_screen_size rows|columns: prints that size of the terminal. A serial console reports 0, and counts as 80x24.
+get_screen_size() {
+    stty size 2>/dev/null </dev/tty | awk -v wanted="$1" '
+        BEGIN { size["rows"] = 24; size["columns"] = 80 }
+        $1 >= 5 && $2 >= 20 { size["rows"] = $1; size["columns"] = $2 }
+        END { print size[wanted] }'
+}
+
+# wrap_for_screen <TEXT: prints the text in lines that fit the terminal.
+wrap_for_screen() {
+    awk -v Width="$(($(get_screen_size columns) - 1))" "$awk_console_wrap"
+}
+
+# print_wrapped TEXT...: prints each text as a paragraph that fits the terminal.
+print_wrapped() {
+    printf '%s\n' "$@" | wrap_for_screen
+}
+
+# format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
+format_plans() {
+    formatted_part=$1
+    shift
+    formatted_plans=$(
+        text_routine='Changes' \
+            text_note='Notes' \
+            text_manual='Manual tasks' \
+            text_interruption='Interruptions' \
+            text_access='Access changes' \
+            text_irreversible='Irreversible' \
+            text_removal='Removals' \
+            text_warning='Warnings' \
+            text_total='All changes' \
+            text_nothing='No changes are planned.' \
+            text_conditional='if needed' \
+            text_may_run='if needed': \
+            text_needs_secret='with its secret' \
+            text_stops_guest='stops the guest' \
+            text_grants_access='grants access' \
+            text_grants='grants access': \
+            text_disk='formats' \
+            text_down='also takes down' \
+            text_member='also on' \
+            text_state='afterwards:' \
+            text_with='also removes' \
+            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+    ) || return 1
+    if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
+}
+
+# print_plans PLAN...: prints the plan files without a pause.
+print_plans() {
+    format_plans routine "$@" && format_plans decisions "$@"
+}
+
+# confirm_plans NOTICE PLAN...: pages the plan files and the notice, and returns whether the user approves them.
+confirm_plans() {
+    plan_notice=$1
+    shift
+    routine_rows=$(format_plans routine "$@") || return 1
+    decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
+        return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes 'Apply these changes? Type yes:'
+}
+
+# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
+# starts a new page unless it fits on the present one. Fails if the user cancels.
+page_rows() {
+    page_size=$(($(get_screen_size rows) - 1))
+    required_count=$(printf '%s\n' "$2" | wc -l)
+    unread_rows=$1
+    while [ -n "$unread_rows" ]; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_count=$(printf '%s\n' "$unread_rows" | wc -l)
+        if [ $((unread_count + required_count)) -le "$page_size" ]; then break; fi
+        ask_for_next_page '-- More. Enter: next page, s: skip to the critical changes, q: cancel --' || return 1
+        if [ "$typed_answer" = s ]; then break; fi
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+    done
+    unread_rows=$2
+    while true; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        if [ -z "$unread_rows" ]; then return 0; fi
+        ask_for_next_page '-- More. Enter: next page, q: cancel --' || return 1
+    done
+}
+
+# ask_for_next_page PROMPT: waits for a line, and fails if the user cancels.
+ask_for_next_page() {
+    read_typed_answer "$1" && [ "$typed_answer" != q ]
+}
+
+# read_typed_answer PROMPT: reads a line from the terminal into $typed_answer. Fails at the end of the input.
+read_typed_answer() {
+    printf '%s ' "$(print_wrapped "${1% }")"
+    if read -r typed_answer </dev/tty; then return 0; fi
+    printf '\n'
+    return 1
+}
+
+# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+ask_yes() {
+    while read_typed_answer "$1"; do
+        case $typed_answer in
+            '') ;;
+            [Yy][Ee][Ss]) return 0 ;;
+            *) return 1 ;;
+        esac
+    done
+    return 1
+}
+
+# has_planned_changes PLAN...: returns whether one of the plan files has a change.
+has_planned_changes() {
+    grep -q -e '^change ' "$@" </dev/null
+}
+
+# has_planned_removals PLAN...: returns whether one of the plan files has a removal, which only "apply --plan" makes.
+has_planned_removals() {
+    grep -q -e '^change [^ ]* removal ' "$@" </dev/null
+}
+
+# is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
+# conditional change.
+is_plan_covered() {
+    awk '
+        /^(change|code) / {
+            if (FILENAME == ARGV[1]) approved[change]
+            else if (change ~ /^change / && !(change in approved)) exit 1
+            change = ""
+        }
+        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+}
+

@@ -1,0 +1,154 @@
+# Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
+# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# The environment has the texts, as text_NAME.
+#
+# Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
+
+FNR == 1 { finish_change(); PlanCount++ }
+/^(change|code) / { finish_change() }
+/^change / { begin_change(); next }
+Step != "" { read_detail(); next }
+/^node / { Node = $2 }
+/^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+
+END {
+    finish_change()
+    if (Part == "routine") print_sections("routine note manual")
+    else {
+        print_sections("interruption access irreversible removal warning")
+        print_counts("interruption access irreversible removal")
+    }
+}
+
+function drop_words(line, count) {
+    while (count-- > 0) sub(/^[^ ]* ?/, "", line)
+    return line
+}
+
+# Returns the text for a word of the plan. An unknown word is shown as it is.
+function translate(word,    name) {
+    name = "text_" word
+    gsub(/-/, "_", name)
+    return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+function begin_change() {
+    Step = $2
+    Kind = $3
+    Object = drop_words($0, 3)
+    Title = Marks = Commands = Details = ""
+    IsDeletedFile = 0
+    split("", HasMark)
+    split("", LastSign)
+}
+
+function read_detail(    text) {
+    text = drop_words($0, 1)
+    if ($0 == "after none") IsDeletedFile = 1
+    if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
+    if ($0 ~ /^[-+ ]/) read_diff_line()
+    else if ($1 == "title") Title = text
+    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "run") Commands = Commands "    " text "\n"
+    else if ($1 == "info") Details = Details "      " text "\n"
+    else Details = Details "      " translate($1) " " text "\n"
+}
+
+function read_mark(mark) {
+    # The section says that a change is irreversible.
+    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    HasMark[mark] = 1
+}
+
+function read_diff_line() {
+    # An upgraded package has a line with each sign.
+    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
+    if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
+    Details = Details "      " $0 "\n"
+}
+
+# Returns whether the line is an object's "+KEY=VALUE", and its command has "--KEY VALUE".
+function is_shown_as_option(line,    at, option, value) {
+    if (Kind != "object" || line !~ /^[+][^=]+=/) return 0
+    at = index(line, "=")
+    option = " --" substr(line, 2, at - 2) " "
+    value = substr(line, at + 1)
+    return index(Commands, option value " ") || index(Commands, option value "\n") ||
+        index(Commands, option "\047" value "\047")
+}
+
+function finish_change(    text, at) {
+    if (Step == "") return
+    text = Commands Details
+    # The title of any other change repeats its command.
+    if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
+        gsub(/\n    /, "\n      ", Commands)
+        text = "    " Title "\n" (Commands == "" ? "" : "  " Commands) Details
+    }
+    at = index(text, "\n")
+    add_item(choose_section(), Step, substr(text, 1, at - 1) Marks substr(text, at))
+    Step = ""
+}
+
+function choose_section() {
+    if (is_removal()) return "removal"
+    if ("irreversible" in HasMark) return "irreversible"
+    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
+        return "access"
+    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
+    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
+    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
+}
+
+function is_removal(    name) {
+    if (Kind == "removal" || IsDeletedFile) return 1
+    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
+    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
+    for (name in LastSign) if (LastSign[name] == "-") return 1
+    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+}
+
+# Adds the item, or this node to an equal one of another plan.
+function add_item(section, step, text,    key) {
+    key = section SUBSEP step SUBSEP text
+    key = key SUBSEP (++Repeats[PlanCount, key])
+    if (key in ItemNumber) {
+        Item[ItemNumber[key], "nodes"] = Item[ItemNumber[key], "nodes"] ", " Node
+        return
+    }
+    ItemNumber[key] = ++ItemCount
+    Item[ItemCount, "section"] = section
+    Item[ItemCount, "step"] = step
+    Item[ItemCount, "text"] = text
+    Item[ItemCount, "nodes"] = Node
+    SectionSize[section]++
+    if (step != "") ChangeCount++
+}
+
+function print_sections(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_section(sections[i])
+}
+
+function print_section(section,    i, heading, last_heading) {
+    print "\n" translate(section) ":"
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        if (Item[i, "step"] == "") {
+            print "  " Item[i, "nodes"] ": " Item[i, "text"]
+            continue
+        }
+        heading = "  " Item[i, "nodes"] ": " Item[i, "step"]
+        if (heading != last_heading) print heading
+        last_heading = heading
+        printf "%s", Item[i, "text"]
+    }
+}
+
+function print_counts(names,    sections, count, i, line) {
+    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++)
+        if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
+    print "\n" line
+}

@@ -1,0 +1,146 @@
+# --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+
+# shellcheck disable=SC2016 # awk text
+awk_console_plans={{ awk("console/plans") }}
+
+# shellcheck disable=SC2016 # awk text
+awk_console_wrap={{ awk("console/wrap") }}
+
+# has_terminal: returns whether somebody can read a plan and answer a question.
+has_terminal() {
+    [ -t 0 ] && [ -t 1 ] && { true </dev/tty; } 2>/dev/null
+}
+
+# get_screen_size rows|columns: prints that size of the terminal. A serial console reports 0, and counts as 80x24.
+get_screen_size() {
+    stty size 2>/dev/null </dev/tty | awk -v wanted="$1" '
+        BEGIN { size["rows"] = 24; size["columns"] = 80 }
+        $1 >= 5 && $2 >= 20 { size["rows"] = $1; size["columns"] = $2 }
+        END { print size[wanted] }'
+}
+
+# wrap_for_screen <TEXT: prints the text in lines that fit the terminal.
+wrap_for_screen() {
+    awk -v Width="$(($(get_screen_size columns) - 1))" "$awk_console_wrap"
+}
+
+# print_wrapped TEXT...: prints each text as a paragraph that fits the terminal.
+print_wrapped() {
+    printf '%s\n' "$@" | wrap_for_screen
+}
+
+# format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
+format_plans() {
+    formatted_part=$1
+    shift
+    formatted_plans=$(
+        text_routine={{ m("console.routine") }} \
+            text_note={{ m("console.notes") }} \
+            text_manual={{ m("console.manual") }} \
+            text_interruption={{ m("console.interruptions") }} \
+            text_access={{ m("console.access") }} \
+            text_irreversible={{ m("console.irreversible") }} \
+            text_removal={{ m("console.removals") }} \
+            text_warning={{ m("console.warnings") }} \
+            text_total={{ m("console.total") }} \
+            text_nothing={{ m("console.nothing") }} \
+            text_conditional={{ m("console.conditional") }} \
+            text_may_run={{ m("console.conditional") }}: \
+            text_needs_secret={{ m("console.needs_secret") }} \
+            text_stops_guest={{ m("console.stops_guest") }} \
+            text_grants_access={{ m("console.grants") }} \
+            text_grants={{ m("console.grants") }}: \
+            text_disk={{ m("console.disk") }} \
+            text_down={{ m("console.down") }} \
+            text_member={{ m("console.member") }} \
+            text_state={{ m("console.state") }} \
+            text_with={{ m("console.with") }} \
+            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+    ) || return 1
+    if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
+}
+
+# print_plans PLAN...: prints the plan files without a pause.
+print_plans() {
+    format_plans routine "$@" && format_plans decisions "$@"
+}
+
+# confirm_plans NOTICE PLAN...: pages the plan files and the notice, and returns whether the user approves them.
+confirm_plans() {
+    plan_notice=$1
+    shift
+    routine_rows=$(format_plans routine "$@") || return 1
+    decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
+        return 1
+    page_rows "$routine_rows" "$decision_rows" && ask_yes {{ m("console.question") }}
+}
+
+# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
+# starts a new page unless it fits on the present one. Fails if the user cancels.
+page_rows() {
+    page_size=$(($(get_screen_size rows) - 1))
+    required_count=$(printf '%s\n' "$2" | wc -l)
+    unread_rows=$1
+    while [ -n "$unread_rows" ]; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_count=$(printf '%s\n' "$unread_rows" | wc -l)
+        if [ $((unread_count + required_count)) -le "$page_size" ]; then break; fi
+        ask_for_next_page {{ m("console.more_or_skip") }} || return 1
+        if [ "$typed_answer" = s ]; then break; fi
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+    done
+    unread_rows=$2
+    while true; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        if [ -z "$unread_rows" ]; then return 0; fi
+        ask_for_next_page {{ m("console.more") }} || return 1
+    done
+}
+
+# ask_for_next_page PROMPT: waits for a line, and fails if the user cancels.
+ask_for_next_page() {
+    read_typed_answer "$1" && [ "$typed_answer" != q ]
+}
+
+# read_typed_answer PROMPT: reads a line from the terminal into $typed_answer. Fails at the end of the input.
+read_typed_answer() {
+    printf '%s ' "$(print_wrapped "${1% }")"
+    if read -r typed_answer </dev/tty; then return 0; fi
+    printf '\n'
+    return 1
+}
+
+# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+ask_yes() {
+    while read_typed_answer "$1"; do
+        case $typed_answer in
+            '') ;;
+            [Yy][Ee][Ss]) return 0 ;;
+            *) return 1 ;;
+        esac
+    done
+    return 1
+}
+
+# has_planned_changes PLAN...: returns whether one of the plan files has a change.
+has_planned_changes() {
+    grep -q -e '^change ' "$@" </dev/null
+}
+
+# has_planned_removals PLAN...: returns whether one of the plan files has a removal, which only "apply --plan" makes.
+has_planned_removals() {
+    grep -q -e '^change [^ ]* removal ' "$@" </dev/null
+}
+
+# is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
+# conditional change.
+is_plan_covered() {
+    awk '
+        /^(change|code) / {
+            if (FILENAME == ARGV[1]) approved[change]
+            else if (change ~ /^change / && !(change in approved)) exit 1
+            change = ""
+        }
+        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+}
