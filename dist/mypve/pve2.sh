@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bfafade9089118e5670f0c3afa714bbb096ab12085c7d3db116a020d827edea5'
+digest='a7ec04cc51c0a1d787e48abfa54daca4a021fd3dfeb2dd5de3fdc58ba2b51375'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -50,7 +50,7 @@ case $- in
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
-                /bin/sh "$0" "$@"
+                ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
         ;;
@@ -3558,7 +3558,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 46af8a8e9b77802591459707c05b6a1ca7b6d361ff383ed0f9a33c334f9861e6
+# RUNTIME 0.10.0 etcnet 6b7598fc71629f94b9ef1f24e36f8814aa1eb3aa69268ff859bd478edeea17b2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5308,72 +5308,7 @@ abort_run() {
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 
-# --- The login that started this run
-
-# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
-# parent process still has SSH_CONNECTION.
-print_login_connection() {
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
-        login=$(get_parent_process "$login")
-    done 2>/dev/null
-    return 0
-}
-
-# get_parent_process PID: prints the ID of its parent, without starting a program.
-get_parent_process() {
-    while read -r status_key status_value; do
-        if [ "$status_key" = PPid: ]; then printf '%s\n' "$status_value" && break; fi
-    done <"/proc/$1/status"
-}
-
-# print_login_address: prints the client address of that login.
-print_login_address() {
-    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
-}
-
-# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
-# A detached run has lost its parents, but logind still knows its session.
-list_login_traces() {
-    traced=$$
-    while [ "${traced:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
-        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
-        traced=$(get_parent_process "$traced")
-    done
-    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
-} 2>/dev/null
-
-# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
-# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
-# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
-# tmux and screen, whose environment may be that of an earlier login.
-print_login() {
-    login_traces=$(list_login_traces)
-    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
-        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
-    margin 'account ' "$login_accounts"
-    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
-    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
-    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
-    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
-        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
-            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
-            if ($2 == "publickey" && keys == "") exit
-            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
-            print "account " $4 "\nssh", $4, $2 keys
-            is_found = 1
-            exit
-        }
-        END { exit !is_found }'; then return 0; fi
-    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
-}
-
-# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
-read_sshd_log() {
-    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
-}
+# --- The accounts and keys on which the login of this run depends
 
 # is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
 # so it has nobody to protect.
@@ -5401,6 +5336,90 @@ leave_access() {
 # spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
 spare_login_account() {
     leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
+}
+
+# --- The login that started this run
+#
+# all_nodes.sh reaches other nodes with the cluster's key, which is no administrator's login. It passes its own login in
+# PVEGEN_LOGIN instead: the lines of print_login, and for an SSH login "connection CLIENT PORT SERVER PORT".
+
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
+        return 0
+    fi
+    login=$$
+    while [ "${login:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
+        login=$(get_parent_process "$login")
+    done 2>/dev/null
+    return 0
+}
+
+# get_parent_process PID: prints the ID of its parent, without starting a program.
+get_parent_process() {
+    while read -r status_key status_value; do
+        if [ "$status_key" = PPid: ]; then printf '%s\n' "$status_value" && break; fi
+    done <"/proc/$1/status"
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
+}
+
+# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
+# A detached run has lost its parents, but logind still knows its session.
+list_login_traces() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^account //p' | while read -r traced_account; do
+            get_account_field passwd "$traced_account" 3 | sed 's/^/User=/'
+        done
+        return 0
+    fi
+    traced=$$
+    while [ "${traced:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
+        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
+        traced=$(get_parent_process "$traced")
+    done
+    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
+} 2>/dev/null
+
+# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
+# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
+# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
+# tmux and screen, whose environment may be that of an earlier login.
+print_login() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
+        return 0
+    fi
+    login_traces=$(list_login_traces)
+    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
+        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
+    printf '%s\n' "$login_accounts" | sed 's/^/account /'
+    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
+    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
+    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
+            if ($2 == "publickey" && keys == "") exit
+            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
+            print "account " $4 "\nssh", $4, $2 keys
+            is_found = 1
+            exit
+        }
+        END { exit !is_found }'; then return 0; fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
+read_sshd_log() {
+    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
 }
 
 # --- Entry point and main loop

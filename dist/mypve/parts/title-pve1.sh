@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cf6a0717d1e2f1ec276fbf46f4ce6e31811fd5c2e084ccb61922e51eebcb138f'
+digest='845e3d22998f4cc9bf42f8117d3166c02811800484dfe2e2bf56190971a4b893'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,8 +1,15 @@
 # --- The login that started this run
+#
+# all_nodes.sh reaches other nodes with the cluster's key, which is no administrator's login. It passes its own login in
+# PVEGEN_LOGIN instead: the lines of print_login, and for an SSH login "connection CLIENT PORT SERVER PORT".
 
 # print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
 # parent process still has SSH_CONNECTION.
 print_login_connection() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
+        return 0
+    fi
     login=$$
     while [ "${login:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
@@ -26,6 +33,12 @@ print_login_address() {
 # list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
 # A detached run has lost its parents, but logind still knows its session.
 list_login_traces() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^account //p' | while read -r traced_account; do
+            get_account_field passwd "$traced_account" 3 | sed 's/^/User=/'
+        done
+        return 0
+    fi
     traced=$$
     while [ "${traced:-0}" -gt 1 ]; do
         tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
@@ -40,10 +53,14 @@ list_login_traces() {
 # key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
 # tmux and screen, whose environment may be that of an earlier login.
 print_login() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
+        return 0
+    fi
     login_traces=$(list_login_traces)
     login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
         sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
-    margin 'account ' "$login_accounts"
+    printf '%s\n' "$login_accounts" | sed 's/^/account /'
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
@@ -63,33 +80,5 @@ print_login() {
 # read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
 read_sshd_log() {
     timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
-}
-
-# is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
-# so it has nobody to protect.
-is_login_account() {
-    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
-} 2>/dev/null
-
-# is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
-is_login_key() {
-    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
-        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
-        END { exit !is_used }'
-}
-
-# leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
-# that an undo keeps its record.
-leave_access() {
-    case $call in
-        check | apply) point 'not ok' "$3" "TODO by hand: $4" ;;
-        *) failed "$1" "$2" "$3" help "$4" ;;
-    esac
-    return 1
-}
-
-# spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
-spare_login_account() {
-    leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
 }
 

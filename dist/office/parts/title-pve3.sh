@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='259719a87687ca3d8f3fd2e849a33c712de3c028f49c7e2f708534d2da418416'
+digest='d132404a68247515afc29d8a4b89e4deb4042bbf8711c3293cb1101f7db4ce68'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
