@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a7ec04cc51c0a1d787e48abfa54daca4a021fd3dfeb2dd5de3fdc58ba2b51375'
+digest='9a6909df57a614a1afbd83a5ab8f8f730111d019449c126dc4ac4a2b397a07db'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3558,7 +3558,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 6b7598fc71629f94b9ef1f24e36f8814aa1eb3aa69268ff859bd478edeea17b2
+# RUNTIME 0.10.0 etcnet a9afa15a17ac1b700f5207b9fb17ba6455723601efa13d206dca085c0fb8f3e5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5629,12 +5629,13 @@ list_left_records() {
     ' "$(existing "$state_dir/paths")" is_entry=1 "$(existing "$state_dir/entries")"
 }
 
-# list_left_access: prints the recorded accounts that still exist, or the recorded root keys, as remaining access.
+# list_left_access: prints the recorded accounts that still exist, or the recorded keys, as remaining access.
 list_left_access() {
     list_left_records | while read -r left_name; do
         case $step:$left_name in
             *:/*) ;;
             accounts:*) if getent passwd "$left_name" >/dev/null; then printf 'account/%s\n' "$left_name"; fi ;;
+            bundle:*) printf 'bundle-signer/%s\n' "$left_name" ;;
             root-keys:*) printf 'root-key/%s\n' "$left_name" ;;
         esac
     done
@@ -6750,7 +6751,7 @@ diff_to_input() {
 
 # --- Finding the host steps that have records in the store. An earlier script may have had steps that this one lacks
 
-undo_steps='units sysctl kernel files password-login root-keys accounts node-options install repositories apt-files'
+undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.
@@ -6917,7 +6918,7 @@ note_revocation() {
 report_pending_revocations() {
     if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
     for revoking_step in $step_names; do
-        case $revoking_step in accounts | root-keys | access | exclusive) ;; *) continue ;; esac
+        case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
         set -- --only "$revoking_step" ${take_back:+--take-back}
         planning_node=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
             continue

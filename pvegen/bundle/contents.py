@@ -13,9 +13,11 @@ from pvegen.bundle.start import render_change_start, render_start_here
 from pvegen.output import lock
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
 from pvegen.output.parts import REVIEW_NAMES
+from pvegen.probe.script import build_probe_script
 from pvegen.support import textfile
 
 START = "START-HERE.txt"
+PROBE = "probe.sh"
 
 
 class Bundle(NamedTuple):
@@ -37,6 +39,8 @@ def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bund
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
+    # The script of a node that is named "probe" takes precedence.
+    files.setdefault(PROBE, build_probe_script().encode())
     if runbook:
         files |= read_change_runbook(runbook, manifest)
     files[START] = (render_change_start(manifest) if runbook else render_start_here(manifest)).encode()
@@ -67,7 +71,7 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
     manifest = read_manifest(where, files)
     if manifest.cluster != bundle.cluster:
         raise make_bundle_error("other_cluster", path=where, folder=bundle.cluster, cluster=manifest.cluster)
-    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, *RUNBOOK_FILES, *manifest.digests})
+    _reject_unlisted_files(where, set(files), {MANIFEST, SUMS, START, PROBE, *RUNBOOK_FILES, *manifest.digests})
     rest = {name: content for name, content in files.items() if name != SUMS}
     if START not in rest or files.get(SUMS) != compute_sha256sums(rest):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)

@@ -11,10 +11,10 @@ from types import SimpleNamespace
 from typing import Any
 
 from pvegen.bundle import make_bundle_error
-from pvegen.bundle.archive import LARGEST, MADE
+from pvegen.bundle.archive import LARGEST, MADE, pack_tar, unpack_tar
 from pvegen.bundle.contents import Bundle, read_manifest, sort_bundle_files
 from pvegen.messages.errors import UserError
-from pvegen.output.manifest import SUMS
+from pvegen.output.manifest import SUMS, compute_sha256sums
 
 # The ISO 9660 signature follows 16 empty sectors.
 _MAGIC = slice(0x8001, 0x8006)
@@ -26,12 +26,15 @@ def is_iso_image(data: bytes) -> bool:
     return data[_MAGIC] == b"CD001"
 
 
-def pack_iso(bundle: Bundle) -> bytes:
+def pack_iso(bundle: Bundle, signature: bytes | None = None) -> bytes:
     """Returns a bundle as the bytes of an ISO image. Raises UserError if pycdlib is not installed.
 
     Each file has three names: the full name (Rock Ridge, for Linux), a possibly shortened name (Joliet), and a number
-    (plain ISO 9660). Rock Ridge and Joliet each get a SHA256SUMS with their own names.
+    (plain ISO 9660). Rock Ridge and Joliet each get a SHA256SUMS with their own names. With the `signature` of the
+    bundle's tar archive, the image also has these two files, for `pvegen-bundle`.
     """
+    if signature is not None:
+        bundle = _add_signed_archive(bundle, signature)
     pycdlib = _import_pycdlib()
     image, stream = pycdlib.PyCdlib(), io.BytesIO()
     shown = {name: _shorten_for_joliet(name, number) for number, name in enumerate(bundle.files)}
@@ -53,6 +56,13 @@ def pack_iso(bundle: Bundle) -> bytes:
         image.write_fp(stream)
         image.close()
     return stream.getvalue()
+
+
+def _add_signed_archive(bundle: Bundle, signature: bytes) -> Bundle:
+    files = bundle.files | {f"{bundle.cluster}.tar": pack_tar(bundle), f"{bundle.cluster}.tar.sig": signature}
+    files.pop(SUMS, None)
+    files[SUMS] = compute_sha256sums(files)
+    return Bundle(bundle.cluster, sort_bundle_files(files))
 
 
 def _shorten_for_joliet(name: str, number: int) -> str:
@@ -90,7 +100,10 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
         raise make_bundle_error("no_iso", path=where, why=error) from error
     # Unlike a tar archive, an image has no folder with the cluster's name.
     bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
-    if pack_iso(bundle) != data:
+    signature = files.get(f"{bundle.cluster}.tar.sig")
+    if signature is not None:
+        bundle = unpack_tar(where, files.get(f"{bundle.cluster}.tar", b""))
+    if pack_iso(bundle, signature) != data:
         raise make_bundle_error("not_canonical", path=where)
     return bundle
 

@@ -43,7 +43,27 @@ def render_start_here(manifest: Manifest) -> str:
         lines += [*_wrap_paragraph(_format("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
-    return "\n".join(lines)
+    return "\n".join([*lines, *_format_running_cluster(manifest)])
+
+
+def _format_running_cluster(manifest: Manifest) -> list[str]:
+    """Formats the section that changes all members from one console."""
+    cluster = manifest.cluster
+
+    def format_step(message: str, *commands: str) -> list[str]:
+        lines = [*_wrap_paragraph(_format(message, cluster=cluster), 3), ""]
+        if commands:
+            lines += [*(f"       {command}" for command in commands), ""]
+        return lines
+
+    lines = [_format("running_title"), ""]
+    lines += format_step("running_mount", "mkdir -p /media/usb && mount /dev/sdX1 /media/usb")
+    if "bundle" in (manifest.stated or {}):
+        lines += format_step("running_launcher", f"pvegen-bundle /media/usb/{cluster}.tar")
+        lines += format_step("running_first_bundle")
+    lines += format_step("running_unpack", f"tar -xf {cluster}.tar", f"sh {cluster}/all_nodes.sh apply")
+    lines += format_step("running_report", f"pvegen receipts {cluster}.report")
+    return lines + format_step("running_others")
 
 
 def render_change_start(manifest: Manifest) -> str:

@@ -6,15 +6,25 @@ import hashlib
 import os
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import click
 
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
+from pvegen.bundle.iso import pack_iso
+from pvegen.bundle.signers import sign_bundle
 from pvegen.commands import options
+from pvegen.commands.sign import write_signature
 from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
 from pvegen.output.manifest import MANIFEST
+
+
+class _BundleFile(NamedTuple):
+    bundle: Bundle
+    path: Path
+    data: bytes
+    signature: bytes | None
 
 
 @click.command("bundle")
@@ -28,6 +38,7 @@ from pvegen.output.manifest import MANIFEST
     metavar="DIR|FILE.tar",
     help="The output folder, or the file name of a single bundle. Default: the current folder.",
 )
+@click.option("--key", type=options.FILE_PATH, metavar="KEY", help="Also sign it with this key, like `pvegen sign`.")
 @click.option("--iso", is_flag=True, help="Also write an ISO image, for virtual media.")
 @click.option(
     "--runbook", type=options.FOLDER_PATH, metavar="DIR", help="Include the runbook of `pvegen diff --runbook DIR`."
@@ -42,9 +53,15 @@ def command(**given: Any) -> int:
 
 
 def write_bundles(
-    folders: Sequence[Path], place: str, *, iso: bool, runbook: Path | None = None, old_build: bool = False
+    folders: Sequence[Path],
+    place: str,
+    *,
+    iso: bool,
+    key: Path | None = None,
+    runbook: Path | None = None,
+    old_build: bool = False,
 ) -> int:
-    """Writes a bundle for each built folder. Nothing is written if any folder was modified after the build.
+    """Writes a bundle for each built folder. Nothing is written if one was modified, or if signing fails.
 
     `place` is the output folder, or the name of a single bundle if it ends in .tar or .iso and is not an existing
     folder.
@@ -59,14 +76,17 @@ def write_bundles(
     for folder in folders:
         (warn_of_stale_build if old_build else require_current_build)(folder)
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
-    outputs = [
-        output for one, path in zip(bundles, paths, strict=True) for output in _pack_bundle_files(one, path, iso=iso)
-    ]
-    for path, data, count in outputs:
+    outputs: list[_BundleFile] = []
+    for bundle, path in zip(bundles, paths, strict=True):
+        outputs += _pack_bundle_files(bundle, path, key, iso=iso)
+    for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
-        print(format_bundle_message("made", path=path, count=count, digest=digest))
-    print(format_bundle_message("sign_next", path=" ".join(str(path) for path, _, _ in outputs)))
+        print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
+        if signature:
+            write_signature(bundle, path, data, signature)
+    if not key:
+        print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
     return 0
 
 
@@ -76,15 +96,17 @@ def _is_bundle_filename(place: str) -> bool:
     return path.suffix.lower() in (".tar", ".iso") and not place.endswith(("/", os.sep)) and not path.is_dir()
 
 
-def _pack_bundle_files(bundle: Bundle, path: Path, *, iso: bool) -> list[tuple[Path, bytes, int]]:
-    """Returns (path, content, number of packed files) for a bundle's tar archive and optional ISO image."""
-    tar = path if path.suffix.lower() == ".tar" else path.with_suffix(".tar")
-    outputs = [(tar, archive.pack_tar(bundle), len(bundle.files))]
-    if iso:
-        from pvegen.bundle.iso import pack_iso
+def _pack_bundle_files(bundle: Bundle, path: Path, key: Path | None, *, iso: bool) -> list[_BundleFile]:
+    """Returns a bundle's tar archive and optional ISO image, each signed if there is a key."""
 
-        outputs.append((path.with_suffix(".iso") if path == tar else path, pack_iso(bundle), len(bundle.files)))
-    return outputs
+    def make_file(suffix: str, data: bytes) -> _BundleFile:
+        name = path if path.suffix.lower() == suffix else path.with_suffix(suffix)
+        return _BundleFile(bundle, name, data, sign_bundle(bundle, data, key) if key else None)
+
+    tar = make_file(".tar", archive.pack_tar(bundle))
+    if not iso:
+        return [tar]
+    return [tar, make_file(".iso", pack_iso(bundle, tar.signature))]
 
 
 def find_only_built_folder(dist: Path) -> Path:

@@ -12,7 +12,9 @@ from typing import Any
 import click
 
 from pvegen.bundle import file, format_bundle_message, signature
+from pvegen.bundle.contents import Bundle
 from pvegen.bundle.iso import is_iso_image
+from pvegen.bundle.signers import list_signers, sign_bundle
 from pvegen.commands import options
 
 
@@ -33,16 +35,20 @@ def command(**given: Any) -> int:
 def sign_bundles(files: Sequence[Path], key: Path) -> int:
     """Verifies that each file is an intact bundle, and writes its signature to FILE.sig."""
     contents = {path: file.read_bundle_bytes(path) for path in files}
+    bundles = {path: file.unpack_and_verify(path, data) for path, data in contents.items()}
+    signatures = {path: sign_bundle(bundles[path], data, key) for path, data in contents.items()}
     for path, data in contents.items():
-        file.unpack_and_verify(path, data)
-    for path, data in contents.items():
-        signed = signature.create_signature(data, key)
-        target = path.with_name(f"{path.name}.sig")
-        signer = signature.extract_signer_key(str(target), signed)
-        signature.verify_signature(str(target), data, signed, [signer])
-        file.write_atomically(target, signed)
-        _print_verification_commands(path, data, target, signer)
+        write_signature(bundles[path], path, data, signatures[path])
     return 0
+
+
+def write_signature(bundle: Bundle, path: Path, data: bytes, signed: bytes) -> None:
+    """Writes the signature of the bundle file `path`, whose content is `data`, and prints how to verify it."""
+    target = path.with_name(f"{path.name}.sig")
+    file.write_atomically(target, signed)
+    _print_verification_commands(path, data, target, signature.extract_signer_key(str(target), signed))
+    if list_signers(bundle) and not is_iso_image(data):
+        print(format_bundle_message("with_launcher", name=shlex.quote(path.name)))
 
 
 def _print_verification_commands(path: Path, data: bytes, target: Path, signer: str) -> None:

@@ -16,6 +16,7 @@ from pvegen.tables.entries import list_node_entries
 _UNDO_MESSAGES = {
     "accounts": "undo_account",
     "root-keys": "undo_root_key",
+    "bundle": "undo_bundle_signer",
     "password-login": "undo_password_login",
     "units": "undo_service",
     "sysctl": "undo_sysctl",

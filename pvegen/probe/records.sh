@@ -65,7 +65,7 @@ print_described_objects() {
 # login steps only follow from their entries.
 print_recorded_paths() {
     recorded_paths=$(awk -v steps=' {{ undo_steps }} ' '
-        $1 ~ /^(accounts|root-keys|password-login)$/ { next }
+        $1 ~ /^(accounts|root-keys|password-login|bundle)$/ { next }
         index(steps, " " $1 " ") { print $1, substr($0, index($0, " /") + 1) }
     ' "$1/paths") || return 1
     printf '%s\n' "$recorded_paths" | sort -u | while read -r recorded_step recorded_path; do

@@ -11,7 +11,7 @@ from pvegen.node_output.receipts.parser import Receipt
 _API_LOGINS = ("user/", "token/")
 # A user or token that a script of pvegen 0.5.0 cannot remove has no message ID. A missing password looks similar.
 _RELEASED_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
-_LOGIN_STEPS = {"accounts", "root-keys", "exclusive"}
+_LOGIN_STEPS = {"accounts", "root-keys", "bundle", "exclusive"}
 
 
 def list_nodes_with_access(receipts: Mapping[str, Receipt], nodes: Sequence[str]) -> list[str]:

@@ -10,6 +10,7 @@ from pvegen.tables import (
     access,
     accounts,
     acme,
+    bundle,
     ceph,
     certificate,
     collections,
@@ -43,6 +44,7 @@ class AllTableKeys(
     node_options.Keys,
     # An account may own a file.
     accounts.Keys,
+    bundle.Keys,
     # Files precede the modules and services that read them.
     files.Keys,
     kernel.Keys,

@@ -27,7 +27,7 @@ LATER: dict[tuple[str, str], Any] = {
     ("packages", "form"): "", ("packages", "suite"): "", ("packages", "security"): "", ("packages", "components"): "",
     ("packages", "key"): "", ("packages", "ceph"): [], ("packages", "ceph_by_key"): False,
     ("network", "ifup"): "ifup", ("network", "addons"): "/usr/share/ifupdown2/addons",
-    ("services", "renewal_timer"): "pve-daily-update.timer",
+    ("services", "renewal_timer"): "pve-daily-update.timer", ("ssh", "signatures"): False,
 }  # fmt: skip
 
 _MARK = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")

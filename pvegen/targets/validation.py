@@ -45,7 +45,7 @@ SHAPE: dict[str, dict[str, Any]] = {
         "ceph": WORDS, "ceph_by_key": BOOLEAN,
     },
     "time": {"timezone_file": BOOLEAN, "services": WORDS, "config": SERVICES, "mask": WORDS},
-    "ssh": {"config": TEXT, "unit": TEXT, "environment": BOOLEAN, "root_by_key": TEXT},
+    "ssh": {"config": TEXT, "unit": TEXT, "environment": BOOLEAN, "root_by_key": TEXT, "signatures": BOOLEAN},
     "rrdcached": {"sysconfig": TEXT, "templates": WORDS, "directories": WORDS},
     "corosync": {
         "stub": BOOLEAN, "links": NUMBER, "few_links": NUMBER, "many_links_from": TEXT,

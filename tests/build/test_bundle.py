@@ -65,6 +65,7 @@ def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folde
             "SHA256SUMS",
             "dead_cluster.sh",
             "manifest.toml",
+            "probe.sh",
             "pve1.sh",
             "pve2.sh",
             "pve3.sh",

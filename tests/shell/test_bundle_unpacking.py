@@ -34,4 +34,4 @@ def test_tar_and_sha256sum_unpack_and_verify_a_bundle(tar: bytes, tmp_path: Path
     line = "tar -xf small.tar && cd small && sha256sum -c SHA256SUMS && sh pve1.sh steps"
     done = subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0 and done.stderr == "", done.stderr
-    assert done.stdout.count(": OK") == 9
+    assert done.stdout.count(": OK") == len(archive.unpack_tar("small.tar", tar).files) - 1

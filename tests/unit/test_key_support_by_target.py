@@ -24,6 +24,7 @@ from pvegen.describe.parsing.source_folder import DiskFolder
 from pvegen.pve import acme, disks
 from pvegen.pve.storage import CEPH_MADE_SINCE
 from pvegen.pve.versions import target_lacks_feature
+from pvegen.tables.accounts.model import LOGIN_KEY_EXAMPLE
 from pvegen.tables.acme.model import AcmeDomain, NodeAcme
 from pvegen.tables.ceph.model import Ceph, CephConfig, CephFs, CephPool, ErasureCoding, Osd
 from pvegen.tables.disks.model import Directory, LvmThin, Zfs
@@ -80,6 +81,9 @@ def format_example_table(kind: type[Table]) -> str:
 
 REPOSITORY = '[[packages.repository]]\nname = "vendor"\nurl = "https://packages.example.org/debian"\n'
 TARGET_DEPENDENT = {
+    "bundle.signers": [
+        KeyCase("format = 1", f"[bundle]\nsigners = {LOGIN_KEY_EXAMPLE} {HERE}", "PVE846", lambda one: one.name in ("pve-7", "pve-8", "pve-9", "alt-p11"))
+    ],
     "cluster.token_coefficient": [
         KeyCase("[cluster]", f"token_coefficient = 200 {HERE}", "PVE509", lambda one: bool(one.corosync["token_coefficient_from"]))
     ],

@@ -1,6 +1,6 @@
 # --- Finding the host steps that have records in the store. An earlier script may have had steps that this one lacks
 
-undo_steps='units sysctl kernel files password-login root-keys accounts node-options install repositories apt-files'
+undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
 # find_recorded_steps: sets $recorded_steps to those of $undo_steps that have records in the store. The ones that this
 # script lacks are $absent_steps, and are appended to $step_names.

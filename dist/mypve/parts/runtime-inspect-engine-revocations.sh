@@ -9,7 +9,7 @@ note_revocation() {
 report_pending_revocations() {
     if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
     for revoking_step in $step_names; do
-        case $revoking_step in accounts | root-keys | access | exclusive) ;; *) continue ;; esac
+        case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
         set -- --only "$revoking_step" ${take_back:+--take-back}
         planning_node=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
             continue

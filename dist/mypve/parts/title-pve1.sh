@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='845e3d22998f4cc9bf42f8117d3166c02811800484dfe2e2bf56190971a4b893'
+digest='8f1b55ad994776907ab7f6842e1f49e97d60e95c547d6f505484ea568a597cde'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

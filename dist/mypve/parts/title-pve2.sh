@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a7ec04cc51c0a1d787e48abfa54daca4a021fd3dfeb2dd5de3fdc58ba2b51375'
+digest='9a6909df57a614a1afbd83a5ab8f8f730111d019449c126dc4ac4a2b397a07db'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

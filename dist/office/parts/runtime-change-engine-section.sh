@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 67c60ca446a44380dc55175193e32bf6380a3f5767d4526bdf23bee8bb5a230a
+# HANDS 09e68fcc497952668a9eae6a73bd7f4e2c5eecc80efa1f370195f73a46f3b46b
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

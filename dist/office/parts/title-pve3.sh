@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d132404a68247515afc29d8a4b89e4deb4042bbf8711c3293cb1101f7db4ce68'
+digest='958114856a0806e9f0155cd8a3f452bcf8bd7c68ad4f683fbbb38358cd065f45'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

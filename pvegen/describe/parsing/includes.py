@@ -21,6 +21,7 @@ from pvegen.messages.diagnostic import Diagnostic, LineReference
 
 JOINED_LISTS = frozenset(
     {
+        "bundle.signers",
         "cluster.accepted_warnings",
         "datacenter.registered_tags",
         "datacenter.tag_style_color_map",

@@ -14,12 +14,14 @@ from pvegen.node_output.plans.parser import Change
 
 COMMAND, COMMENT = "$", "#"
 CALLS = (
+    "add_bundle_signer",
     "add_node_to_storage",
     "close_account",
     "edit_kernel_cmdline",
     "remove_empty_directory",
     "remove_pool_record",
     "restore_sysctl",
+    "retire_bundle_signer",
     "set_arc_max",
     "set_directory_attributes",
     "set_sysctl",

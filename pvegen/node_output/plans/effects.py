@@ -40,7 +40,9 @@ def list_effects(change: Change) -> list[Effect]:
 
 def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
     commands = [line.text for line in list_commands(change)]
-    if "grants-access" in change.marks:
+    if change.kind == "command":
+        yield from (("warning", plan_message("detail_grants", text=text)) for text in list_values(change, "grants"))
+    elif "grants-access" in change.marks:
         yield "warning", plan_message("grants_access", name=change.object)
     if "stops-guest" in change.marks:
         yield "interrupts", plan_message("stops_guest", guest=change.object.rpartition("/")[2])
@@ -75,7 +77,7 @@ def _list_removed(change: Change) -> list[str]:
         signs = {line.text.partition(" ")[0]: line.sign for line in diff}
         return [plan_message("package", name=name) for name, sign in signs.items() if sign == "-"]
     is_key_removal = "authorized_keys" in change.object and {line.sign for line in diff} == {"-"}
-    if is_key_removal or (change.kind, change.object) == ("command", "close_account"):
+    if is_key_removal or (change.kind == "command" and change.object in ("close_account", "retire_bundle_signer")):
         return [_add_key_comment(change.title.partition(": ")[0] or change.object, change)]
     return []
 

@@ -15,17 +15,18 @@ from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS, split_key_options
 
 def check_accounts(context: CheckContext) -> None:
     """Check the accounts and keys with which administrators log in."""
-    _check_keys(context, ("ssh", "root_keys"), context.description.ssh.root_keys)
+    check_public_keys(context, ("ssh", "root_keys"), context.description.ssh.root_keys)
     for number, account in enumerate(context.description.account):
         if context.is_valid(("account", number, "name")) and account.name in SYSTEM_ACCOUNTS:
             context.report("account_is_system_account", ("account", number, "name"), value=account.name)
-        _check_keys(context, ("account", number, "keys"), account.keys)
+        check_public_keys(context, ("account", number, "keys"), account.keys)
     _check_uids(context)
     _check_groups(context)
     _check_remaining_logins(context)
 
 
-def _check_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
+def check_public_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
+    """Report invalid options, damaged keys and duplicates in a list of SSH public keys."""
     first: dict[str, Path] = {}
     for number, key in enumerate(keys if context.is_valid(path) else ()):
         options, public_key = split_key_options(key)

@@ -23,13 +23,12 @@ def _find_invalid_key_characters(line: str) -> list[Fault]:
     return find_invalid_characters(re.sub(r"[\"'$`\\]", "_", options) + separator + key)
 
 
-LOGIN_KEY = kinds.make_regex_value_type(
-    "SSH public key",
-    f"(?:{_KEY_OPTIONS} )?"
+PUBLIC_KEY_PATTERN = (
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)"
-    r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?",
-    "invalid_login_key",
-    8000,
+    r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?"
+)
+LOGIN_KEY = kinds.make_regex_value_type(
+    "SSH public key", f"(?:{_KEY_OPTIONS} )?{PUBLIC_KEY_PATTERN}", "invalid_login_key", 8000
 )._replace(faults=_find_invalid_key_characters)
 LOGIN_KEY_EXAMPLE = '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGFubmEtZXhhbXBsZS1rZXktbm90LWEtcmVhbC1vbmUu anna@laptop"]'
 # The names that the shadow tools of both Debian and ALT accept (is_valid_name in chkname.c).

@@ -23,12 +23,13 @@ list_left_records() {
     ' "$(existing "$state_dir/paths")" is_entry=1 "$(existing "$state_dir/entries")"
 }
 
-# list_left_access: prints the recorded accounts that still exist, or the recorded root keys, as remaining access.
+# list_left_access: prints the recorded accounts that still exist, or the recorded keys, as remaining access.
 list_left_access() {
     list_left_records | while read -r left_name; do
         case $step:$left_name in
             *:/*) ;;
             accounts:*) if getent passwd "$left_name" >/dev/null; then printf 'account/%s\n' "$left_name"; fi ;;
+            bundle:*) printf 'bundle-signer/%s\n' "$left_name" ;;
             root-keys:*) printf 'root-key/%s\n' "$left_name" ;;
         esac
     done

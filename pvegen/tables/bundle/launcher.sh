@@ -1,0 +1,42 @@
+#!/bin/sh
+# Installed by pvegen. Verifies a private copy of a bundle, and only then runs its all_nodes.sh.
+set -u
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin
+cluster=@cluster@
+signers=/var/lib/pvegen/$cluster/bundle-signers
+usage='Usage: pvegen-bundle FILE.tar [apply|check|plan|verify|help] [OPTION...]'
+
+refuse() {
+    printf '%s\n' "pvegen-bundle: $1 Nothing was run." | fold -s >&2
+    exit 1
+}
+
+case ${1:--} in
+    help | -h | --help) echo "$usage" && exit 0 ;;
+    -*) echo "$usage" >&2 && exit 2 ;;
+    /*) bundle=$1 ;;
+    *) bundle=$PWD/$1 ;;
+esac
+shift
+case ${1:--} in -*) set -- apply "$@" ;; esac
+[ -r "$signers" ] || refuse "Cannot read $signers. Are you root?"
+[ -f "$bundle" ] || refuse "$bundle is not a file. Is the medium mounted?"
+[ -f "$bundle.sig" ] || refuse "$bundle.sig is missing. Copy the signature with the bundle."
+
+folder=$(mktemp -d /run/pvegen-bundle.XXXXXX) || exit 1
+trap 'rm -rf "$folder"' EXIT
+trap 'exit 130' HUP INT TERM
+head -c 256M "$bundle" >"$folder/.tar" || refuse "Cannot copy $bundle to /run."
+head -c 64K "$bundle.sig" >"$folder/.sig" || refuse "Cannot copy $bundle.sig to /run."
+signer=$(ssh-keygen -Y find-principals -f "$signers" -s "$folder/.sig" 2>/dev/null) ||
+    refuse "The signature is by an unknown or retired key, or is damaged. This node accepts the keys in $signers."
+ssh-keygen -Y verify -f "$signers" -I "$signer" -n pvegen-bundle -s "$folder/.sig" <"$folder/.tar" >/dev/null 2>&1 ||
+    refuse "$bundle does not match its signature. Sign it again, and copy both files."
+tar -tf "$folder/.tar" "$cluster/all_nodes.sh" >/dev/null 2>&1 ||
+    refuse "$bundle is not a bundle of this cluster: it has no $cluster/all_nodes.sh."
+tar -xf "$folder/.tar" -C "$folder" "$cluster" || refuse "Cannot unpack $bundle in /run."
+printf 'Signed by %s\n' "$(grep -F -e "$signer " "$signers" | cut -d ' ' -f 1,4-)"
+
+# all_nodes.sh handles these signals, and needs the folder until it ends.
+trap : HUP INT TERM
+PVEGEN_BUNDLE=$bundle sh "$folder/$cluster/all_nodes.sh" "$@"

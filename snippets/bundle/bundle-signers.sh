@@ -1,0 +1,21 @@
+# ---------------------------------------------------------------------------
+# The keys whose bundles pvegen-bundle runs.
+# CHAPTER bundle-signers {{ digest }}
+
+# want_bundle_signer FINGERPRINT KEY: ensures that pvegen-bundle accepts the key's signatures.
+want_bundle_signer() {
+    if [ "$phase" != want ]; then return 0; fi
+    if [ -n "$(print_bundle_signer "$1")" ]; then
+        want_entry "bundle-signer/$1" "$1"
+    else
+        differs {{ fault("signer.missing", fingerprint=v("$1")) }} "bundle-signer/$1" {{ m("signer.add") }} "+$2" \
+            add_bundle_signer "$1" "$2"
+    fi
+}
+
+# describe_add_bundle_signer FINGERPRINT KEY: describes a new signer as a grant, for a plan.
+describe_add_bundle_signer() {
+    signer_name=$(printf '%s\n' "$1 $2" | cut -d ' ' -f 1,4-)
+    describe_call call add_bundle_signer "$1"
+    printf '%s\n' 'mark grants-access' 'grants '{{ m("signer.grants", name=v("$signer_name")) }}
+}
