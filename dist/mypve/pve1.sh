@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8f1b55ad994776907ab7f6842e1f49e97d60e95c547d6f505484ea568a597cde'
+digest='27e0eac3e84489a57d8914eb500e2f91e5d95d98171620b1320a3527fb577e01'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2483,7 +2483,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health 25a6918b407ae6f88045b34448858791843d969f67640865bd83a7c96c434b24
+# CHAPTER pool-health 71c555bf0816a3d10988906ad279886b3b109684f4bee3fbbecab9b856367f65
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -2595,7 +2595,7 @@ expect_healthy_zfs_pool() {
     actual=$(query_zfs_status faults) zfs_spares=''
     expect_of_pool --fault "disks.healthy|pool=zfs/$1|state=$zfs_health" "zfs/$1 is not healthy: its state is $zfs_health" \
         "zfs/$1 is healthy" \
-        "See: zpool status -v $1. Reconnect the disk (zpool online), or replace it (zpool replace). If the description lists the old disk, put the new one there." test "$zfs_health" = ONLINE
+        "See: zpool status -v $1. Reconnect the disk (zpool online), or replace it (zpool replace). A boot disk needs its boot partition too: follow \"Replace one disk of a ZFS boot mirror\" in the pvegen manual instead. If the description lists the old disk, put the new one there." test "$zfs_health" = ONLINE
     if [ -z "$zfs_status" ]; then return 0; fi
     actual=$(query_zfs_status errors)
     expect_of_pool --fault "disks.zfs_data|pool=zfs/$1" "zfs/$1 has data errors" \
@@ -2603,7 +2603,7 @@ expect_healthy_zfs_pool() {
     actual='' zfs_spares=$(query_zfs_status spares | paste -s -d ' ' -)
     expect_of_pool --fault "disks.zfs_spares|pool=zfs/$1|spares=$zfs_spares" "zfs/$1 has a hot spare in use: $zfs_spares" \
         "zfs/$1 has no hot spare in use" \
-        "A disk has failed. See: zpool status $1. When the resilver has finished, replace that disk (zpool replace), or keep the spare in its place (zpool detach $1 FAILED-DISK). If the description lists the old disk, put the new one there. If the disk is healthy, release the spare: zpool detach $1 SPARE" test -z "$zfs_spares"
+        "A disk has failed. See: zpool status $1. When the resilver has finished, replace that disk (zpool replace), or keep the spare in its place (zpool detach $1 FAILED-DISK). A boot disk needs its boot partition too: follow \"Replace one disk of a ZFS boot mirror\" in the pvegen manual instead. If the description lists the old disk, put the new one there. If the disk is healthy, release the spare: zpool detach $1 SPARE" test -z "$zfs_spares"
 }
 
 # read_thin_pool GROUP/NAME: sets $thin_health, which is empty for a healthy pool, and the percentages $thin_data and

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9a6909df57a614a1afbd83a5ab8f8f730111d019449c126dc4ac4a2b397a07db'
+digest='104cc4954977dd99afafca0d396d5233cba7ca72e90e555525380cb37f74b649'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -2765,7 +2765,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health 25a6918b407ae6f88045b34448858791843d969f67640865bd83a7c96c434b24
+# CHAPTER pool-health 71c555bf0816a3d10988906ad279886b3b109684f4bee3fbbecab9b856367f65
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -2877,7 +2877,7 @@ expect_healthy_zfs_pool() {
     actual=$(query_zfs_status faults) zfs_spares=''
     expect_of_pool --fault "disks.healthy|pool=zfs/$1|state=$zfs_health" "zfs/$1 is not healthy: its state is $zfs_health" \
         "zfs/$1 is healthy" \
-        "See: zpool status -v $1. Reconnect the disk (zpool online), or replace it (zpool replace). If the description lists the old disk, put the new one there." test "$zfs_health" = ONLINE
+        "See: zpool status -v $1. Reconnect the disk (zpool online), or replace it (zpool replace). A boot disk needs its boot partition too: follow \"Replace one disk of a ZFS boot mirror\" in the pvegen manual instead. If the description lists the old disk, put the new one there." test "$zfs_health" = ONLINE
     if [ -z "$zfs_status" ]; then return 0; fi
     actual=$(query_zfs_status errors)
     expect_of_pool --fault "disks.zfs_data|pool=zfs/$1" "zfs/$1 has data errors" \
@@ -2885,7 +2885,7 @@ expect_healthy_zfs_pool() {
     actual='' zfs_spares=$(query_zfs_status spares | paste -s -d ' ' -)
     expect_of_pool --fault "disks.zfs_spares|pool=zfs/$1|spares=$zfs_spares" "zfs/$1 has a hot spare in use: $zfs_spares" \
         "zfs/$1 has no hot spare in use" \
-        "A disk has failed. See: zpool status $1. When the resilver has finished, replace that disk (zpool replace), or keep the spare in its place (zpool detach $1 FAILED-DISK). If the description lists the old disk, put the new one there. If the disk is healthy, release the spare: zpool detach $1 SPARE" test -z "$zfs_spares"
+        "A disk has failed. See: zpool status $1. When the resilver has finished, replace that disk (zpool replace), or keep the spare in its place (zpool detach $1 FAILED-DISK). A boot disk needs its boot partition too: follow \"Replace one disk of a ZFS boot mirror\" in the pvegen manual instead. If the description lists the old disk, put the new one there. If the disk is healthy, release the spare: zpool detach $1 SPARE" test -z "$zfs_spares"
 }
 
 # read_thin_pool GROUP/NAME: sets $thin_health, which is empty for a healthy pool, and the percentages $thin_data and

@@ -23,7 +23,12 @@ MOCKS = {
     "ssh-keyscan": """grep -s "^$3 " $box/keys""",
     "poweroff": """sed -i "/$(cat $box/host)\\"/s/online\\": 1/online\\": 0/" $box/pve/.members""",
     "pvecm": """case "$1 $2" in
-        'expected 1')
+        'status ')
+            expected=$(cat $box/expected 2>/dev/null || grep -c online $box/pve/.members)
+            printf '%s\\n' "Expected votes: $expected" "Total votes: $(grep -c 'online": 1' $box/pve/.members)" \\
+                "Quorum: $((expected / 2 + 1))" '1 1 10.0.0.1 (local)' ;;
+        expected*)
+            echo "$2" >$box/expected
             sed -i 's/"quorate": 0/"quorate": 1/' $box/pve/.members
             mkdir -p $box/pve/local && chmod a-w $box/pve/local ;;
         'qdevice remove') sed -i -e '/device {/d' -e '/host:/d' $box/pve/corosync.conf ;;
@@ -35,8 +40,14 @@ MOCKS = {
             awk -v node="$2" '/^  node {/ { held = "" } { held = held $0 "\\n" }
                 /}/ { if (held !~ "name: " node "\\n") printf "%s", held; held = "" }' $box/pve/corosync.conf >$box/new
             mv $box/new $box/pve/corosync.conf
+            rm -f $box/expected
+            [ $(grep -c 'online": 1' $box/pve/.members) -gt $(grep -c 'online": 0' $box/pve/.members) ] ||
+                sed -i 's/"quorate": 1/"quorate": 0/' $box/pve/.members
             echo 'Could not kill node (error = CS_ERR_NOT_EXIST)'; echo "Killing node 3" ;;
     esac""",
+    "systemctl": """case $1 in is-active) echo active ;; *) echo "$* ${remote:-here}" >>$box/calls ;; esac""",
+    "ssh": """while [ "$1" = -o ]; do shift 2; done; export remote=$1; shift; exec "$@" """,
+    "sync": ":",
     "pvesm": """sed -i "/: $2\\$/d" $box/pve/storage.cfg""",
     "pveum": """sed -i "/:$2:/d" $box/pve/user.cfg""",
     "ha-manager": "echo 'ha-manager crm-command disarm-ha <resource-mode>'",
@@ -74,7 +85,7 @@ class MockCluster:
         (self.pve / ".members").write_text(f'{{\n"nodename": "pve1",\n{cluster},\n"nodelist": {{\n{rows}\n  }}\n}}\n')
         for name, text in MOCKS.items():
             (folder / "bin" / name).write_text(
-                f'#!/bin/sh\nbox={folder}\n[ {name} != pvecm ] || echo "$*" >>$box/calls\n{text}\n'
+                f'#!/bin/sh\nbox={folder}\n[ {name} != pvecm ] || [ $1 = status ] || echo "$*" >>$box/calls\n{text}\n'
             )
             (folder / "bin" / name).chmod(0o755)
         (folder / "answers").write_text("")
@@ -97,7 +108,7 @@ class MockCluster:
 
     @property
     def calls(self) -> list[str]:
-        """Returns the arguments of each pvecm call."""
+        """Returns the arguments of each pvecm and systemctl call that changes something."""
         return (self.folder / "calls").read_text().splitlines()
 
     def edit_members(self, old: str, new: str) -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8f1b55ad994776907ab7f6842e1f49e97d60e95c547d6f505484ea568a597cde'
+digest='27e0eac3e84489a57d8914eb500e2f91e5d95d98171620b1320a3527fb577e01'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

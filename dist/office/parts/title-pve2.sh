@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b474031521437e792687dcee61252a56c5f0643183a291249d8e1c742ebaf818'
+digest='5f4d42cef79a0e602d7fee1c43af5280d25b6403fd10b86cd9852fc3f45ab96f'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='958114856a0806e9f0155cd8a3f452bcf8bd7c68ad4f683fbbb38358cd065f45'
+digest='407b9111d755c0064844428eb27f15efed9b550bdd1c6cd618fa2d1bd5fceaee'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

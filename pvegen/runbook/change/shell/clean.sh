@@ -5,7 +5,9 @@ is_done_clean() {
     [ -n "${2:-}" ] || [ -z "$(list_jobs_to "$1")" ]
 }
 list_blockers_clean() {
-    if [ -n "$(list_guest_configs "$1")" ]; then
+    if ! has_quorum; then
+        explain_missing_quorum "$1"
+    elif [ -n "$(list_guest_configs "$1")" ]; then
         echo "$1 still has guests. Recover them as follows, but only if it is certainly powered off; otherwise two machines write to their disks."
         list_guest_configs "$1" | while read -r file; do print_recovery "$file" "$@"; done
     elif [ -z "${2:-}" ] && [ -n "$(list_jobs_to "$1")" ]; then
@@ -53,7 +55,11 @@ print_replica_alternative() {
 }
 
 do_clean() {
-    ! has_qdevice || remove_qdevice
+    save_node_files "$@"
+    # pvecm can remove it only after the last dead node.
+    if has_qdevice && [ -z "$(list_offline_nodes '')" ]; then
+        remove_qdevice
+    fi
     keys=/etc/pve/priv/authorized_keys
     { grep -v -e " root@$1\$" "$keys" >"$keys.new" && run mv "$keys.new" "$keys"; } || rm -f "$keys.new"
     run rm -r "/etc/pve/nodes/$1"

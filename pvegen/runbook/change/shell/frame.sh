@@ -162,6 +162,13 @@ is_another_machine() {
     [ -n "$known" ] && [ -n "$shown" ] && ! printf '%s\n' "$known" | grep -q -F -e "$shown"
 }
 
+# format_ssh_command NODE ADDRESS
+format_ssh_command() {
+    known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
+    [ -r "$known_hosts" ] || known_hosts=/root/.ssh/known_hosts
+    echo "ssh -o BatchMode=yes -o ConnectTimeout=10 -o HostKeyAlias=$1 -o UserKnownHostsFile=$known_hosts root@$2"
+}
+
 # pick_other_node NODE: prints the name of another online node.
 pick_other_node() {
     for other in $(list_members); do

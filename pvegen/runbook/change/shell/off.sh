@@ -14,8 +14,18 @@ list_blockers_off() {
     elif [ -n "$asked" ] && [ "$host" != "$1" ]; then
         echo "This is $host; step $number must be run on $1."
     else
+        explain_quorum_loss "$1"
         explain_fencing "$1"
     fi
+}
+# explain_quorum_loss NODE: prints what to do first if the cluster needs the node's vote, because others are offline.
+explain_quorum_loss() {
+    others=$(list_offline_nodes "$1")
+    [ -n "$others" ] && has_quorum || return 0
+    remaining_votes=$(($(count_votes total) - $(count_votes own)))
+    [ "$remaining_votes" -ge "$(count_votes quorum)" ] || printf '%s\n' \
+        "Without $1, the cluster would lose quorum, because these nodes are offline: ${others% }" \
+        "Start them first. If they are dead, remove them first, with a description that still has $1."
 }
 # explain_fencing NODE: prints how to suspend HA if the other of two nodes would be fenced when it loses quorum.
 explain_fencing() {

@@ -7,7 +7,7 @@ list_blockers_out() {
     if has_quorum; then
         [ -z "$others" ] || [ -n "$anyway" ] || echo "Also offline: ${others% }. Start them first. If they cannot be started: sh $0 $number anyway"
     elif [ -n "$others" ]; then
-        echo "There is no quorum. Start these nodes: ${others% }"
+        explain_missing_quorum "$1"
     fi
     [ -n "$anyway" ] || [ -z "$(list_guest_configs "$1")" ] || {
         echo "$1 is offline, and still has these guests: $(list_guest_configs "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
@@ -18,12 +18,37 @@ list_blockers_out() {
 do_out() {
     # In a two-node cluster, the remaining node has no quorum.
     has_quorum || { run pvecm expected 1 && wait_for 30 pvecm_sees_quorum; } || return
+    if ! is_conf_unlocked; then
+        echo 'Waiting up to two minutes for the lock on corosync.conf to expire ...'
+        wait_for 150 is_conf_unlocked
+    fi
+    if lacks_other_votes "$1" && lowered_votes=$(find_lowered_votes); then
+        keep_lowered_votes "$lowered_votes" delete_member "$1"
+    else
+        delete_member "$1"
+    fi
+}
+
+# lacks_other_votes NODE: succeeds if votes may still be missing after the node has been removed.
+lacks_other_votes() {
+    [ -n "$(list_offline_nodes "$1")" ] || has_qdevice
+}
+
+# delete_member NODE: returns when corosync has reloaded its configuration.
+delete_member() {
     # "Could not kill node" is expected, because the node is powered off. Only the resulting member list is checked.
     run pvecm delnode "$1"
-    wait_for 10 is_done_out "$1"
+    wait_for 10 is_done_out "$1" && wait_for 30 has_corosync_dropped "$1"
 }
-# pvecm_sees_quorum: tests the mode that check_cfs_quorum in PVE::Cluster tests. The kernel caches it for a second, so
-# it changes later than the result of has_quorum.
-pvecm_sees_quorum() {
-    case $(stat -c %A /etc/pve/local) in ??w*) ;; *) return 1 ;; esac
+
+has_corosync_dropped() {
+    ! list_member_nodes | grep -q -x -F -e "$1"
+}
+
+# is_conf_unlocked: pvecm cannot release its lock if its change has cost the quorum, and its next call waits only ten
+# seconds. The time 0 asks pmxcfs to drop a lock that is two minutes old (cfs_lock in PVE::Cluster).
+is_conf_unlocked() {
+    conf_lock=/etc/pve/priv/lock/file-corosync_conf
+    touch -c -d @0 "$conf_lock" 2>/dev/null
+    [ ! -d "$conf_lock" ]
 }

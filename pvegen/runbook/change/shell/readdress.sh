@@ -86,10 +86,3 @@ is_reached_from() {
     # shellcheck disable=SC2046 # the command is split into words
     $(format_ssh_command "$1" "$(get_member_address "$1")") $(format_ssh_command "$host" "$2") true </dev/null 6<&-
 }
-
-# format_ssh_command NODE ADDRESS
-format_ssh_command() {
-    known_hosts=/etc/pve/nodes/$1/ssh_known_hosts
-    [ -r "$known_hosts" ] || known_hosts=/root/.ssh/known_hosts
-    echo "ssh -o BatchMode=yes -o ConnectTimeout=10 -o HostKeyAlias=$1 -o UserKnownHostsFile=$known_hosts root@$2"
-}
