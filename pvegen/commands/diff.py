@@ -25,6 +25,7 @@ from pvegen.comparison.compare import Comparison, compare_clusters
 from pvegen.comparison.defaults import drop_legacy_defaults
 from pvegen.comparison.deleted_keys import list_deleted_keys
 from pvegen.comparison.leftovers import list_dropped_entries
+from pvegen.comparison.new_cluster import assess_new_cluster
 from pvegen.comparison.reverts import find_reverted_scripts
 from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.compose import plan_node_scripts
@@ -170,10 +171,9 @@ def _write_runbook(
 
 
 def _compare_with_baseline(before: Baseline, now: View, known: Targets, snippets: Path | None) -> Comparison:
-    """Compares the new cluster description with the earlier one. If there is none, all nodes count as added."""
+    """Compares the new cluster description with the earlier one. If there is none, everything counts as added."""
     if before.view is None:
-        nodes = [node.name for node in sort_nodes_in_run_order(now.nodes)]
-        return Comparison([], nodes, nodes, [])
+        return assess_new_cluster(now, known.load(now.description.cluster.target), Renderer(snippets))
     old, new = (known.load(view.description.cluster.target) for view in (before.view, now))
     return compare_clusters(before.view, old, now, new, Renderer(snippets), before.plans)
 

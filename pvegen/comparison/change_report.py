@@ -18,7 +18,7 @@ fate is "gets", "loses" or "keeps". "chapters_added" is the shared code that the
 "excepted", and for the host tables "undone" (by the next apply), "no-host-code", "installed" or "not-undone".
 "reverted" maps a node
 to the commit whose script it gets again. The last four fields are null if there are no built
-scripts to compare. For a new cluster, all nodes are in "added" and "changes" is empty.
+scripts to compare. For a new cluster, all nodes are in "added", and "changes" adds each node and table.
 """
 
 from __future__ import annotations
@@ -210,7 +210,7 @@ def _format_footer(report: DiffReport) -> list[str]:
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
     if report.added_code:
-        lines.append(_format("chapters_added", names=", ".join(report.added_code)))
+        lines.append(_format("chapters_added", count=len(report.added_code)))
     elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
         lines.append(_format("runtime_same"))
     if compared.run:

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
+from pvegen.comparison.bare import omit_tables
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.comparison.key_changes import find_description_changes
 from pvegen.comparison.main_bridge import correct_network_steps
@@ -19,7 +20,7 @@ from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import find_renamed_nodes
 from pvegen.comparison.risks import get_rank, load_risks
 from pvegen.comparison.rules import assess_edit
-from pvegen.comparison.table_rules import list_diff_rules
+from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
 from pvegen.compose import Script, Step, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
@@ -136,6 +137,8 @@ def compare_clusters(
             steps = _find_changed_steps(_plan_scripts_or_fall_back(unmade, new_target, before), after)
         edit = Edit(kind, path, was, now, steps, all_steps, *sides, get_rank)
         steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
+        refined = find_diff_rules(path).refine_risk(edit)
+        steps = [step._replace(risk=refined.get(step.risk, step.risk)) for step in steps]
         explained |= {(step.node, step.step) for step in steps}
         reported = [step for step in steps if step.node not in same or load_risks()[step.risk].is_of_update]
         was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
@@ -151,13 +154,23 @@ def compare_clusters(
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
     fates: dict[str, str] = {one.name: one.fate for one in dropped}
     finders = [rules.find_permission_changes for rules in list_diff_rules() if rules.find_permission_changes]
+    added = [node for node in after if node not in before]
+    if added:
+        changes += _list_tables_of_new_nodes(new, new_target, added, renderer)
     return Comparison(
         changes,
         run,
-        [node for node in after if node not in before],
+        added,
         [node for node in before if node not in after],
         [change for find in finders for change in find(old.description, new.description, fates)],
     )
+
+
+def _list_tables_of_new_nodes(view: View, target: Target, added: list[str], renderer: Renderer) -> list[Change]:
+    """Returns the own tables of added nodes, such as their disks, with the risks of adding them to a member."""
+    nodes = tuple(omit_tables(node, ("node",)) if node.name in added else node for node in view.description.node)
+    bare = derive_cluster_settings(vary.copy_with_value(view.description, ("node",), nodes))
+    return compare_clusters(bare, target, view, target, renderer).changes
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, bool, list[str]]:

@@ -282,3 +282,16 @@ def format_backup_retention(table: Any, target: Any) -> list[str]:
 def list_unstorable_retention(described: Mapping[str, Any], stored: Mapping[str, Any]) -> Sequence[str]:
     """Return the retention keys that are 0 while no retention is stored. By themselves, they would keep all backups."""
     return [] if stored.keys() & KEEP else [name for name in KEEP if described.get(name) == 0]
+
+
+def keeps_fewer_backups(old: object, new: object, key: str) -> bool:
+    """Return whether the change of one retention key of a job or storage may delete existing backups.
+
+    If all counts are 0, all backups are kept. A count that was not described may have been higher.
+    """
+    old_count, new_count = getattr(old, key), getattr(new, key)
+    if new_count is None or not any(getattr(new, name) for name in KEEP):
+        return False
+    if old_count is None or not any(getattr(old, name) for name in KEEP):
+        return True
+    return bool(new_count < old_count)

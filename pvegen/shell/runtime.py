@@ -62,6 +62,9 @@ class Runtime:
         self._summaries: dict[str, str] = built["summaries"]
         self._loader = loader
 
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Runtime) and self.text == other.text
+
     @property
     def chapters(self) -> list[Chapter]:
         """All optional modules. Rendering them is slow, and a build needs only some."""

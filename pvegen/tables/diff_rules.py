@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen.describe.model.declarations import Table
@@ -10,7 +10,7 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 
 if TYPE_CHECKING:  # a build without tables does not load this
-    from pvegen.tables.edit import ChangedStep, Edit
+    from pvegen.tables.edit import Edit
 
 
 class Grant(NamedTuple):
@@ -49,7 +49,7 @@ class DiffRules(NamedTuple):
     - `name_entry`: names an entry that has no identity, by its content. Their order matters, unless they are split.
     - `split_entries`: returns the parts of the old and of the new entries, if an entry may group several objects.
     - `format_lines`: returns the lines to show for an added entry, or for one of its keys, besides any file content.
-    - `assess_new_node`: returns the table's steps that put an added node at risk.
+    - `refine_risk`: maps a step's usual risk to a more specific one, after removals have been assessed.
     - `only_drops`: returns whether an edit that drops objects changes nothing else, or None for the general rule.
     - `find_permission_changes`: takes the old and the new description, and the fate of each dropped object by name.
     - `data_risks`: the risks that affect stored data. A change runbook repeats them.
@@ -58,7 +58,7 @@ class DiffRules(NamedTuple):
     name_entry: Mapping[type[Table], Callable[[Any], str]] = {}
     split_entries: Mapping[type[Table], Callable[[Sequence[Any], Sequence[Any]], tuple[Parts, Parts]]] = {}
     format_lines: Callable[[Path, Any], list[str]] | None = None
-    assess_new_node: Callable[[Edit], Iterable[ChangedStep]] | None = None
+    refine_risk: Callable[[Edit], Mapping[str, str]] = lambda _: {}
     only_drops: Callable[[Edit], bool | None] | None = None
     find_permission_changes: Callable[[Description, Description, dict[str, str]], list[PermissionChange]] | None = None
     data_risks: tuple[str, ...] = ()

@@ -37,6 +37,7 @@ def load_view(tables: str, description_format: int = 3) -> View:
         (JOB, 'days = ["sat"]', 3, "unset", "shared", "job/nightly, days"),
         (JOB, 'days = ["sat"]', 2, "keeps-value", "left", "days: format = 3 would undo it"),
         (JOB, "guests = [100]", 3, "widened", "widens", "removal:\n  job/nightly, guests"),
+        (JOB, 'pool = "web"', 3, "widened", "widens", "removal:\n  job/nightly, pool"),
         (JOB, "guests = [100]", 2, "keeps-value", "left", "guests: format = 3 would undo it"),
         (DATA, 'nodes = ["pve1"]', 3, "keeps-value", "left", "nodes = [] would undo it"),
         (DATA, 'content = ["iso"]', 3, "keeps-value", "left", 'content = ["images", "rootdir"] would undo it'),

@@ -348,7 +348,7 @@ def test_removed_groups_and_acls_are_reported_as_left_unchanged(project: Path) -
     assert flatten_effects(shown).startswith(stays)
     # A role that is removed from a described ACL is revoked.
     edit_description(project, ('"PVEAdmin", ', ""))
-    assert "changed for the whole cluster" in run_diff(project, "--against", "other.toml")
+    assert "who can log in to Proxmox VE" in run_diff(project, "--against", "other.toml")
 
 
 def test_a_removed_key_is_reported_as_left_unchanged(project: Path) -> None:
@@ -550,8 +550,9 @@ def test_since_works_in_a_git_hook(project: Path) -> None:
 def test_a_description_missing_from_the_revision_is_reported_as_new(project: Path) -> None:
     """This is the case in the pull request that adds the description."""
     create_repository(project)
-    assert run_diff(project, "--since", "HEAD", "--exit-code", status=4) == (
-        "cluster.toml is new: there is no HEAD:cluster.toml.\n\n"
+    shown = run_diff(project, "--since", "HEAD", "--exit-code", status=4)
+    assert shown.startswith("cluster.toml is new: there is no HEAD:cluster.toml.\n\nRisk: ")
+    assert shown.endswith(
         "pve1: new node; run its complete script. No script can remove it from the cluster again.\n"
         "pve2: new node; run its complete script. No script can remove it from the cluster again.\n"
         "Scripts to run, in this order: pve1.sh, pve2.sh\n"

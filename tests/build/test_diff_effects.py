@@ -73,7 +73,7 @@ def list_reduced_descriptions(path: Path, chance: random.Random, count: int) -> 
 
 def test_the_keys_of_a_new_firewall_have_its_risk(tmp_path: Path) -> None:
     old, new = load(BASE, tmp_path), load(BASE + FIREWALL, tmp_path)
-    assert [change.risk for change in compare_views(old, new).changes] == ["firewall"] * 4
+    assert [change.risk for change in compare_views(old, new).changes] == ["firewall_on", *["firewall"] * 3]
     assert check_ineffective_keys(new, old) == 0
 
 

@@ -86,7 +86,7 @@ def test_each_risk_is_stated_once_and_the_highest_comes_first() -> None:
     new = load_view(PLAIN + users + '[time]\nservers = ["10.0.0.1"]\n')
     lines = format_comparison(compare_views(old, new), old).splitlines()
     risks = [line.split()[1] for line in lines if line.startswith("Risk: ")]
-    assert risks == ["changed", "a", "harmless"]
+    assert risks == ["changes", "a", "harmless"]
     assert len([line for line in lines if "(users and permissions)" in line]) == 1
 
 
@@ -96,7 +96,7 @@ def test_an_empty_list_is_a_setting_also_in_the_manifest(tmp_path: Path) -> None
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
     (tmp_path / "cluster.toml").write_text(PLAIN + ADMINS + ANNA + "groups = []\n", "utf-8")
     [change] = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["changes"]
-    assert (change["new"], change["risk"]) == ([], "shared")
+    assert (change["new"], change["risk"]) == ([], "access")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
     assert workstation.run_pvegen("diff", "--exit-code", cwd=tmp_path).returncode == 0
 
@@ -113,11 +113,12 @@ def test_the_order_of_lines_is_a_setting_also_in_the_manifest(tmp_path: Path) ->
 
 
 @pytest.mark.not_quick
-def test_shared_code_that_enters_the_scripts_is_named(tmp_path: Path) -> None:
+def test_shared_code_that_enters_the_scripts_is_counted(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(PLAIN, "utf-8")
     workstation.run_pvegen("build", "--no-lint", cwd=tmp_path)
     (tmp_path / "cluster.toml").write_text(PLAIN + 'nic = "eth0"\ngateway = "10.0.0.1"\n' + ADMINS, "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
-    assert "runtime-ifupdown2" in shown
-    assert "permissions" in shown.partition("enters the scripts: ")[2]
+    added = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["chapters_added"]
+    assert {"runtime-ifupdown2", "permissions"} <= set(added)
+    assert f"in the scripts: {len(added)}\n" in shown
     assert "is unchanged" not in shown

@@ -182,7 +182,7 @@ RULE = '[[firewall.rule]]\ntype = "in"\naction = "DROP"\nproto = "tcp"\ndport = 
         (RULE.format(23) + RULE.format(25), RULE.format(25), {"left"}),
         (RULE.format(23) + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
         (ALLOW, "", {"left"}),
-        ("enable = false\n", "", {"firewall"}),
+        ("enable = false\n", "", {"firewall_on"}),
         ("enable = true\n", "", {"left"}),
         (ALLOW + declare_exclusive("firewall"), declare_exclusive("firewall"), {"removes"}),
     ],

@@ -178,7 +178,7 @@ def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, ris
 def test_diff_says_that_the_disks_of_a_new_node_are_formatted(tmp_path: Path) -> None:
     node = '[[node]]\nname = "pve3"\naddress = "10.0.0.3/24"\n'
     views = (workstation.load_view_from_text(describe(more=more), tmp_path) for more in ("", node + TANK))
-    (change,) = compare_views(*views).changes
+    _, change = compare_views(*views).changes
     assert ("formats", ["pve3"]) in [(effect.risk, effect.nodes) for effect in change.effects]
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pvegen.comparison.table_rules import list_diff_rules
 from pvegen.tables.edit import ChangedStep, Edit, Side
 
 _MEMBERSHIP_STEPS = ("create", "join")
@@ -11,8 +10,7 @@ _MEMBERSHIP_STEPS = ("create", "join")
 def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for an edit of [[node]]."""
     if edit.kind == "added" and len(edit.path) == 2:
-        rules = [one.assess_new_node for one in list_diff_rules() if one.assess_new_node]
-        return _assess_new_members(edit) + [step for rule in rules for step in rule(edit)]
+        return _assess_new_members(edit)
     if edit.kind == "removed" and len(edit.path) == 2:
         return edit.steps + _list_membership_steps(edit.old, edit.was, "leaves")
     if edit.path[2:] in (("address",), ("hosts_address",)):

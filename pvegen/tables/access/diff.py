@@ -74,9 +74,20 @@ def _only_drops(edit: Edit) -> bool | None:
     return False if edit.path[0] == "acl" else None
 
 
+def _refine_risk(edit: Edit) -> dict[str, str]:
+    """Every key changes access, unless it is known not to."""
+    key = edit.path[-1]
+    if key in ("comment", "firstname", "lastname", "email", "default", "sync_time", "needs_password"):
+        return {}
+    if key in ("sync_removes", "sync_defaults_remove_vanished") and set(edit.now or ()) - set(edit.was or ()):
+        return {"shared": "sync_removes"}
+    return {"shared": "access"}
+
+
 RULES = DiffRules(
     name_entry={Acl: _name_entry},
     split_entries={Acl: _split_entries},
+    refine_risk=_refine_risk,
     only_drops=_only_drops,
     find_permission_changes=find_permission_changes,
 )

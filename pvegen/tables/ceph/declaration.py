@@ -14,6 +14,6 @@ DECLARATION = Declaration(
     planners=(Planner("cluster", plan.plan_ceph_steps),),
     assess_risk=risks.assess,
     probes=(Probe("ceph", probe.import_table),),
-    diff=DiffRules(assess_new_node=risks.assess_new_node, data_risks=risks.DATA_RISKS),
+    diff=DiffRules(data_risks=risks.DATA_RISKS),
     runbook=runbook.PARTS,
 )

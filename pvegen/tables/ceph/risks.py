@@ -30,11 +30,6 @@ def assess(edit: Edit) -> list[ChangedStep]:
     return [step for step in edit.steps if step.step != STEP] + _list_ceph_steps(edit, edit.path, name, nodes)
 
 
-def assess_new_node(edit: Edit) -> list[ChangedStep]:
-    """Returns the steps for the Ceph disks of an added node."""
-    return _list_ceph_steps(edit, ("osd",), "", [edit.now])
-
-
 def _list_ceph_steps(edit: Edit, path: Path, name: str, nodes: list[str]) -> list[ChangedStep]:
     """Returns the script steps that the Ceph setting at `path` affects on these nodes.
 

@@ -9,3 +9,8 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for a deleted dataset or property, which stays on the node."""
     is_deleted = edit.now is None and edit.path[-1] != "nodes"
     return edit.set_risk("left") if is_deleted else None
+
+
+def refine_risk(edit: Edit) -> dict[str, str]:
+    """Returns the risk of `sync = "disabled"`."""
+    return {"dataset": "unsynced_writes"} if (edit.path[-1], edit.now) == ("sync", "disabled") else {}

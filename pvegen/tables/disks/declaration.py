@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe
-from pvegen.tables.diff_rules import DiffRules
 from pvegen.tables.disks import checks, plan, probe, risks, runbook
 
 DECLARATION = Declaration(
@@ -11,6 +10,5 @@ DECLARATION = Declaration(
     planners=(Planner("host", plan.plan_disks_step),),
     assess_risk=risks.assess,
     probes=(Probe("disks", probe.import_table),),
-    diff=DiffRules(assess_new_node=risks.assess_new_node),
     runbook=runbook.PARTS,
 )

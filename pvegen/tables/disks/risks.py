@@ -19,9 +19,3 @@ def assess(edit: Edit) -> list[ChangedStep]:
     else:
         risk = edit.list_keys()[0].risk or "pool_differs"
     return edit.set_risk(risk, lambda step: step.step == STEP)
-
-
-def assess_new_node(edit: Edit) -> list[ChangedStep]:
-    """Returns the step of an added node, if it creates pools on the node's own disks."""
-    has_pools = any(step.name == STEP and step.values["pools"] for step in edit.new.scripts[edit.now].steps)
-    return [ChangedStep(edit.now, STEP, "formats")] if has_pools else []

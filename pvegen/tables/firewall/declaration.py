@@ -15,5 +15,7 @@ DECLARATION = Declaration(
     # The rules for the cluster's own traffic depend on most other tables.
     probes=(Probe("firewall", probe.import_table, shell_file=None, stage="validated"),),
     pull_rules=pull.FirewallRules(),
-    diff=DiffRules(name_entry={model.FirewallRule: lines.format_rule}, only_drops=risks.only_drops),
+    diff=DiffRules(
+        name_entry={model.FirewallRule: lines.format_rule}, only_drops=risks.only_drops, refine_risk=risks.refine_risk
+    ),
 )

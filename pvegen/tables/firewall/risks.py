@@ -21,3 +21,14 @@ def only_drops(edit: Edit) -> bool | None:
         return None
     old, new = (list_management_networks(derive_cluster_settings(side.description)) for side in (edit.old, edit.new))
     return set(new) <= set(old)
+
+
+def refine_risk(edit: Edit) -> dict[str, str]:
+    """Returns the risk of an edit that turns the firewall of the cluster or of a node on or off."""
+    if edit.path[-2:] == ("firewall", "enable") and edit.now is False:
+        return {"firewall": "firewall_off"}
+    if edit.new.description.firewall.enable is False:
+        return {}
+    is_enabled = edit.path[-2:] == ("firewall", "enable") and (edit.now or edit.was is False)
+    is_first_use = edit.path == ("firewall", "management") and not edit.was
+    return {"firewall": "firewall_on"} if is_enabled or is_first_use else {}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pvegen.tables.declaration import Declaration, Planner, Probe, Secrets
+from pvegen.tables.diff_rules import DiffRules
 from pvegen.tables.storage import checks, downloads, plan, probe, pull, risks, runbook
 
 DECLARATION = Declaration(
@@ -14,4 +15,5 @@ DECLARATION = Declaration(
     probes=(Probe("storage", probe.import_table, shell_file=None, stage="objects"),),
     pull_rules=pull.StorageRules(),
     runbook=runbook.PARTS,
+    diff=DiffRules(refine_risk=risks.refine_risk),
 )

@@ -1,4 +1,4 @@
-"""The risk that a change to a storage makes the volumes of guests unreachable."""
+"""The risk that a change to a storage makes the volumes of guests unreachable, or deletes backups."""
 
 from __future__ import annotations
 
@@ -29,6 +29,15 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     if not _may_cut_off_volumes(edit.old.description, edit.path, edit.was, edit.now):
         return None
     return edit.set_risk("volumes", lambda step: step.risk == "shared")
+
+
+def refine_risk(edit: Edit) -> dict[str, str]:
+    """Returns the risk of a shorter retention."""
+    if edit.path[-1] not in known.KEEP:
+        return {}
+    old = edit.old.description.storage[int(edit.path[1])]
+    new = next(storage for storage in edit.new.description.storage if storage.id == old.id)
+    return {"shared": "prunes_backups"} if known.keeps_fewer_backups(old, new, str(edit.path[-1])) else {}
 
 
 def _may_cut_off_volumes(description: Description, path: Path, old: Any, new: Any) -> bool:

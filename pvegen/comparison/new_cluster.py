@@ -1,0 +1,35 @@
+"""Finds the effects of a description that has no earlier version, by comparing it with its bare nodes."""
+
+from __future__ import annotations
+
+from pvegen.comparison.bare import omit_tables
+from pvegen.comparison.compare import Change, Comparison, Effect, compare_clusters
+from pvegen.comparison.risks import get_rank
+from pvegen.compose import Script, plan_node_scripts
+from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
+from pvegen.shell.render import Renderer
+from pvegen.shell.steps import get_step_metadata
+from pvegen.targets import Target
+
+# Maps the usual risks of a bare node's steps to those of their first run. The others only concern services.
+_FIRST_RUN_RISKS = {"joining": "joins", "link": "link", "login": "login", "name_lookups": "name_lookups"}
+
+
+def assess_new_cluster(view: View, target: Target, renderer: Renderer) -> Comparison:
+    """Returns each node and each table as an addition, with the risks that it would have in a later change."""
+    bare = derive_cluster_settings(omit_tables(view.description))
+    scripts = plan_node_scripts(bare, target)
+    tables = compare_clusters(bare, target, view, target, renderer, scripts)
+    nodes = [node.name for node in sort_nodes_in_run_order(view.nodes)]
+    changes = [*map(_assess_bare_node, scripts), *tables.changes]
+    return Comparison(changes, nodes, nodes, [], tables.permissions)
+
+
+def _assess_bare_node(script: Script) -> Change:
+    effects = [Effect("host", "harmless", [script.node])]
+    for step in script.steps:
+        risk = _FIRST_RUN_RISKS.get(get_step_metadata(step.name).risk)
+        if risk:
+            effects.append(Effect(step.name, risk, [script.node]))
+    effects.sort(key=lambda effect: -get_rank(effect.risk))
+    return Change("added", f"node[{script.node}]", None, script.node, effects)

@@ -1,0 +1,67 @@
+"""`pvegen diff` names each change that deletes data or changes access, also in the first review."""
+
+import pytest
+from helpers import workstation
+from helpers.diff_support import compare_views
+from helpers.removal_descriptions import ACL, BEN, FIREWALL, SYNCED, load_view
+
+from pvegen.comparison.compare import Comparison
+from pvegen.comparison.new_cluster import assess_new_cluster
+from pvegen.targets import load_builtin_target
+
+pytestmark = pytest.mark.not_quick
+
+JOB = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\n'
+STORAGE = '[[storage]]\nid = "data"\ntype = "dir"\npath = "/srv/data"\ncontent = ["backup"]\n'
+POOL = '[[node.zfs]]\nname = "tank"\nraidlevel = "single"\ndevices = ["/dev/disk/by-id/ata-A1"]\n'
+THIRD_NODE = '[[node]]\nname = "pve3"\naddress = "10.0.0.77/24"\n'
+
+
+def map_risks(comparison: Comparison) -> dict[str, str]:
+    return {change.key: change.risk for change in comparison.changes}
+
+
+@pytest.mark.parametrize(
+    ("table", "old", "new", "risk"),
+    [
+        (JOB, "keep_last = 7", "keep_last = 1", "prunes_backups"),
+        (JOB, "keep_last = 1", "keep_last = 7", "shared"),
+        (JOB, "keep_last = 0", "keep_last = 7", "prunes_backups"),
+        (JOB, "keep_last = 7", "keep_last = 0", "shared"),
+        (JOB + "keep_daily = 1\n", "keep_last = 7", "keep_last = 0", "prunes_backups"),
+        (JOB + "keep_last = 1\n", "guests = [100]", "guests = [100, 101]", "prunes_backups"),
+        (JOB + "keep_last = 1\n", "guests = [100, 101]", "guests = [100]", "shared"),
+        (JOB, "remove = false", "remove = true", "prunes_backups"),
+        (JOB, "", 'script = "/usr/local/bin/hook"', "backup_hook"),
+        (STORAGE, "", "keep_weekly = 4", "prunes_backups"),
+        (STORAGE, "keep_weekly = 4", "keep_weekly = 5", "shared"),
+        (BEN, "enable = false", "enable = true", "access"),
+        (BEN, "", 'comment = "Ben"', "shared"),
+        (SYNCED, "", 'sync_removes = ["entry"]', "sync_removes"),
+        ("[datacenter]\n", "", 'migration_type = "insecure"', "unencrypted"),
+        ("[datacenter]\n", "", 'webauthn_id = "example.org"', "access"),
+        ('[[dataset]]\nname = "tank/a"\n', "", 'sync = "disabled"', "unsynced_writes"),
+        ("", "", FIREWALL, "firewall_on"),
+        (FIREWALL, "enable = false", "enable = true", "firewall_on"),
+        (FIREWALL, "", "enable = false", "firewall_off"),
+    ],
+)
+def test_the_risk_of_a_key_depends_on_its_values(table: str, old: str, new: str, risk: str) -> None:
+    comparison = compare_views(load_view(table + old, 3), load_view(table + new, 3))
+    assert list(map_risks(comparison).values()) == [risk]
+
+
+def test_the_first_review_names_joins_disks_and_permissions() -> None:
+    view = load_view(POOL + BEN + ACL, 3)
+    comparison = assess_new_cluster(view, load_builtin_target("pve-9"), workstation.get_renderer())
+    risks = map_risks(comparison)
+    assert risks["node[pve2].zfs[tank]"] == "formats"
+    assert risks["user[ben@pve]"] == "access"
+    assert "joins" in {effect.risk for effect in comparison.changes[1].effects}
+    assert {one.grant.role for one in comparison.permissions} == {"PVEAdmin", "PVEAuditor"}
+
+
+@pytest.mark.parametrize("description_format", [1, 3])
+def test_the_disks_of_a_new_node_are_named(description_format: int) -> None:
+    comparison = compare_views(load_view("", description_format), load_view(THIRD_NODE + POOL, description_format))
+    assert map_risks(comparison)["node[pve3].zfs[tank]"] == "formats"
