@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='27e0eac3e84489a57d8914eb500e2f91e5d95d98171620b1320a3527fb577e01'
+digest='dcf152f4db02c87462813c90801ac20bf8aa6864dfe9c59678c8548fbe9772b7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -16,6 +16,7 @@ digest='27e0eac3e84489a57d8914eb500e2f91e5d95d98171620b1320a3527fb577e01'
 #   close        end the root password login that "admit" allowed
 #   steps        list the steps
 #   help         show this help
+#   --ask                     with apply: plan, ask, set secrets and verify
 #   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures
@@ -354,12 +355,44 @@ step_health() {
 
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 25b9f730bb735f44995d6db82bb75db1642939d648572a01b74b35935930898f
+# CHAPTER admission 7fe153b79f2b12f2a3ed88db72c0499fe8e5eacc90c6dd6d4c539137d2fa1e88
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
+
+# is_join_pending: returns whether a described node is not a member yet.
+is_join_pending() {
+    look_member
+    for other in $other_nodes; do
+        is_word "${other%%=*}" "$member_nodes" || return 0
+    done
+    return 1
+}
+
+# prepare_for_joins: for "apply --ask", offers "admit" if a join needs it, and prints what the joining nodes must
+# confirm. The type of key that their ssh chooses depends on its version.
+prepare_for_joins() {
+    if ! is_join_pending; then return 0; fi
+    if [ -n "$(list_root_login_blockers password)" ]; then
+        print_wrapped '' 'The nodes that join through this one log in with root'\''s password, which sshd rejects.'
+        if ask_yes "Allow that login for $open_minutes minutes? Type yes:"; then
+            run_own_command admit || return 1
+        else
+            say "Before a node joins, run here: sh $again admit"
+        fi
+    fi
+    print_wrapped '' "A joining node shows one of these fingerprints of $node. Note them:"
+    for host_key_file in "$ssh_dir"/ssh_host_*_key.pub; do
+        ssh-keygen -l -f "$host_key_file" | awk '{ print "  " $2, $NF }'
+    done
+}
+
+# close_after_last_join: for "apply --ask", ends "admit" once all nodes have joined.
+close_after_last_join() {
+    if [ -e "$admission_ends" ] && ! is_join_pending; then run_own_command close || end_ask_early 1; fi
+}
 
 # call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
@@ -398,7 +431,7 @@ END
         cannot_write "$admission_unit"
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
-    say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
+    say "Root may log in by password for $open_minutes minutes: now set up the joining nodes. To end this earlier: sh $again close"
     if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
 }
 
@@ -3246,7 +3279,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet a9afa15a17ac1b700f5207b9fb17ba6455723601efa13d206dca085c0fb8f3e5
+# RUNTIME 0.10.0 etcnet 41ec8c99ebb4d91e5f0754a42358b2a2ff96b74a2c81d261b0927d48ab32e97e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3254,7 +3287,7 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ccf3f75e9251a606bcba7f1f75e28316d949585a33bf1d53c5e6ecf27990633a
+# HANDS 2526ac67fb3f917de2b9167a899be32f601ae37d258a0f89e5fe8c677bcff2f2
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -3794,6 +3827,20 @@ prune_realm_user_record() {
         $0 == "record" { is_record = 1 }
         !is_record { is_described[$0] }
         is_record && ($1 "/" $2) in is_described') && write_cluster_record "$realm_user_record" "$recorded_users"
+}
+
+# --- State-changing functions of "apply --ask"
+
+# run_own_command WORD...: runs another command of this script, whose advice then names "apply --ask".
+run_own_command() {
+    is_part_of_ask=yes /bin/sh "$script_file" "$@"
+}
+
+# make_ask_folder: sets $ask_folder to a private directory for the plans, which is removed when the script exits.
+make_ask_folder() {
+    private_directories /run/pvegen
+    ask_folder=$(mktemp -d /run/pvegen/ask.XXXXXX) || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
+    trap 'rm -rf "$ask_folder"' EXIT
 }
 
 # --- Asking a program about its configuration. Only the host code makes previews
@@ -4361,13 +4408,14 @@ forget_answers() {
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' job_warnings='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
         if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
         case $1 in
             -h | --help) call=help && return 0 ;;
+            --ask) asks=yes ;;
             --quiet) quiet=yes ;;
             --text) text=all ;;
             --tap) text='' ;;
@@ -4411,7 +4459,12 @@ read_call() {
     # The options that a suggested follow-up command must repeat.
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
-    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
+    if [ -n "${is_part_of_ask:-}" ]; then
+        repeated_options=" --ask$repeated_options"
+    elif [ -n "$plan_from" ]; then
+        repeated_options="$repeated_options --plan $(as_typed "$plan_from")"
+    fi
+    if [ -n "$asks" ] && ! fits_ask; then wrong_call '--ask is only for apply, without --plan, --tap and --password-fd.'; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
@@ -4422,6 +4475,13 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call "the command $call does not accept one of the given options"
+}
+
+# fits_ask: returns whether --ask can be combined with the rest of the command line. On a terminal, only --tap clears
+# $text.
+fits_ask() {
+    if [ -t 1 ] && [ -z "$text" ]; then return 1; fi
+    [ "$call" = apply ] && [ -z "$plan_from$password_fd" ]
 }
 
 # accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.
@@ -4622,6 +4682,18 @@ may_revert_other_steps() {
 # is_superseded: returns whether the node has applied this script, and another one since.
 is_superseded() {
     grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+}
+
+# is_superseded_verify: returns whether an older script verifies. The objects that it lacks may be those of the newer
+# one, so it advises no removal. Its age alone is no failure: after "git revert" it is the right script.
+is_superseded_verify() {
+    [ "$call" = verify ] && is_superseded
+}
+
+# name_access_of_newer_script: names the objects that give access, and that this older script does not describe.
+name_access_of_newer_script() {
+    newer_access=$(list_deleted_access | join_access_names)
+    if [ -n "$newer_access" ] && [ -z "$quiet" ]; then remark "Not described in this older script, but giving access: $newer_access."; fi
 }
 
 # is_last_applied: returns whether this script is the last one in the node's history.
@@ -4892,25 +4964,40 @@ finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
     if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
-        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+        conclude 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
     fi
+    if [ "$call" = apply ] && [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
+    advised_options=$repeated_options
+    if [ -z "$plan_to$plan_from" ]; then advised_options=" --ask$advised_options"; fi
     case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
-        check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
-        apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
-        verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
+        check-0-0-0) conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.' ;;
+        check-0-0-*) conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
+        check-0-*) conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
+        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options" ;;
+        apply-*-0-*) conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
+        apply-*) conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        verify-*-[!0]*-*) conclude 0 "No check has failed, but manual tasks are left: $changes_left." ;;
     esac
-    if is_word health "${warned_kinds:-}"; then end 0 'The node is as described, but has faults that need repair; see the warnings above.'; fi
-    if is_word jobs "${warned_kinds:-}"; then end 0 'The node is as described, but backup or replication jobs have failed.'; fi
-    end 0 'The node is as described and healthy.'
+    if is_word health "${warned_kinds:-}"; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
+    if is_word jobs "${warned_kinds:-}"; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
+    conclude 0 'The node is as described and healthy.' 'No check has failed there.'
+}
+
+# conclude STATUS TEXT [PART-TEXT]: ends a run without failures, and says what its result does not cover. After --only
+# or --from, PART-TEXT replaces a TEXT about the whole node.
+conclude() {
+    conclusion=$2
+    if [ -n "$only" ] && [ -z "${secret:-}" ]; then conclusion="Only the step $only has run."" ${3:-$2}"; fi
+    if [ -n "$from" ]; then conclusion="Only the steps from $from on have run."" ${3:-$2}"; fi
+    if is_superseded_verify; then conclusion="$conclusion ""This script is older than the last one applied. To verify with that one: sh $state_dir/newest.sh verify"; fi
+    end "$1" "$conclusion"
 }
 
 # end_with_failures START: ends a run in which checks have failed. Its last line begins with START.
 end_with_failures() {
-    if [ "$changes_left" -gt 0 ]; then
+    if is_superseded_verify; then
+        end 1 "$1""Failed checks: $bad."' '"This script is older than the last one applied. To verify with that one: sh $state_dir/newest.sh verify"
+    elif [ "$changes_left" -gt 0 ]; then
         end 1 "$1""Failed checks: $bad. Manual tasks: $changes_left. See above. To see what apply would change: sh $again check"
     else
         end 1 "$1""Failed checks: $bad; see above. To see what apply would change: sh $again check"
@@ -4927,6 +5014,8 @@ end() {
     # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
     if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
         remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
+    elif [ -n "${is_part_of_ask:-}" ] && [ "$call" != verify ]; then
+        exit "$1" # only the last receipt is carried back
     elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
         remark "Receipt: $receipt_to, digest $receipt_sum"
     fi
@@ -4993,6 +5082,7 @@ abort_run() {
             remark "Changes already made: $changes. Full log: $log. Fix the problem or revert the description, then apply again."
         fi
     fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$1" 'The node is not complete; see above.'; fi
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 
@@ -5128,6 +5218,7 @@ main() {
     forget_answers
     find_recorded_steps
     read_call "$@"
+    if [ -n "$asks" ]; then apply_interactively; fi # its prompts take relative paths
     cd /
     umask 022
     case $call in
@@ -5193,7 +5284,13 @@ END
         forget_deleted_references
         forget_undescribed_keys
     fi
-    if [ -n "$plan_to" ]; then save_plan; else find_dropped_objects && warn_of_dropped_objects; fi
+    if [ -n "$plan_to" ]; then
+        save_plan
+    elif is_superseded_verify; then
+        find_dropped_objects && name_access_of_newer_script
+    else
+        find_dropped_objects && warn_of_dropped_objects
+    fi
     finish
 }
 
@@ -5563,6 +5660,11 @@ same() {
 failed() {
     if [ "$1" = --fault ]; then
         note "id: $2"
+        if [ "${2%%\|*}" = exclusive.undescribed ] && is_superseded_verify; then
+            point 'not ok' "$3"
+            detail help 'This script is older than the last one applied, which may describe the object.'
+            return 0
+        fi
         shift 2
     fi
     point 'not ok' "$1"
@@ -6520,14 +6622,38 @@ leave_revocation() {
 # end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
 end_if_access_remains() {
     if [ "$call" = check ]; then return 0; fi
-    case $tap in *"# access: "*) ;; *) return 0 ;; esac
-    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
-        END { print substr(names, 3) }')"
-    if [ -z "$1" ]; then return 0; fi
-    set -- "Access remains on $node for: $1."
-    if [ "$bad" -gt 0 ]; then end_with_failures "$1 "; fi
-    end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    access_names=$(list_remaining_access)
+    if [ -z "$access_names" ]; then return 0; fi
+    access_names=$(printf '%s\n' "$access_names" | join_access_names)
+    access_sentence="Access remains on $node for: $access_names."
+    if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    case $tap in
+        *'# TODO by plan'*) end 2 "$access_sentence ""Changes: $changes. To review and make the removals: sh $again apply --ask" ;;
+    esac
+    if [ "$changes_left" = 0 ]; then end 2 "$access_sentence ""Changes: $changes. Remove that access manually, or add it to except in [exclusive]."; fi
+    end 2 "$access_sentence ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+list_remaining_access() {
+    case $tap in *"# access: "*)
+        printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
+        ;;
+    esac
+    if [ "$call" != apply ] || [ -n "${secret:-}" ] || [ -z "${dropped_objects:-}" ]; then return 0; fi
+    if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    printf '%s\n' "$dropped_objects" | sed -n 's/^access //p'
+}
+
+# join_access_names <NAMES: prints up to twenty different names on one line, and the number of the others.
+join_access_names() {
+    awk '!seen[$0]++ && ++count <= 20 { names = names ", " $0 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }'
 }
 
 # --- Requirements
@@ -7006,6 +7132,170 @@ read_realm_user_record() {
     fi
 }
 
+# --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
+
+# apply_interactively: plans, asks, applies, offers the missing secrets, verifies, and exits.
+apply_interactively() {
+    if ! has_terminal || [ "$copy" != "$0" ]; then end_call 78 "Nothing was changed: there is no terminal for the question. Run the script's file at the console or through ssh -t. Or save a plan, review it, and apply it: sh $again plan FILE; sh $again apply --plan FILE"; fi
+    need_this_host
+    make_ask_folder
+    trap 'exit 129' HUP
+    trap 'end_ask_early 130' INT
+    trap 'end_ask_early 143' TERM
+    has_changed_node='' offered_secrets='' reviewed_plan='' apply_status=0
+    apply_receipt=${receipt_file:-/var/log/pvegen/$cluster.apply.receipt}
+    # A join can bring objects to remove, a secret can release other changes, and a removal can wait for another.
+    for ask_round in 1 2 3; do
+        asked_plan=$ask_folder/$ask_round.plan
+        make_asked_plan
+        if [ -n "$reviewed_plan" ] && ! has_planned_changes "$asked_plan"; then break; fi
+        review_asked_plan
+        reviewed_plan=$asked_plan
+        apply_asked_plan
+        # The "secret" command replaces the receipt.
+        waiting_removals=$(grep -s -e '# TODO by plan' "$apply_receipt")
+        if ! offer_secrets "$(list_missing_secrets "$apply_receipt")" && [ -z "$waiting_removals" ]; then break; fi
+    done
+    verify_and_end_ask
+}
+
+# run_with_apply_options WORD...: runs plan or apply with the options that "apply --ask" was given.
+run_with_apply_options() {
+    if [ "$confirm" = manual ]; then set -- "$@" --confirm manual; fi
+    # shellcheck disable=SC2086 # split into words
+    run_own_command "$@" $repeated_options ${overwrite:+--overwrite} ${fingerprint:+--fingerprint "$fingerprint"} \
+        --confirm-within "$confirm_within"
+}
+
+# make_asked_plan: saves $asked_plan, after the secrets that it needs. Otherwise it shows the refusal, and exits.
+make_asked_plan() {
+    while true; do
+        print_wrapped "$node in cluster $cluster: planning the changes..."
+        plan_output=$(run_with_apply_options plan "$asked_plan" --text --quiet --receipt "$ask_folder/receipt" 2>&1)
+        if [ -f "$asked_plan" ]; then return 0; fi
+        if ! offer_secrets "$(list_secrets_for_plan)"; then break; fi
+    done
+    page_rows '' "$(print_wrapped "$plan_output")"
+    end_ask_early 78
+}
+
+# list_secrets_for_plan: prints the missing secrets for which the last plan may have been refused.
+list_secrets_for_plan() {
+    for missing_secret in $(list_missing_secrets "$ask_folder/receipt" 2>/dev/null); do
+        if is_secret_needed_to_plan "$missing_secret"; then printf '%s\n' "$missing_secret"; fi
+    done
+}
+
+# review_asked_plan: shows $asked_plan, and exits unless its changes are approved.
+review_asked_plan() {
+    if ! has_planned_changes "$asked_plan"; then
+        # It is applied all the same, because the node records the script. The pause keeps its remarks readable.
+        page_rows '' "$(print_plans "$asked_plan")" || end_declined
+        if ! grep -q -e '^note ' -e '^warning ' "$asked_plan"; then return 0; fi
+        ask_for_next_page '-- Enter: continue, q: cancel --' || end_declined
+        return 0
+    fi
+    if [ -n "$reviewed_plan" ] && is_plan_covered "$asked_plan" "$reviewed_plan"; then return 0; fi
+    confirm_plans "$(print_ask_notice)" "$asked_plan" || end_declined
+}
+
+# print_ask_notice: prints what the user must know before approving $asked_plan.
+print_ask_notice() {
+    if [ -n "$reviewed_plan" ]; then printf '%s\n' 'These further changes could not be planned before the earlier ones were made.'; fi
+    if grep -q -x -F -e "info "'The change is reverted unless a new login confirms it within a minute.' "$asked_plan"; then
+        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "    sh $again confirm"
+    fi
+}
+
+# end_declined: exits because the user has not approved a plan.
+end_declined() {
+    if [ -n "$has_changed_node" ]; then end_call 2 'The node is not complete: the further changes were not made, because the answer was not yes.'; fi
+    end_call 2 'Nothing was changed, because the answer was not yes.'
+}
+
+# apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
+apply_asked_plan() {
+    printf '\n'
+    run_with_output_options run_with_apply_options apply --plan "$asked_plan"
+    apply_status=$?
+    case $apply_status in
+        0 | 2) has_changed_node=yes ;;
+        *) end_ask_early "$apply_status" ;;
+    esac
+}
+
+# run_with_output_options COMMAND...: runs apply or verify with the given options for the output and the receipt.
+run_with_output_options() {
+    if [ "$text" = all ]; then set -- "$@" --text; fi
+    "$@" ${quiet:+--quiet} ${receipt_file:+--receipt "$receipt_file"}
+}
+
+# offer_secrets NAMES: prompts for those that this run has not offered yet, and returns whether it has set any.
+offer_secrets() {
+    has_new_secret=''
+    for offered_secret in $1; do
+        if is_word "$offered_secret" "$offered_secrets" || ! is_word "$offered_secret" "${secret_names:-}"; then
+            continue
+        fi
+        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+        offered_secrets="$offered_secrets $offered_secret"
+        while prompt_secret "$offered_secret" "$node"; do
+            set_prompted_secret "$offered_secret" || continue
+            has_new_secret=yes has_changed_node=yes
+            break
+        done
+    done
+    [ -n "$has_new_secret" ]
+}
+
+# set_prompted_secret NAME: runs the "secret" command with the answers of prompt_secret.
+set_prompted_secret() {
+    case $secret_form in
+        line) printf '%s\n' "$secret_value" | run_own_command secret "$1" --quiet --password-fd 0 ;;
+        file) run_own_command secret "$1" --quiet --data-file "$secret_path" ;;
+        certificate) run_own_command secret "$1" --quiet --cert-file "$secret_path" --key-file "$secret_key_path" ;;
+        token)
+            run_own_command secret "$1" --quiet || return 1
+            # Further output would push the value off the screen.
+            read_typed_answer 'Store the token'\''s value, then press Enter.' || return 0
+            ;;
+    esac
+}
+
+# verify_and_end_ask: verifies the node, prepares it for the nodes that join through it, and exits.
+verify_and_end_ask() {
+    if is_join_member; then close_after_last_join; fi
+    printf '\n'
+    run_with_output_options run_own_command verify --job-warnings ${only:+--only "$only"} ${from:+--from "$from"}
+    ask_status=$?
+    if [ "$ask_status" = 0 ]; then ask_status=$apply_status; fi
+    if is_join_member; then prepare_for_joins || ask_status=1; fi
+    verify_receipt=${receipt_file:-/var/log/pvegen/$cluster.verify.receipt}
+    if [ -f "$verify_receipt" ]; then print_wrapped '' "Carry this receipt back: $verify_receipt"; fi
+    remaining_names=$(sed -n 's/^access //p' "$verify_receipt" 2>/dev/null | join_access_names)
+    if [ -n "$remaining_names" ]; then
+        print_wrapped "Access remains on $node for: $remaining_names."
+    elif [ "$ask_status" != 0 ]; then
+        print_wrapped 'The node is not complete; see above.'
+        end_ask_early "$ask_status"
+    fi
+    exit "$ask_status"
+}
+
+# is_join_member: returns whether other nodes join through this one by password, and this run has all steps.
+is_join_member() {
+    command -v prepare_for_joins >/dev/null && [ -z "$only$from" ] && is_member
+}
+
+# end_ask_early STATUS: prints the command that continues, and exits. Status 78 would say that nothing has changed.
+end_ask_early() {
+    if [ "$1" = 130 ]; then printf '\n'; fi
+    continuing_call="apply --ask$repeated_options${overwrite:+ --overwrite}${fingerprint:+ --fingerprint $fingerprint}"
+    say "To continue, run again: sh $again $continuing_call"
+    if [ "$1" = 78 ] && [ -n "$has_changed_node" ]; then exit 1; fi
+    exit "$1"
+}
+
 # --- Prompts for missing secrets. This part needs only the functions for plans and questions on a console
 
 # list_missing_secrets RECEIPT...: prints the name of each secret that the receipts request, once.
@@ -7121,18 +7411,24 @@ awk_console_plans='
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
-FNR == 1 { finish_change(); PlanCount++ }
+FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
 /^node / { Node = $2 }
+# A prompt takes the place of this command.
+/^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+/^removal / { read_removal_effect(drop_words($0, 1)) }
+/^keep / { KeepAdvice = drop_words($0, 1) }
+/^except = / { read_exceptions() }
 
 END {
-    finish_change()
-    if (Part == "routine") print_sections("routine note manual")
+    finish_plan()
+    if (Part == "routine") print_sections("routine note manual secret")
     else {
         print_sections("interruption access irreversible removal warning")
+        if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("interruption access irreversible removal")
     }
 }
@@ -7147,6 +7443,29 @@ function translate(word,    name) {
     name = "text_" word
     gsub(/-/, "_", name)
     return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+# Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
+function read_removal_effect(text) {
+    RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
+    RemovalTitle[RemovalCount] = translate("remove") " " text
+}
+
+# Each node lists only its own objects, but the description has one list.
+function read_exceptions(    rest, entry) {
+    for (rest = $0; match(rest, /"([^"\\]|\\.)*"/); rest = substr(rest, RSTART + RLENGTH)) {
+        entry = substr(rest, RSTART, RLENGTH)
+        if (!IsException[entry]++) Exceptions = Exceptions ", " entry
+    }
+}
+
+function finish_plan(    rank) {
+    finish_change()
+    for (rank = 1; rank <= RemovalCount; rank++)
+        if (rank in RankedText) add_item("removal", RankedStep[rank], RankedText[rank])
+    RemovalCount = 0
+    split("", RemovalRank)
+    split("", RankedText)
 }
 
 function begin_change() {
@@ -7194,17 +7513,26 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    text, at) {
+function finish_change(    rank) {
     if (Step == "") return
-    text = Commands Details
+    if (Kind == "removal" && Object in RemovalRank) {
+        rank = RemovalRank[Object]
+        delete RemovalRank[Object]
+        RankedStep[rank] = Step
+        RankedText[rank] = format_change(RemovalTitle[rank])
+    } else add_item(choose_section(), Step, format_change(Title))
+    Step = ""
+}
+
+function format_change(title,    text, at) {
+    text = Commands
     # The title of any other change repeats its command.
     if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
-        gsub(/\n    /, "\n      ", Commands)
-        text = "    " Title "\n" (Commands == "" ? "" : "  " Commands) Details
+        text = "    " title "\n" Commands
+        gsub(/\n /, "\n   ", text)
     }
     at = index(text, "\n")
-    add_item(choose_section(), Step, substr(text, 1, at - 1) Marks substr(text, at))
-    Step = ""
+    return substr(text, 1, at - 1) Marks substr(text, at) Details
 }
 
 function choose_section() {
@@ -7280,6 +7608,8 @@ awk_console_wrap='
 {
     gsub(/\t/, "  ")
     gsub(/[\001-\037\177]/, "?")
+    # This line is TOML, which allows no line break within a string.
+    Separator = ($0 ~ /^except = /) ? "\", " : " "
     wrap_line($0)
 }
 
@@ -7298,7 +7628,8 @@ function wrap_line(text,    margin, at) {
 
 # Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
 function find_break(text, margin_size,    at) {
-    for (at = Width; at > margin_size; at--) if (substr(text, at + 1, 1) == " ") return at
+    for (at = Width; at > margin_size; at--)
+        if (substr(text, at + 2 - length(Separator), length(Separator)) == Separator) return at
     for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
     return at
 }
@@ -7335,6 +7666,7 @@ format_plans() {
         text_routine='Changes' \
             text_note='Notes' \
             text_manual='Manual tasks' \
+            text_secret='Missing secrets' \
             text_interruption='Interruptions' \
             text_access='Access changes' \
             text_irreversible='Irreversible' \
@@ -7348,6 +7680,7 @@ format_plans() {
             text_stops_guest='stops the guest' \
             text_grants_access='grants access' \
             text_grants='grants access': \
+            text_remove='remove' \
             text_disk='formats' \
             text_down='also takes down' \
             text_member='also on' \
@@ -7370,7 +7703,12 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
-    page_rows "$routine_rows" "$decision_rows" && ask_yes 'Apply these changes? Type yes:'
+    plan_question='Apply these changes? Type yes:'
+    if has_planned_removals "$@"; then
+        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+        plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
+    fi
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second

@@ -75,8 +75,10 @@ class Advice:
     def _convert_action(self, found: re.Match[str]) -> str:
         if found["node"] not in self.destinations:
             return found[0]
-        options = [option.split() for option in _OPTION.findall(found["options"])]
-        return self.format_action(found["node"], found["action"].split()[0], options) or self._prefix_with_ssh(found)
+        # The workstation asks by itself, and a command that ssh runs has no terminal.
+        options = [option.split() for option in _OPTION.findall(found["options"]) if option != " --ask"]
+        converted = self.format_action(found["node"], found["action"].split()[0], options)
+        return converted or self._prefix_with_ssh(found).replace(" --ask", "")
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
         """Return the command that runs an action of a node's script, or "" if only the script has these options.

@@ -370,7 +370,7 @@ class Session:
         if receipt and not receipt.has_failed:
             self.statuses[node.name] = 0
         trials.confirm_success(node.name, needs_new_login=receipt is None or receipt.needs_new_login)
-        if receipt and receipt.status == 0 and not receipt.part:
+        if receipt and not (receipt.has_failed or receipt.remaining_access or receipt.part):
             save_applied_state(node, self._cluster.name)
 
     def _generate_and_download_plan(self, node: Node, run: ScriptRun) -> None:

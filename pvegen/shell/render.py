@@ -374,9 +374,9 @@ class Renderer:
 
     def list_options(self, script: Script) -> list[str]:
         """Returns the usage line of each option that a script supports."""
-        options = ["plan", "only", "quiet", "text", "receipt", "overwrite", "back", "within", "confirm", "activate"]
-        if script.values["manager"] == NO_NETWORK:
-            options = [option for option in options if option not in ("within", "confirm", "activate")]
+        options = ["ask", "plan", "only", "quiet", "text", "receipt", "overwrite", "back"]
+        if script.values["manager"] != NO_NETWORK:
+            options += ["within", "confirm", "activate"]
         options += [option for option in _list_extra_options(script) if option != "secret"]
         return [self.messages.format_plain_message(f"usage.option_{option}") for option in options]
 

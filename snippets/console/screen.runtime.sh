@@ -37,6 +37,7 @@ format_plans() {
         text_routine={{ m("console.routine") }} \
             text_note={{ m("console.notes") }} \
             text_manual={{ m("console.manual") }} \
+            text_secret={{ m("console.secrets") }} \
             text_interruption={{ m("console.interruptions") }} \
             text_access={{ m("console.access") }} \
             text_irreversible={{ m("console.irreversible") }} \
@@ -50,6 +51,7 @@ format_plans() {
             text_stops_guest={{ m("console.stops_guest") }} \
             text_grants_access={{ m("console.grants") }} \
             text_grants={{ m("console.grants") }}: \
+            text_remove={{ m("exclusive.remove") }} \
             text_disk={{ m("console.disk") }} \
             text_down={{ m("console.down") }} \
             text_member={{ m("console.member") }} \
@@ -72,7 +74,12 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
-    page_rows "$routine_rows" "$decision_rows" && ask_yes {{ m("console.question") }}
+    plan_question={{ m("console.question") }}
+    if has_planned_removals "$@"; then
+        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+        plan_question={{ m("console.final_removals", count=v("$removal_count")) }}" $plan_question"
+    fi
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second

@@ -4,6 +4,8 @@
 {
     gsub(/\t/, "  ")
     gsub(/[\001-\037\177]/, "?")
+    # This line is TOML, which allows no line break within a string.
+    Separator = ($0 ~ /^except = /) ? "\", " : " "
     wrap_line($0)
 }
 
@@ -22,7 +24,8 @@ function wrap_line(text,    margin, at) {
 
 # Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
 function find_break(text, margin_size,    at) {
-    for (at = Width; at > margin_size; at--) if (substr(text, at + 1, 1) == " ") return at
+    for (at = Width; at > margin_size; at--)
+        if (substr(text, at + 2 - length(Separator), length(Separator)) == Separator) return at
     for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
     return at
 }

@@ -4,13 +4,14 @@
 # call_admit and option_fingerprint.
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
-    overwrite='' take_back='' new_cluster='' job_warnings='' activate=now confirm=proof confirm_within=180
+    overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
         if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call {{ m("call.no_watch") }}; fi
         case $1 in
             -h | --help) call=help && return 0 ;;
+            --ask) asks=yes ;;
             --quiet) quiet=yes ;;
             --text) text=all ;;
             --tap) text='' ;;
@@ -54,7 +55,12 @@ read_call() {
     # The options that a suggested follow-up command must repeat.
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
-    if [ -n "$plan_from" ]; then repeated_options="$repeated_options --plan $(as_typed "$plan_from")"; fi
+    if [ -n "${is_part_of_ask:-}" ]; then
+        repeated_options=" --ask$repeated_options"
+    elif [ -n "$plan_from" ]; then
+        repeated_options="$repeated_options --plan $(as_typed "$plan_from")"
+    fi
+    if [ -n "$asks" ] && ! fits_ask; then wrong_call {{ m("call.ask_options") }}; fi
     # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
     # --activate.
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
@@ -65,6 +71,13 @@ read_call() {
         watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call {{ m("call.options", call=v("$call")) }}
+}
+
+# fits_ask: returns whether --ask can be combined with the rest of the command line. On a terminal, only --tap clears
+# $text.
+fits_ask() {
+    if [ -t 1 ] && [ -z "$text" ]; then return 1; fi
+    [ "$call" = apply ] && [ -z "$plan_from$password_fd" ]
 }
 
 # accept_step_name OPTION VALUE FURTHER-STEPS: exits with a usage error unless VALUE names a step.

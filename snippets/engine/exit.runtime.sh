@@ -5,25 +5,40 @@ finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
     if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
-        end 0 {{ m("upgrade.end_deferred", count=v("$deferred_changes")) }}
+        conclude 0 {{ m("upgrade.end_deferred", count=v("$deferred_changes")) }}
     fi
+    if [ "$call" = apply ] && [ -n "${is_part_of_ask:-}" ]; then end 0 {{ m("ask.applied", count=v("$changes")) }}; fi
+    advised_options=$repeated_options
+    if [ -z "$plan_to$plan_from" ]; then advised_options=" --ask$advised_options"; fi
     case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) end 0 {{ m("end.check_same") }} ;;
-        check-0-0-*) end 0 {{ m("end.check_others", count=v("$others_changes"), again=v("$again")) }} ;;
-        check-0-*) end 2 {{ m("end.check_left", count=v("$changes_left")) }} ;;
-        check-*) end 2 {{ m("end.check_changes", count=v("$changes"), again=v("$again"), part=v("$repeated_options")) }} ;;
-        apply-*-0-*) end 0 {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }} ;;
-        apply-*) end 0 {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }} ;;
-        verify-*-[!0]*-*) end 0 {{ m("end.verify_left", count=v("$changes_left")) }} ;;
+        check-0-0-0) conclude 0 {{ m("end.check_same") }} {{ m("end.part_check_same") }} ;;
+        check-0-0-*) conclude 0 {{ m("end.check_others", count=v("$others_changes"), again=v("$again")) }} ;;
+        check-0-*) conclude 2 {{ m("end.check_left", count=v("$changes_left")) }} ;;
+        check-*) end 2 {{ m("end.check_changes", count=v("$changes"), again=v("$again"), part=v("$advised_options")) }} ;;
+        apply-*-0-*) conclude 0 {{ m("end.apply", count=v("$changes"), again=v("$again"), then=v("${then_join:-}")) }} ;;
+        apply-*) conclude 0 {{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }} ;;
+        verify-*-[!0]*-*) conclude 0 {{ m("end.verify_left", count=v("$changes_left")) }} ;;
     esac
-    if is_word health "${warned_kinds:-}"; then end 0 {{ m("end.verify_health") }}; fi
-    if is_word jobs "${warned_kinds:-}"; then end 0 {{ m("end.verify_jobs") }}; fi
-    end 0 {{ m("end.verify") }}
+    if is_word health "${warned_kinds:-}"; then conclude 0 {{ m("end.verify_health") }} {{ m("end.part_verify_warned") }}; fi
+    if is_word jobs "${warned_kinds:-}"; then conclude 0 {{ m("end.verify_jobs") }} {{ m("end.part_verify_warned") }}; fi
+    conclude 0 {{ m("end.verify") }} {{ m("end.part_verify") }}
+}
+
+# conclude STATUS TEXT [PART-TEXT]: ends a run without failures, and says what its result does not cover. After --only
+# or --from, PART-TEXT replaces a TEXT about the whole node.
+conclude() {
+    conclusion=$2
+    if [ -n "$only" ] && [ -z "${secret:-}" ]; then conclusion={{ m("end.only", name=v("$only")) }}" ${3:-$2}"; fi
+    if [ -n "$from" ]; then conclusion={{ m("end.from", name=v("$from")) }}" ${3:-$2}"; fi
+    if is_superseded_verify; then conclusion="$conclusion "{{ m("older.end", state=v("$state_dir")) }}; fi
+    end "$1" "$conclusion"
 }
 
 # end_with_failures START: ends a run in which checks have failed. Its last line begins with START.
 end_with_failures() {
-    if [ "$changes_left" -gt 0 ]; then
+    if is_superseded_verify; then
+        end 1 "$1"{{ m("older.failed", count=v("$bad")) }}' '{{ m("older.end", state=v("$state_dir")) }}
+    elif [ "$changes_left" -gt 0 ]; then
         end 1 "$1"{{ m("text.bad_and_tasks", count=v("$bad"), tasks=v("$changes_left"), again=v("$again")) }}
     else
         end 1 "$1"{{ m("text.bad", count=v("$bad"), again=v("$again")) }}
@@ -40,6 +55,8 @@ end() {
     # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
     if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
         remark {{ m("receipt.failed", path=v("$receipt_to")) }}
+    elif [ -n "${is_part_of_ask:-}" ] && [ "$call" != verify ]; then
+        exit "$1" # only the last receipt is carried back
     elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
         remark {{ m("receipt.left", path=v("$receipt_to"), digest=v("$receipt_sum")) }}
     fi
@@ -109,5 +126,6 @@ abort_run() {
             remark {{ m("end.remains_later", count=v("$changes"), log=v("$log")) }}
         fi
     fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$1" {{ m("ask.incomplete") }}; fi
     end "$1" {{ m("text.again", again=v("$again"), call=v("$call_typed$repeated_options")) }}
 }

@@ -20,12 +20,36 @@ leave_revocation() {
 # end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
 end_if_access_remains() {
     if [ "$call" = check ]; then return 0; fi
-    case $tap in *"# access: "*) ;; *) return 0 ;; esac
-    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
-        END { print substr(names, 3) }')"
-    if [ -z "$1" ]; then return 0; fi
-    set -- {{ m("access.remains", node=v("$node"), names=v("$1")) }}
-    if [ "$bad" -gt 0 ]; then end_with_failures "$1 "; fi
-    end 2 "$1 "{{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
+    access_names=$(list_remaining_access)
+    if [ -z "$access_names" ]; then return 0; fi
+    access_names=$(printf '%s\n' "$access_names" | join_access_names)
+    access_sentence={{ m("access.remains", node=v("$node"), names=v("$access_names")) }}
+    if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    case $tap in
+        *'# TODO by plan'*) end 2 "$access_sentence "{{ m("end.apply_removals", count=v("$changes"), again=v("$again")) }} ;;
+    esac
+    if [ "$changes_left" = 0 ]; then end 2 "$access_sentence "{{ m("end.apply_access", count=v("$changes")) }}; fi
+    end 2 "$access_sentence "{{ m("end.apply_left", count=v("$changes"), left=v("$changes_left"), again=v("$again"), then=v("${then_join:-}")) }}
+}
+
+# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+list_remaining_access() {
+    case $tap in *"# access: "*)
+        printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
+        ;;
+    esac
+    if [ "$call" != apply ] || [ -n "${secret:-}" ] || [ -z "${dropped_objects:-}" ]; then return 0; fi
+    if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    printf '%s\n' "$dropped_objects" | sed -n 's/^access //p'
+}
+
+# join_access_names <NAMES: prints up to twenty different names on one line, and the number of the others.
+join_access_names() {
+    awk '!seen[$0]++ && ++count <= 20 { names = names ", " $0 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }'
 }

@@ -102,7 +102,7 @@ def test_users_and_permissions_are_created_and_their_drift_is_corrected(make: Ma
     shown = support.run(box, "check", "--only", "access", "--text", tap=False).expect(2).stdout
     for line in ("-comment=other", "+comment=Администраторы", "pveum groupmod admins --comment Администраторы"):
         assert line in seen.stdout and line in " ".join(shown.split())
-    assert shown.endswith("To apply them:  sh /root/pve1.sh apply --only access\n")
+    assert shown.endswith("To apply them:  sh /root/pve1.sh apply --ask --only access\n")
     assert "removal of role PVEVMAdmin for ivan@corp on /pool/web" in seen.stdout
     support.apply(box).expect(0)
     assert list_write_calls(box) == [

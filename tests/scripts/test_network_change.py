@@ -311,7 +311,7 @@ def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot
         box = nodes["pve1"]
         before = read_network_state(box)
         assert (
-            "To apply them:  sh /root/pve1.sh apply --only bridge --activate reboot"
+            "To apply them:  sh /root/pve1.sh apply --ask --only bridge --activate reboot"
             in run_network_change(nodes, "--activate", "reboot", call="check").stdout
         )
         waits = run_network_change(

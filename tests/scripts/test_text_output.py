@@ -32,7 +32,9 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         done = run_on_console(box, "check")
         assert done.status == 2 and done.stdout.startswith("Node pve1, cluster mypve: check\n")
         assert "\n  CHANGE  time          /etc/timezone\n" in done.stdout
-        assert "(irreversible)" in done.stdout and done.stdout.endswith("To apply them:  sh /root/pve1.sh apply\n")
+        assert "(irreversible)" in done.stdout and done.stdout.endswith(
+            "To apply them:  sh /root/pve1.sh apply --ask\n"
+        )
         assert (
             "\n  CHANGE  time          /etc/timezone\n              -Etc/UTC\n              +UTC\n"
             in run_on_console(box, "check --text").stdout

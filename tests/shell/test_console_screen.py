@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import os
 import random
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -43,12 +45,13 @@ def open_console(folder: Path, commands: str, *changes: str) -> Terminal:
 
 @pytest.mark.parametrize("awk", AWKS)
 def test_equal_changes_are_shown_once_and_critical_ones_last(awk: str, tmp_path: Path) -> None:
-    header = "warning watch: the timer ends\n"
+    header = "warning watch: the timer ends\nmanual access: user/a waits: run sh pve1.sh secret user/a\n"
     first = build_plan("pve1", REMOVAL, GRANT.format(number=1), HOSTS.format(before=1), header=header)
     second = build_plan("pve2", JOIN, HOSTS.format(before=2), header=header)
     assert show_plans(tmp_path, first, second, awk=awk).strip().split("\n\n") == [
         "Changes:\n  pve1, pve2: names\n    /etc/hosts: change\n"
         "       127.0.0.1  localhost\n      +10.0.0.1 pve1.example.org pve1",
+        "Missing secrets:\n  pve1, pve2: user/a",
         "Access changes:\n  pve1: access\n    pveum aclmod / --users anna1@pve --roles Administrator",
         "Irreversible:\n  pve2: join\n    pvecm add 10.0.0.1",
         "Removals:\n  pve1: exclusive\n    user/bob@pve: remove\n"
@@ -138,3 +141,14 @@ def test_an_interrupted_prompt_restores_the_echo(tmp_path: Path) -> None:
         terminal.answer("storage/nas: ", CTRL_C)
         assert terminal.finish() == 130
     assert "echo" in " ".join(terminal.lines).split()
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_removals_are_ranked_and_one_except_line_keeps_those_of_all_nodes(awk: str, tmp_path: Path) -> None:
+    names = [f"root-key/laptop of user {number}" for number in range(9)]
+    header = 'removal job/all: the only backup job\nremoval user/bob@pve\nkeep To keep them:\nexcept = ["job/all"]\n'
+    first = build_plan("pve1", REMOVAL, "change exclusive removal job/all", header=header)
+    second = build_plan("pve2", header=f"keep To keep them:\nexcept = {json.dumps(['job/all', *names])}\n")
+    removals, advice, _ = show_plans(tmp_path, first, second, awk=awk).strip().split("\n\n")
+    assert removals.splitlines()[2:4] == ["    remove job/all: the only backup job", "    remove user/bob@pve"]
+    assert tomllib.loads(advice.removeprefix("To keep them:")) == {"except": ["job/all", *names]}

@@ -34,3 +34,34 @@ def test_verify_ends_without_pve_cluster_unless_it_is_starting(state: str, lines
         echo continues
     """
     assert run_runtime(commands, paths={"/etc/pve": tmp_path}).splitlines() == lines
+
+
+def finish_run(setup: str) -> str:
+    """Returns the exit status and the last line of a run without changes."""
+    start = "bad=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0 step_names='time access watch'"
+    return run_runtime(f"""end() {{ echo "$1 $2"; exit; }}; {start}; {setup}; finish""")
+
+
+@pytest.mark.parametrize("part", ["only=time", "from=time"])
+@pytest.mark.parametrize("run", ["call=check", "call=apply", "call=verify", "call=verify warned_kinds=jobs"])
+def test_a_partial_run_speaks_only_for_its_steps(run: str, part: str) -> None:
+    line = finish_run(f"{run} {part}")
+    assert line.startswith("0 Only the step") and " time " in line and "node is" not in line
+
+
+@pytest.mark.parametrize(
+    ("part", "status"), [("", 2), ("only=access", 2), ("from=time", 2), ("only=time", 0), ("only=access secret=x", 0)]
+)
+def test_an_apply_that_leaves_a_deleted_user_exits_with_2(part: str, status: int) -> None:
+    line = finish_run(f"call=apply dropped_objects='access user/anna@pve' {part}")
+    assert line.startswith(f"{status} ") and ("user/anna@pve" in line) == (status == 2)
+
+
+@pytest.mark.parametrize("digest", ["old", "new"])
+def test_only_the_newest_script_advises_a_removal(digest: str, tmp_path: Path) -> None:
+    (tmp_path / "builds").write_text("old\nnew\n")
+    setup = f"call=verify state_dir={tmp_path} digest={digest} line_break='\n'"
+    failed = finish_run(f"{setup}; failed --fault 'exclusive.undescribed|thing=x' x help 'Remove it.'")
+    assert ("Remove it." in failed) == (digest == "new")
+    for output in (failed, finish_run(setup)):
+        assert output.endswith("/newest.sh verify\n") == (digest == "old")

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 87378d4ed2eae9fa342b37abb30ca4505ba793b57b0ffa42a4166fbbc2daa45a
+# CHAPTER joining 964ac8c92198009fc3301f9ebfa9857b2a3390e9d19671020790457392c700fa
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -254,7 +254,7 @@ prepare_join() {
 
 # send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
 send_key() {
-    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. $join_member must allow password login; after its own apply, run there: sh $join_member.sh admit"
+    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"
     # shellcheck disable=SC2016 # for the member's shell
     ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 "root@$join_address" '
         umask 077

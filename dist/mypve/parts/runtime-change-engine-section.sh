@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS ccf3f75e9251a606bcba7f1f75e28316d949585a33bf1d53c5e6ecf27990633a
+# HANDS 2526ac67fb3f917de2b9167a899be32f601ae37d258a0f89e5fe8c677bcff2f2
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -9,18 +9,24 @@ awk_console_plans='
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
-FNR == 1 { finish_change(); PlanCount++ }
+FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
 /^node / { Node = $2 }
+# A prompt takes the place of this command.
+/^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+/^removal / { read_removal_effect(drop_words($0, 1)) }
+/^keep / { KeepAdvice = drop_words($0, 1) }
+/^except = / { read_exceptions() }
 
 END {
-    finish_change()
-    if (Part == "routine") print_sections("routine note manual")
+    finish_plan()
+    if (Part == "routine") print_sections("routine note manual secret")
     else {
         print_sections("interruption access irreversible removal warning")
+        if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
         print_counts("interruption access irreversible removal")
     }
 }
@@ -35,6 +41,29 @@ function translate(word,    name) {
     name = "text_" word
     gsub(/-/, "_", name)
     return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+# Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
+function read_removal_effect(text) {
+    RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
+    RemovalTitle[RemovalCount] = translate("remove") " " text
+}
+
+# Each node lists only its own objects, but the description has one list.
+function read_exceptions(    rest, entry) {
+    for (rest = $0; match(rest, /"([^"\\]|\\.)*"/); rest = substr(rest, RSTART + RLENGTH)) {
+        entry = substr(rest, RSTART, RLENGTH)
+        if (!IsException[entry]++) Exceptions = Exceptions ", " entry
+    }
+}
+
+function finish_plan(    rank) {
+    finish_change()
+    for (rank = 1; rank <= RemovalCount; rank++)
+        if (rank in RankedText) add_item("removal", RankedStep[rank], RankedText[rank])
+    RemovalCount = 0
+    split("", RemovalRank)
+    split("", RankedText)
 }
 
 function begin_change() {
@@ -82,17 +111,26 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    text, at) {
+function finish_change(    rank) {
     if (Step == "") return
-    text = Commands Details
+    if (Kind == "removal" && Object in RemovalRank) {
+        rank = RemovalRank[Object]
+        delete RemovalRank[Object]
+        RankedStep[rank] = Step
+        RankedText[rank] = format_change(RemovalTitle[rank])
+    } else add_item(choose_section(), Step, format_change(Title))
+    Step = ""
+}
+
+function format_change(title,    text, at) {
+    text = Commands
     # The title of any other change repeats its command.
     if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
-        gsub(/\n    /, "\n      ", Commands)
-        text = "    " Title "\n" (Commands == "" ? "" : "  " Commands) Details
+        text = "    " title "\n" Commands
+        gsub(/\n /, "\n   ", text)
     }
     at = index(text, "\n")
-    add_item(choose_section(), Step, substr(text, 1, at - 1) Marks substr(text, at))
-    Step = ""
+    return substr(text, 1, at - 1) Marks substr(text, at) Details
 }
 
 function choose_section() {
@@ -168,6 +206,8 @@ awk_console_wrap='
 {
     gsub(/\t/, "  ")
     gsub(/[\001-\037\177]/, "?")
+    # This line is TOML, which allows no line break within a string.
+    Separator = ($0 ~ /^except = /) ? "\", " : " "
     wrap_line($0)
 }
 
@@ -186,7 +226,8 @@ function wrap_line(text,    margin, at) {
 
 # Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
 function find_break(text, margin_size,    at) {
-    for (at = Width; at > margin_size; at--) if (substr(text, at + 1, 1) == " ") return at
+    for (at = Width; at > margin_size; at--)
+        if (substr(text, at + 2 - length(Separator), length(Separator)) == Separator) return at
     for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
     return at
 }
@@ -223,6 +264,7 @@ format_plans() {
         text_routine='Changes' \
             text_note='Notes' \
             text_manual='Manual tasks' \
+            text_secret='Missing secrets' \
             text_interruption='Interruptions' \
             text_access='Access changes' \
             text_irreversible='Irreversible' \
@@ -236,6 +278,7 @@ format_plans() {
             text_stops_guest='stops the guest' \
             text_grants_access='grants access' \
             text_grants='grants access': \
+            text_remove='remove' \
             text_disk='formats' \
             text_down='also takes down' \
             text_member='also on' \
@@ -258,7 +301,12 @@ confirm_plans() {
     routine_rows=$(format_plans routine "$@") || return 1
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
-    page_rows "$routine_rows" "$decision_rows" && ask_yes 'Apply these changes? Type yes:'
+    plan_question='Apply these changes? Type yes:'
+    if has_planned_removals "$@"; then
+        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+        plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
+    fi
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
 }
 
 # page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second

@@ -16,6 +16,7 @@ main() {
     forget_answers
     find_recorded_steps
     read_call "$@"
+    if [ -n "$asks" ]; then apply_interactively; fi # its prompts take relative paths
     cd /
     umask 022
     case $call in
@@ -81,7 +82,13 @@ END
         forget_deleted_references
         forget_undescribed_keys
     fi
-    if [ -n "$plan_to" ]; then save_plan; else find_dropped_objects && warn_of_dropped_objects; fi
+    if [ -n "$plan_to" ]; then
+        save_plan
+    elif is_superseded_verify; then
+        find_dropped_objects && name_access_of_newer_script
+    else
+        find_dropped_objects && warn_of_dropped_objects
+    fi
     finish
 }
 

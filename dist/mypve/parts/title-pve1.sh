@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='27e0eac3e84489a57d8914eb500e2f91e5d95d98171620b1320a3527fb577e01'
+digest='dcf152f4db02c87462813c90801ac20bf8aa6864dfe9c59678c8548fbe9772b7'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,11 +1,43 @@
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 25b9f730bb735f44995d6db82bb75db1642939d648572a01b74b35935930898f
+# CHAPTER admission 7fe153b79f2b12f2a3ed88db72c0499fe8e5eacc90c6dd6d4c539137d2fa1e88
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
+
+# is_join_pending: returns whether a described node is not a member yet.
+is_join_pending() {
+    look_member
+    for other in $other_nodes; do
+        is_word "${other%%=*}" "$member_nodes" || return 0
+    done
+    return 1
+}
+
+# prepare_for_joins: for "apply --ask", offers "admit" if a join needs it, and prints what the joining nodes must
+# confirm. The type of key that their ssh chooses depends on its version.
+prepare_for_joins() {
+    if ! is_join_pending; then return 0; fi
+    if [ -n "$(list_root_login_blockers password)" ]; then
+        print_wrapped '' 'The nodes that join through this one log in with root'\''s password, which sshd rejects.'
+        if ask_yes "Allow that login for $open_minutes minutes? Type yes:"; then
+            run_own_command admit || return 1
+        else
+            say "Before a node joins, run here: sh $again admit"
+        fi
+    fi
+    print_wrapped '' "A joining node shows one of these fingerprints of $node. Note them:"
+    for host_key_file in "$ssh_dir"/ssh_host_*_key.pub; do
+        ssh-keygen -l -f "$host_key_file" | awk '{ print "  " $2, $NF }'
+    done
+}
+
+# close_after_last_join: for "apply --ask", ends "admit" once all nodes have joined.
+close_after_last_join() {
+    if [ -e "$admission_ends" ] && ! is_join_pending; then run_own_command close || end_ask_early 1; fi
+}
 
 # call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
@@ -44,7 +76,7 @@ END
         cannot_write "$admission_unit"
     systemctl daemon-reload
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
-    say "Root may log in by password for $open_minutes minutes: now run apply on the joining node. To end this earlier: sh $again close"
+    say "Root may log in by password for $open_minutes minutes: now set up the joining nodes. To end this earlier: sh $again close"
     if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
 }
 

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 09e68fcc497952668a9eae6a73bd7f4e2c5eecc80efa1f370195f73a46f3b46b
+# HANDS 134daeab1f4452806ca9c2a1b2c4451fbd2afb4f66e91fc4472feabe6cb5279c
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -83,6 +83,18 @@ is_superseded() {
     grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
 }
 
+# is_superseded_verify: returns whether an older script verifies. The objects that it lacks may be those of the newer
+# one, so it advises no removal. Its age alone is no failure: after "git revert" it is the right script.
+is_superseded_verify() {
+    [ "$call" = verify ] && is_superseded
+}
+
+# name_access_of_newer_script: names the objects that give access, and that this older script does not describe.
+name_access_of_newer_script() {
+    newer_access=$(list_deleted_access | join_access_names)
+    if [ -n "$newer_access" ] && [ -z "$quiet" ]; then remark "Not described in this older script, but giving access: $newer_access."; fi
+}
+
 # is_last_applied: returns whether this script is the last one in the node's history.
 is_last_applied() {
     [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]

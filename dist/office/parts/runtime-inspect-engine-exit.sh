@@ -5,25 +5,40 @@ finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
     if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
-        end 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
+        conclude 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
     fi
+    if [ "$call" = apply ] && [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
+    advised_options=$repeated_options
+    if [ -z "$plan_to$plan_from" ]; then advised_options=" --ask$advised_options"; fi
     case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) end 0 'Nothing to do: the node is as described.' ;;
-        check-0-0-*) end 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
-        check-0-*) end 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$repeated_options" ;;
-        apply-*-0-*) end 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) end 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
-        verify-*-[!0]*-*) end 0 "No check has failed, but manual tasks are left: $changes_left." ;;
+        check-0-0-0) conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.' ;;
+        check-0-0-*) conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
+        check-0-*) conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
+        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options" ;;
+        apply-*-0-*) conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
+        apply-*) conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
+        verify-*-[!0]*-*) conclude 0 "No check has failed, but manual tasks are left: $changes_left." ;;
     esac
-    if is_word health "${warned_kinds:-}"; then end 0 'The node is as described, but has faults that need repair; see the warnings above.'; fi
-    if is_word jobs "${warned_kinds:-}"; then end 0 'The node is as described, but backup or replication jobs have failed.'; fi
-    end 0 'The node is as described and healthy.'
+    if is_word health "${warned_kinds:-}"; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
+    if is_word jobs "${warned_kinds:-}"; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
+    conclude 0 'The node is as described and healthy.' 'No check has failed there.'
+}
+
+# conclude STATUS TEXT [PART-TEXT]: ends a run without failures, and says what its result does not cover. After --only
+# or --from, PART-TEXT replaces a TEXT about the whole node.
+conclude() {
+    conclusion=$2
+    if [ -n "$only" ] && [ -z "${secret:-}" ]; then conclusion="Only the step $only has run."" ${3:-$2}"; fi
+    if [ -n "$from" ]; then conclusion="Only the steps from $from on have run."" ${3:-$2}"; fi
+    if is_superseded_verify; then conclusion="$conclusion ""This script is older than the last one applied. To verify with that one: sh $state_dir/newest.sh verify"; fi
+    end "$1" "$conclusion"
 }
 
 # end_with_failures START: ends a run in which checks have failed. Its last line begins with START.
 end_with_failures() {
-    if [ "$changes_left" -gt 0 ]; then
+    if is_superseded_verify; then
+        end 1 "$1""Failed checks: $bad."' '"This script is older than the last one applied. To verify with that one: sh $state_dir/newest.sh verify"
+    elif [ "$changes_left" -gt 0 ]; then
         end 1 "$1""Failed checks: $bad. Manual tasks: $changes_left. See above. To see what apply would change: sh $again check"
     else
         end 1 "$1""Failed checks: $bad; see above. To see what apply would change: sh $again check"
@@ -40,6 +55,8 @@ end() {
     # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
     if ! receipt_sum=$(exec 8>&- 9>&- && write_receipt "$1" 2>/dev/null); then
         remark "No receipt: $receipt_to could not be written. The result shown above is still valid."
+    elif [ -n "${is_part_of_ask:-}" ] && [ "$call" != verify ]; then
+        exit "$1" # only the last receipt is carried back
     elif [ -z "$quiet" ] || [ -n "$receipt_file" ]; then
         remark "Receipt: $receipt_to, digest $receipt_sum"
     fi
@@ -107,6 +124,7 @@ abort_run() {
             remark "Changes already made: $changes. Full log: $log. Fix the problem or revert the description, then apply again."
         fi
     fi
+    if [ -n "${is_part_of_ask:-}" ]; then end "$1" 'The node is not complete; see above.'; fi
     end "$1" "To continue, run again: sh $again $call_typed$repeated_options"
 }
 

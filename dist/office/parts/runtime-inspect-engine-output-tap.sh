@@ -136,6 +136,11 @@ same() {
 failed() {
     if [ "$1" = --fault ]; then
         note "id: $2"
+        if [ "${2%%\|*}" = exclusive.undescribed ] && is_superseded_verify; then
+            point 'not ok' "$3"
+            detail help 'This script is older than the last one applied, which may describe the object.'
+            return 0
+        fi
         shift 2
     fi
     point 'not ok' "$1"

@@ -20,13 +20,37 @@ leave_revocation() {
 # end_if_access_remains: ends an apply or verify with a last line that names the remaining access, if there is any.
 end_if_access_remains() {
     if [ "$call" = check ]; then return 0; fi
-    case $tap in *"# access: "*) ;; *) return 0 ;; esac
-    set -- "$(printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "note" && sub(/^access: /, "", TapText) && !seen[TapText]++ { names = names ", " TapText }
-        END { print substr(names, 3) }')"
-    if [ -z "$1" ]; then return 0; fi
-    set -- "Access remains on $node for: $1."
-    if [ "$bad" -gt 0 ]; then end_with_failures "$1 "; fi
-    end 2 "$1 ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+    access_names=$(list_remaining_access)
+    if [ -z "$access_names" ]; then return 0; fi
+    access_names=$(printf '%s\n' "$access_names" | join_access_names)
+    access_sentence="Access remains on $node for: $access_names."
+    if [ "$bad" -gt 0 ]; then end_with_failures "$access_sentence "; fi
+    if [ -n "${is_part_of_ask:-}" ]; then end 2 "$access_sentence"; fi
+    case $tap in
+        *'# TODO by plan'*) end 2 "$access_sentence ""Changes: $changes. To review and make the removals: sh $again apply --ask" ;;
+    esac
+    if [ "$changes_left" = 0 ]; then end 2 "$access_sentence ""Changes: $changes. Remove that access manually, or add it to except in [exclusive]."; fi
+    end 2 "$access_sentence ""Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# list_remaining_access: prints the marked names. An apply with the steps for Proxmox VE's users adds the deleted ones.
+list_remaining_access() {
+    case $tap in *"# access: "*)
+        printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
+        ;;
+    esac
+    if [ "$call" != apply ] || [ -n "${secret:-}" ] || [ -z "${dropped_objects:-}" ]; then return 0; fi
+    if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    printf '%s\n' "$dropped_objects" | sed -n 's/^access //p'
+}
+
+# join_access_names <NAMES: prints up to twenty different names on one line, and the number of the others.
+join_access_names() {
+    awk '!seen[$0]++ && ++count <= 20 { names = names ", " $0 }
+        END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }'
 }
 

@@ -7,6 +7,7 @@
 #   keys         print this node's public SSH keys for the description
 #   steps        list the steps
 #   help         show this help
+#   --ask                     with apply: plan, ask, set secrets and verify
 #   --plan FILE               refuse any change that is not in this saved plan
 #   --only, --from STEP       run only this step, or start at this step
 #   --quiet                   print only differences and failures

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e777124914a5be85eb6a62abf7dd2416e71913fe92b1e1b1f2f1e26c3ddb0828'
+digest='d06f10a166cd54b2a7091849e374e9a58293f2609820e97fefb5ee94ef247192'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

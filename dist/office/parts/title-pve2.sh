@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5f4d42cef79a0e602d7fee1c43af5280d25b6403fd10b86cd9852fc3f45ab96f'
+digest='23237c35228efb20c03e2226e916eaacff192d98daacf1bec6894c9705357f3c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
