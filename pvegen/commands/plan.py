@@ -10,13 +10,14 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.guesses import refuse_node_as_file
+from pvegen.commands.report_input import read_report_files
 from pvegen.commands.workflow.command_line import build_and_run, change_options, shared_options, show_hidden_option
 from pvegen.comparison.stale_build import warn_of_stale_build
 from pvegen.describe.load import DEFAULT
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output.built import find_build, get_build_folder, load_build
 from pvegen.node_output.plans import plan_message
-from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan
+from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan, parse_plan
 from pvegen.node_output.plans.reports import format_plans_as_json, format_plans_as_markdown, format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.node_output.receipts.summary import Build
@@ -47,8 +48,9 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
     FILE is a description: cluster.toml by default, or a name that ends in .toml. It is built, and each node is asked
     over ssh. Exit status: 0 nothing to change; 4 changes are pending; 1 it has failed.
 
-    Any other FILE is a saved plan, or a folder of .plan files. These are shown without a connection, also as Markdown
-    or JSON. The exit status is then 1 if a plan is invalid, or was not made by the built script.
+    Any other FILE is a saved plan, a folder of .plan files, or the report of all_nodes.sh. These are shown without a
+    connection, also as Markdown or JSON. The exit status is then 1 if a plan is invalid, or was not made by the built
+    script.
     """
     if paths and not (len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()):
         refuse_node_as_file(str(paths[0]))
@@ -76,7 +78,7 @@ def _plan_description(file: str, plan_folder: Path | None, **given: Any) -> int:
 
 
 def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str, *, verbose: bool) -> int:
-    plans = _load_plans(paths)
+    plans = _load_plans(paths, form)
     build = load_build(built) if built else _find_usable_build(plans[0].cluster)
     summary = summarize_plans(plans, build)
     if build:
@@ -88,7 +90,7 @@ def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str, *, v
     return EXIT_FAILURE if summary.outdated_nodes else 0
 
 
-def _load_plans(paths: Sequence[Path]) -> list[SavedPlan]:
+def _load_plans(paths: Sequence[Path], form: str) -> list[SavedPlan]:
     """Load all plans. Raises one UserError for all invalid files, since a partial summary would hide changes."""
     plans, problems = [], []
     for path in paths:
@@ -97,7 +99,8 @@ def _load_plans(paths: Sequence[Path]) -> list[SavedPlan]:
             problems.append(plan_message("empty_folder", path=path))
         for file in files:
             try:
-                plans.append(load_plan(file))
+                reported = [parse_plan(source, data) for source, data in read_report_files(file, "plan", form)]
+                plans.extend(reported or [load_plan(file)])
             except UserError as error:
                 problems.append(str(error))
     if problems:

@@ -29,7 +29,7 @@ from pvegen.support.wrapping import print_wrapped
     "--facts",
     type=options.FILE_PATH,
     metavar="FILE",
-    help="Do not connect, but read one node's output of the `pvegen probe` script.",
+    help="Do not connect, but read the report of all_nodes.sh, or one node's output of probe.sh.",
 )
 @deployment_options
 def command(yes: bool, patterns: tuple[str, ...], facts: Path | None, **given: Any) -> int:

@@ -11,6 +11,7 @@ import click
 
 from pvegen.bundle import file
 from pvegen.commands import options
+from pvegen.commands.report_input import read_report_files
 from pvegen.comparison.stale_build import find_edited_description
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output import built as builds
@@ -18,7 +19,7 @@ from pvegen.node_output import digest
 from pvegen.node_output.receipts import json_report, text_report
 from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
 from pvegen.node_output.receipts.html_report import format_summary_html
-from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt
+from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt, parse_receipt
 from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
 
 
@@ -38,8 +39,8 @@ from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipt
 def command(**given: Any) -> int:
     """Combine the receipts of all nodes into one table.
 
-    The next steps are listed below the table. The exit status is 0 if the cluster is complete and all
-    receipts could be used.
+    A RECEIPT can also be the report of all_nodes.sh. The next steps are listed below the table. The exit status is 0
+    if the cluster is complete and all receipts could be used.
     """
     return show_receipts(**given)
 
@@ -55,7 +56,7 @@ def show_receipts(
 ) -> int:
     """Prints the cluster's status table from receipts, the result files that the node scripts write.
 
-    - `paths`: the receipt files. A checksum among them is treated as if it were in `seen`.
+    - `paths`: the receipt files or reports. A checksum among them is treated as if it were in `seen`.
     - `seen`: checksums copied from node consoles. Each must match a receipt.
     - `built`: the build folder, by default dist/<cluster>.
     - `html`: an optional file for an HTML report.
@@ -64,7 +65,7 @@ def show_receipts(
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
     typed = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
-    good, complaints = _load_receipts([path for path in paths if str(path) not in typed])
+    good, complaints = _load_receipts([path for path in paths if str(path) not in typed], form)
     known = builds.load_build(built) if built else None
     cluster = known.cluster if known else good[0].cluster if good else ""
     ours = [receipt for receipt in good if receipt.cluster == cluster]
@@ -100,10 +101,18 @@ def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) 
     return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
 
 
-def _load_receipts(paths: Sequence[Path]) -> tuple[list[Receipt], list[Remark]]:
+def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark]]:
     """Returns the readable receipts, and a remark for each file that could not be read."""
     good, complaints = [], []
     for path in paths:
+        reported = read_report_files(path, "receipt", form)
+        for source, data in reported:
+            try:
+                good.append(parse_receipt(source, data))
+            except BrokenReceipt as broken:
+                complaints.append(Remark(broken.reason, {"path": source}))
+        if reported:
+            continue
         try:
             good.append(load_receipt(path))
         except BrokenReceipt as broken:

@@ -46,6 +46,7 @@ class Differences:
     - `secret`: the changes that would delete a key only because its new value is hidden.
     - `undescribed`: the objects that only --add takes. `undescribable` has those that nothing can take.
     - `deleted`: the objects that would be added, had the user not deleted them or their owner from the description.
+    - `missing`: without a record, the described objects that the cluster lacks. They may be deleted, or new.
     - `then`, `now`: the cluster's entries after the last apply, and now.
     """
 
@@ -55,6 +56,7 @@ class Differences:
     undescribed: list[str] = field(default_factory=list)
     undescribable: list[str] = field(default_factory=list)
     deleted: list[str] = field(default_factory=list)
+    missing: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     then: Mapping[str, Entry] = field(default_factory=dict)
     now: Mapping[str, Entry] = field(default_factory=dict)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pvegen.commands.diagnostics import load_description_or_exit
+from pvegen.commands.report_input import read_report_files
 from pvegen.commands.workflow.deployment import Deployment, build_deployment
 from pvegen.commands.workflow.planning import print_summary
 from pvegen.commands.workflow.request import Request
@@ -43,8 +44,7 @@ class Pull:
     def run(self, facts_file: Path | None) -> Outcome:
         """Do all the work, and return the last line and the exit status."""
         if facts_file:
-            with facts_file.open("rb") as stream:
-                facts = parse_complete_facts(str(facts_file), stream.read(MAX_SIZE + 1))
+            facts = _load_facts(facts_file)
             deployment, differences = None, self._offer_values(self._take_present_snapshot(facts))
         else:
             # ShellCheck takes long, and these scripts are not applied.
@@ -59,7 +59,7 @@ class Pull:
         key = self._plan(deployment, proposal) if deployment else "next_offline"
         text = pull_message(key, apply=self._request.format_command("apply"), plan=self._request.format_command("plan"))
         not_taken = [*differences.conflicts, *differences.secret, *differences.undescribable, *proposal.rejected]
-        if count := len(not_taken) + offered - len(differences.changes):
+        if count := len(not_taken) + len(differences.missing) + offered - len(differences.changes):
             return Outcome(f"{pull_message('not_taken', count=count)} {text}", errors.EXIT_CHANGES)
         return Outcome(text, 0)
 
@@ -139,6 +139,13 @@ class Pull:
         if plans.keys() != set(before.names):
             return "next_unplanned"
         return "next_pending" if is_pending else "next_apply" if proposal.texts != self._files.texts else "next_nothing"
+
+
+def _load_facts(path: Path) -> Facts:
+    if reported := read_report_files(path, "facts"):
+        return parse_complete_facts(*reported[0])
+    with path.open("rb") as stream:
+        return parse_complete_facts(str(path), stream.read(MAX_SIZE + 1))
 
 
 def _is_accepted(change: Change) -> bool:

@@ -1,0 +1,20 @@
+"""Lets a command take the report of all_nodes.sh in place of a receipt, a plan or facts."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from pvegen.node_output.cluster_report import FileKind, load_report
+
+
+def read_report_files(path: Path, kind: FileKind, form: str = "text") -> list[tuple[str, bytes]]:
+    """Prints a report's date, and returns the names and contents of its files of one kind, or [] if it is no report.
+
+    `form` is the command's output format. Raises UserError if the report is damaged, or has no such file.
+    """
+    report = load_report(path)
+    if report is None:
+        return []
+    print(report.format_heading(), end="\n\n", file=sys.stderr if form == "json" else sys.stdout)
+    return report.list_files(kind)

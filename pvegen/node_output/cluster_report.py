@@ -1,0 +1,96 @@
+"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of receipts, plans and facts."""
+
+from __future__ import annotations
+
+import re
+import tarfile
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from pvegen.messages import catalogue
+from pvegen.output.manifest import NAME
+
+FileKind = Literal["receipt", "plan", "facts"]
+
+MAX_SIZE = 64 << 20
+_HEADER_FILE = "report"
+# A tar archive starts with the name of its first member, and ends with two empty blocks.
+_START = f"{_HEADER_FILE}\0".encode()
+_END = bytes(2 * tarfile.BLOCKSIZE)
+
+_make_error = partial(catalogue.make_user_error, "cluster_report")
+
+
+class ClusterReport(NamedTuple):
+    """One run of all_nodes.sh. `call` is its command, `node` has run it, and `ended` is by that node's clock."""
+
+    source: str
+    call: str
+    node: str
+    ended: datetime
+    files: dict[str, bytes]
+
+    def format_heading(self) -> str:
+        """Returns the line that says where and when the report was written."""
+        time = self.ended.strftime("%Y-%m-%d %H:%M UTC")
+        return catalogue.format_message(
+            "cluster_report", "heading", path=self.source, call=self.call, node=self.node, time=time
+        )
+
+    def list_files(self, kind: FileKind) -> list[tuple[str, bytes]]:
+        """Returns the files of one kind, each with its name for messages. Raises UserError if there is none."""
+        found = [(f"{self.source}:{name}", data) for name, data in self.files.items() if name.endswith(f".{kind}")]
+        if not found:
+            raise _make_error(f"no_{kind}", path=self.source)
+        return found
+
+
+def load_report(path: Path) -> ClusterReport | None:
+    """Returns the report in a file, or None for any other file, which its own reader then opens.
+
+    Raises UserError if it is a report that cannot be used.
+    """
+    try:
+        # A pipe could not be read a second time.
+        if not path.is_file():
+            return None
+        with path.open("rb") as stream:
+            data = stream.read(MAX_SIZE + 1)
+    except OSError:
+        return None
+    if not data.startswith(_START):
+        return None
+    return parse_report(str(path), data)
+
+
+def parse_report(source: str, data: bytes) -> ClusterReport:
+    """Parses the bytes of a report. Any invalid input raises UserError."""
+    if len(data) > MAX_SIZE:
+        raise _make_error("too_large", path=source, size=MAX_SIZE >> 20)
+    try:
+        files = _unpack(data)
+        header = dict(re.findall(rf"(?m)^(\S+) ({NAME.pattern})", files.pop(_HEADER_FILE).decode("ascii")))
+        if int(header["pvegen-report"]) > 1:
+            raise _make_error("newer", path=source)
+        ended = datetime.fromtimestamp(int(header["ended"]), UTC)
+        return ClusterReport(source, header["call"], header["node"], ended, files)
+    except (tarfile.TarError, KeyError, ValueError, OverflowError, OSError):
+        raise _make_error("damaged", path=source) from None
+
+
+def _unpack(data: bytes) -> dict[str, bytes]:
+    """Returns the members of a flat archive. `tarfile.open` would silently stop at a damaged or missing header."""
+    files: dict[str, bytes] = {}
+    offset = 0
+    while not data.startswith(_END, offset):
+        start = offset + tarfile.BLOCKSIZE
+        member = tarfile.TarInfo.frombuf(data[offset:start], "ascii", "strict")
+        is_plain_file = member.type == tarfile.REGTYPE and member.size >= 0
+        if not is_plain_file or not NAME.fullmatch(member.name) or member.name in files:
+            raise ValueError(member.name)
+        files[member.name] = data[start : start + member.size]
+        padding = -member.size % tarfile.BLOCKSIZE
+        offset = start + member.size + padding
+    return files
