@@ -46,7 +46,7 @@ make_copy() {
     copy_date=$(date -u -d "@$copy_time" +%Y-%m-%dT%H%M%SZ)
     copy_name=${copy_date}_$installation.copy
     actual=$(exec 2>&1 && build_and_store_copy) || return 1
-    actual=$(exec 2>&1 && prune_copies) || return 1
+    actual=$(exec 2>&1 && prune_copies "$(print_copy_limit)" "$copy_name") || return 1
     systemctl reset-failed pvegen-copy.service 2>/dev/null
     return 0
 }
@@ -110,14 +110,31 @@ store_copy() {
         "$copy_name" {{ m("copy.system_disk", path=v("$copy_root")) }}
 }
 
-# prune_copies: removes the oldest copies of this installation, and no other file.
+# prune_copies LIMIT NEWEST-NAME: removes the oldest copies of this installation, and no other file.
 prune_copies() {
-    if ! stored_names=$(access_copy_storage ls "$copy_folder"); then
-        printf '%s\n' "$stored_names"
+    if ! old_names=$(list_surplus_copies "$1" "$2"); then
+        printf '%s\n' "$old_names"
         return 1
     fi
-    for old_name in $(printf '%s\n' "$stored_names" | grep -x -E "[0-9-]{10}T[0-9]{6}Z_${installation}[.]copy" |
-        sort_copies_by_age "$copy_name" | sed "1,${copy_keep}d"); do
+    for old_name in $old_names; do
         access_copy_storage rm -f "$copy_folder/$old_name" || return 1
     done
+}
+
+# record_copy_limit NUMBER: stores how many copies the timer keeps.
+record_copy_limit() {
+    if [ "$1" = "$(cat "$(existing "$state_dir/copy/keep")")" ]; then return 0; fi
+    save "$state_dir/copy/keep" "$1$line_break"
+}
+
+# keep_copy_limit: stores the number in effect, so that it outlasts the script that has set it.
+keep_copy_limit() {
+    if [ -d "$state_dir/copy" ]; then record_copy_limit "$(print_copy_limit)"; fi
+}
+
+# lower_copy_limit NAME: removes the copies beyond the described number, and puts that number into effect.
+lower_copy_limit() {
+    read -r last_copy_name _ <"$(existing "$state_dir/copy/newest")"
+    run "$1" prune_copies "$copy_keep" "$last_copy_name" || return 1
+    record_copy_limit "$copy_keep"
 }

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Scheduled copies: a timer writes an encrypted copy of /etc/pve to a storage. The folder "copy" of the store has:
 #   installation   a random ID, which is part of each copy's name. No copy contains it, so no restore brings it back
+#   keep           how many copies the timer keeps, if that is more than the script says
 #   newest         the last copy that was written: NAME SECONDS-SINCE-1970 SHA-256 CHECKSUM-OF-ITS-SECRET
 # CHAPTER copy {{ digest }}
 
@@ -68,6 +69,7 @@ want_recent_copy() {
     elif [ ! -s "$copy_secret_file" ]; then
         plan_after_secret request_copy
     elif find_copy_folder; then
+        want_copy_limit
         check_newest_copy
     elif [ "$call" = check ]; then
         request_copy # an earlier step may add or mount the storage

@@ -7,6 +7,7 @@
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
 #                             described_objects
 #   from a chapter            reference_keeper, a function, if the script refers to guests
+#                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
 #   from the store            recorded_steps, those of undo_steps that have something to undo

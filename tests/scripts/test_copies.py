@@ -20,7 +20,7 @@ COPIES = "/mnt/nas/pvegen-copies/alone/pve1"
 def test_the_secret_brings_the_first_copy_and_deleting_the_table_ends_the_timer() -> None:
     with Sandbox("pve-9") as box:
         box.run("mkdir -p /mnt/nas && mount -t tmpfs nas /mnt/nas").check()
-        box.put(support.PLACE, support.build(WITHOUT + '[copies]\nstorage = "nas"\nkeep = 1\n')["pve1"])
+        box.put(support.PLACE, support.build(WITHOUT + '[copies]\nstorage = "nas"\nkeep = 9\n')["pve1"])
         assert box.run(f"sh {support.PLACE} plan /root/plan").status == 2
         assert "run sh pve1.sh copy" in box.read("/root/plan")
         assert "# request: copies" in support.apply(box, "--plan", "/root/plan").expect(0).stdout
@@ -30,6 +30,10 @@ def test_the_secret_brings_the_first_copy_and_deleting_the_table_ends_the_timer(
         (first,) = box.run(f"ls -A {COPIES}").check().stdout.split()
         support.run(box, "verify", "--only", "copy").expect(0)
         box.run(f"mv {COPIES}/{first} {COPIES}/2020{first[4:]}; systemctl start pvegen-copy").check()
+        box.put(support.PLACE, support.build(WITHOUT + '[copies]\nstorage = "nas"\nkeep = 1\n')["pve1"])
+        assert "copies/pve1 # TODO by plan" in support.apply(box, "--only", "copy").expect(0).stdout
+        assert box.run(f"sh {support.PLACE} plan /root/plan --only copy").status == 2
+        support.apply(box, "--plan", "/root/plan", "--only", "copy").expect(0)
         (second,) = box.run(f"ls -A {COPIES}").check().stdout.split()
         assert second >= first
         assert box.run(f"grep -r -l -F '{SECRET}' /var/log /var/lib/pvegen /run/pvegen /mnt/nas").stdout == ""

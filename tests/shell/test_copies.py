@@ -150,6 +150,35 @@ def test_only_the_oldest_copies_of_this_installation_are_pruned(node: Node) -> N
     assert node.list_files() == sorted([*others, own[1], f"2027-01-15T080000Z_{INSTALLATION}.copy"])
 
 
+def lower_limit(node: Node, count: int) -> None:
+    """Gives the node this many copies, and replaces its script with `keep = 5` as any apply does."""
+    write_files(node.root, {"state/newest.sh": "copy_keep=5\n", "pve1.sh": "copy_keep=2\n"})
+    write_files(node.folder, {f"{2020 + year}-01-01T000000Z_{INSTALLATION}.copy": "" for year in range(count - 1)})
+    node.run("call_copy")
+    assert node.run("stays_older() { false; }; script_file=$T/pve1.sh digest=new; record_build") == ""
+
+
+def test_the_timer_keeps_the_earlier_number_until_a_plan_has_the_removal(node: Node) -> None:
+    lower_limit(node, 5)
+    for plan in ("", "plan_from=file approved_plan=empty;"):
+        assert re.match("not ok TODO by plan: .* 3 ", node.run(f"{plan} want_recent_copy"))
+    assert node.verify().startswith("failed copy.surplus")
+    node.run("call_copy", now=NOW + DAY)
+    before = node.list_files()
+    assert len(before) == 5
+
+    plan = 'require_planned() { :; }; plan_from=file approved_plan="\nchange copy removal copies/pve1"'
+    assert node.run(f"{plan}; want_recent_copy") == "changed\nsame"
+    assert node.list_files() == before[-2:]
+    assert node.run("print_copy_limit") == "2"
+
+
+def test_a_lower_number_that_deletes_nothing_needs_no_plan(node: Node) -> None:
+    lower_limit(node, 2)
+    assert node.run("want_recent_copy; print_copy_limit", "check") == "same\n5"
+    assert node.run("want_recent_copy; print_copy_limit") == "same\n2"
+
+
 def test_each_installation_gets_its_own_id_and_keeps_it(node: Node) -> None:
     record = node.root / "state/copy/installation"
     node.run("begin_copies")
