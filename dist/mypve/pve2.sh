@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c81e6ae78712c2bfb4276c7800a22579e248e2ccfc5ae54ec16654c6b451dd05'
+digest='2533e09255542b4a33079a3691ce52eca83fc4695567cb75c79cd855f3beca22'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3559,7 +3559,7 @@ parse_storages() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 41ec8c99ebb4d91e5f0754a42358b2a2ff96b74a2c81d261b0927d48ab32e97e
+# RUNTIME 0.10.0 etcnet 965ca46f3688ab7bce187de83cd2caae8726a6d088f62645b5c8e35e7b49309a
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3567,12 +3567,13 @@ parse_storages() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2526ac67fb3f917de2b9167a899be32f601ae37d258a0f89e5fe8c677bcff2f2
+# HANDS f9621bf513b6e8e1fd9bb74f9e9b48866cd886da7991b16c5842244b0dc833f4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
 #                             described_objects
 #   from a chapter            reference_keeper, a function, if the script refers to guests
+#                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
 #   from the store            recorded_steps, those of undo_steps that have something to undo
@@ -3651,6 +3652,7 @@ record_build() {
     if stays_older; then return 0; fi
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
+    "${copy_limit_keeper:-true}"
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
         replace "$state_dir/newest.new" "$state_dir/newest.sh" || cannot_write
@@ -13032,7 +13034,8 @@ list_present_objects() {
 
 # has_unapplied_sdn_files: returns whether an SDN configuration file has changed since the last activation.
 has_unapplied_sdn_files() {
-    [ -n "$(find /etc/pve/sdn -name '*.cfg' -newer /etc/pve/sdn/.running-config 2>/dev/null)" ]
+    [ -n "$(find /etc/pve/sdn -name '*.cfg' ! -name ipams.cfg ! -name dns.cfg \
+        -newer /etc/pve/sdn/.running-config 2>/dev/null)" ]
 }
 
 # find_dropped_objects: sets $dropped_objects to the verdicts "access NAME" and "stays NAME", for the output, the plan

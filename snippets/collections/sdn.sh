@@ -3,27 +3,24 @@
 # also activates any pending interfaces.new, and does not report its result.
 # CHAPTER sdn {{ digest }}
 
-# want_sdn_running: ensures that the SDN configuration is active on every node.
+# want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
     if [ "$phase" = need ]; then return 0; fi
     thing={{ m("sdn.running") }} thing_lacks='' thing_ran=''
     if [ -z "$makes" ] && [ -n "$new_membership" ]; then conditionally reload_own_network; fi
     in_its_cluster sdn || return 0
+    find_sdn_changes
+    report_sdn_drafts
     if [ "$call" != verify ] && is_sdn_missing_here; then
         can_reload_networks || return 0
         reload_own_network || return 0
         within "$limit_network" is_sdn_active || :
     fi
     # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
-    filter_recorded_changes
-    case $planned_changes in
-        *"${line_break}change sdn "* | *"${line_break}change exclusive removal sdn/"*)
-            is_sdn_pending || conditionally change_thing pvesh set /cluster/sdn
-            ;;
-    esac
+    if has_planned_sdn_changes && ! is_sdn_pending; then conditionally activate_sdn; fi
     if is_sdn_pending && is_made_here; then
         can_reload_networks || return 0
-        change_thing pvesh set /cluster/sdn || return 0
+        activate_sdn || return 0
         within "$limit_network" is_sdn_active || :
     elif is_sdn_pending; then
         return 0
@@ -86,16 +83,6 @@ list_nodes_unfit_for_reload() {
         grep -q -E "^source +/etc/network/interfaces.d/([*]|sdn)" /etc/network/interfaces'
 }
 
-# is_sdn_pending: returns whether the SDN configuration has pending changes, including those that check has just listed
-# for the step "sdn". A file whose last object has been removed is empty.
-is_sdn_pending() {
-    { [ "$call" = check ] && printf '%s' "$tap" | awk "$awk_tap"'
-        TapKind == "summary" && TapStep == "sdn" && !TapIsOk { found = 1 }
-        END { exit !found }'; } ||
-        has_unapplied_sdn_files ||
-        { [ ! -e /etc/pve/sdn/.running-config ] && [ -n "$(find /etc/pve/sdn -name '*.cfg' -size +0 2>/dev/null)" ]; }
-}
-
 # is_sdn_active: returns whether every node has written the current SDN version and brought up its interfaces. A reload
 # may fail between the two (PVE::Network::SDN::Zones, generate_etc_network_config; PVE::API2::Network,
 # reload_network_config).
@@ -114,11 +101,12 @@ is_sdn_active() {
 
 # print_sdn_content_test: prints commands that exit with 1 unless the file $sdn is current despite its older version.
 # A node that boots may raise the version although nothing has changed, and reloads only itself (bin/pve-sdn-commit of
-# pve-manager). The file is current if no SDN configuration file is newer, and if Proxmox VE would generate the same
+# pve-manager). The file is current if no activated SDN file is newer, and if Proxmox VE would generate the same
 # text now. The generator is no public interface, so that comparison is left out where it yields nothing.
 print_sdn_content_test() {
     cat <<'END'
-grep -q -s -e '^#version:' $sdn && [ -z "$(find /etc/pve/sdn -name '*.cfg' -newer $sdn)" ] || exit 1
+grep -q -s -e '^#version:' $sdn || exit 1
+[ -z "$(find /etc/pve/sdn -name '*.cfg' -newer $sdn ! -newer /etc/pve/sdn/.running-config)" ] || exit 1
 generated=$(perl -MPVE::Cluster -MPVE::Network::SDN -e '
     PVE::Cluster::cfs_update();
     my $generate = PVE::Network::SDN->can("generate_raw_etc_network_config")

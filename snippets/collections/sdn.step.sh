@@ -1,3 +1,13 @@
 step_sdn() {
 {% include 'steps/collection/things.sh' %}
 }
+
+# The objects and options whose pending changes are activated. Other changes are drafts.
+{% set listed = namespace(text="") %}
+{% for thing in things %}
+{% set listed.text = listed.text ~ "\n" ~ thing.thing %}
+{% for word in thing.words if "=" in word %}
+{% set listed.text = listed.text ~ " " ~ word.partition("=")[0] %}
+{% endfor %}
+{% endfor %}
+described_sdn={{ listed.text | lines }}

@@ -29,6 +29,7 @@ SOURCES = {
         r"\.cfg\b|/etc/pve/(ha|mapping)/",
         {
             FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
+                collections/sdn.pending.sh collections/sdn_changes.awk
                 collections/ha-guests.sh collections/replication-jobs.sh secrets/notification-secrets.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
@@ -99,7 +100,7 @@ SOURCES = {
     "TAP": Source(
         r"(?<!point ')not ok|Subtest|Bail out|\$\{?tap\b",
         {
-            FEEDS: """collections/sdn.sh engine/main.runtime.sh engine/output/receipt.runtime.sh
+            FEEDS: """collections/sdn.pending.sh engine/main.runtime.sh engine/output/receipt.runtime.sh
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
             "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh

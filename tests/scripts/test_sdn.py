@@ -22,8 +22,8 @@ EXTRA_FILE = "/etc/network/interfaces.d/extra"
 INVALID_BRIDGE = "auto vmbr1\niface vmbr1\n\tbridge-ports none\n\tbridge-stp maybe\n"
 # What bin/pve-sdn-commit of pve-manager does: commit_config of PVE::Network::SDN, then a reload of this node.
 COMMIT_AT_BOOT = (
-    "version=$(tr -c -d 0-9 </etc/pve/sdn/.running-config) &&"
-    """ printf '{"version":%s}' $((version + 1)) >/etc/pve/sdn/.running-config && pvesh set /nodes/pve1/network"""
+    """running=$(perl -pe 's/"version":\\K(\\d+)/$1 + 1/e' /etc/pve/sdn/.running-config) &&"""
+    ' echo "$running" >/etc/pve/sdn/.running-config && pvesh set /nodes/pve1/network'
 )
 
 
@@ -42,6 +42,15 @@ def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid
         box.remove("/etc/network/interfaces.d/sdn")
         nodes.apply("pve1", "--only", "sdn-running").expect(0)
         assert box.exists("/etc/network/interfaces.d/sdn")
+
+        box.run("pvesh create /cluster/sdn/zones --zone draft --type simple").check()
+        unrelated = nodes.apply("pve1", "--only", "sdn-running").expect(0)
+        assert unrelated.changes == 0 and "sdn/zones.cfg/draft" in unrelated.stdout
+        nodes.rebuild(text + '[[sdn.vnet]]\nvnet = "mail"\nzone = "simple"\n')
+        nodes.call("pve1", "plan", "/root/plan", "--from", "sdn").expect(2)
+        assert "\n+sdn/zones.cfg/draft\n" in box.read("/root/plan")
+        nodes.apply("pve1", "--plan", "/root/plan", "--from", "sdn").expect(0)
+        assert '"mail"' in box.read("/etc/pve/sdn/.running-config")
 
 
 @pytest.mark.weekly

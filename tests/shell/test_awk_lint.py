@@ -56,6 +56,7 @@ PROGRAMS = {
     "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),
     "firewall-loaded": ("firewall/loaded",),
     "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
+    "sdn-changes": ("shared/object_names", "collections/sdn_changes"),
     "used-disks": ("health/used_disks",),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"network/etcnet/{name}" for name in ETCNET_EDITS)),

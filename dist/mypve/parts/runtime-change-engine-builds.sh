@@ -3,6 +3,7 @@ record_build() {
     if stays_older; then return 0; fi
     last_build=$(tail -n 1 "$(existing "$state_dir/builds")")
     if [ "$last_build" = "$digest" ] && cmp -s "$script_file" "$state_dir/newest.sh"; then return 0; fi
+    "${copy_limit_keeper:-true}"
     if [ -f "$script_file" ]; then
         cp "$script_file" "$state_dir/newest.new" || cannot_write
         replace "$state_dir/newest.new" "$state_dir/newest.sh" || cannot_write

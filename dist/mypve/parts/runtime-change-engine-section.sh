@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2526ac67fb3f917de2b9167a899be32f601ae37d258a0f89e5fe8c677bcff2f2
+# HANDS f9621bf513b6e8e1fd9bb74f9e9b48866cd886da7991b16c5842244b0dc833f4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
 #                             described_objects
 #   from a chapter            reference_keeper, a function, if the script refers to guests
+#                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
 #   from the store            recorded_steps, those of undo_steps that have something to undo

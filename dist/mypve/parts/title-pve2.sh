@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c81e6ae78712c2bfb4276c7800a22579e248e2ccfc5ae54ec16654c6b451dd05'
+digest='2533e09255542b4a33079a3691ce52eca83fc4695567cb75c79cd855f3beca22'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

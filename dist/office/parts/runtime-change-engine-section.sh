@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 134daeab1f4452806ca9c2a1b2c4451fbd2afb4f66e91fc4472feabe6cb5279c
+# HANDS bb418ff90805b8b4db11487c265ea9c3175481e9412b25477cfaeea4e6a64ec4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
 #                             described_objects
 #   from a chapter            reference_keeper, a function, if the script refers to guests
+#                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
 #   from the store            recorded_steps, those of undo_steps that have something to undo

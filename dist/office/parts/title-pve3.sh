@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9c25fc5f03618c624816d5fa7d7ade73eddc30747c0b420588d8a6bcf1f038c4'
+digest='4cd6853d11e2f3ee2907552c12666a541d83be74b8dfe45ecff600b249344939'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -124,14 +124,33 @@ def _delete(one: dict[str, Any], name: str, options: dict[str, str]) -> None:
         command.store(one["file"], "".join(_format_file(one, objects)))
 
 
+def _get_sdn_version() -> int:
+    return int(json.loads(command.content("sdn/.running-config") or "{}").get("version", 0))
+
+
+def _decode_sdn_object(values: Values) -> dict[str, Any]:
+    """Returns an object as compile_running_cfg of PVE::Network::SDN stores it."""
+    decoded: dict[str, Any] = {}
+    for key, texts in values.items():
+        if key in ("nodes", "exitnodes"):
+            decoded[key] = dict.fromkeys(_split(texts), 1)
+        elif key == "dhcp-range":
+            decoded[key] = texts
+        else:
+            decoded[key or "type"] = texts[0] or 1
+    return decoded
+
+
 def reload(_: str, words: list[str]) -> None:
     """Runs `pvesh set /cluster/sdn` (PVE::API2::Network::SDN, reload).
 
     commit_config increments the version, then each node reloads its network. Failures on the nodes are ignored.
     """
-    running = command.content("sdn/.running-config")
-    number = int(re.sub(r"\D", "", running) or 0) + 1
-    command.store("sdn/.running-config", f'{{"version":{number}}}')
+    running: dict[str, Any] = {"version": _get_sdn_version() + 1}
+    for kind in ("controllers", "zones", "vnets", "subnets"):
+        objects = _read({"file": f"sdn/{kind}.cfg", "name": "id"})
+        running[kind] = {"ids": {name: _decode_sdn_object(values) for name, values in objects}}
+    command.store("sdn/.running-config", json.dumps(running, separators=(",", ":")))
     for name, known in _members().items():
         words = ["pvesh", "set", f"/nodes/{name}/network"]
         if name == nodename():
@@ -157,7 +176,7 @@ def reload_node(_: str, words: list[str]) -> None:
         waiting.rename("/etc/network/interfaces")
     file = Path("/etc/network/interfaces.d/sdn")
     file.parent.mkdir(exist_ok=True)
-    version = re.sub(r"\D", "", command.content("sdn/.running-config"))
+    version = _get_sdn_version() or ""
     vnets = re.findall(r"^vnet: (\S+)$", command.content("sdn/vnets.cfg"), re.M)
     file.write_text(f"#version:{version}\n" + "".join(f"\nauto {vnet}\niface {vnet}\n" for vnet in vnets))
     if "\tdhcp " in command.content("sdn/zones.cfg") and "\ndnsmasq " not in (STANDIN / "packages").read_text():
