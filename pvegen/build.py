@@ -13,6 +13,7 @@ from typing import TextIO
 from pvegen import __version__, output
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
 from pvegen.compose import plan_node_scripts
+from pvegen.compose.all_nodes import plan_all_nodes_script
 from pvegen.compose.auxiliary import plan_auxiliary_scripts
 from pvegen.compose.installation import plan_installation_script
 from pvegen.compose.update import plan_update_script
@@ -158,7 +159,7 @@ def _render_cluster(
 
 
 def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> dict[str, str]:
-    helpers = plan_auxiliary_scripts(view) | plan_update_script(view, targets)
+    helpers = plan_all_nodes_script(view) | plan_auxiliary_scripts(view) | plan_update_script(view, targets)
     helpers |= plan_installation_script(view, targets.load(view.description.cluster.target))
     return {name: renderer.render_auxiliary_script(name, values) for name, values in helpers.items()}
 

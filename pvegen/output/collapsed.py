@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from pvegen.output.parts import GIT_FILE_HEADER, PARTS
 
 VERSION = f"{PARTS}/VERSION"
-HELPER_SCRIPTS = ("dead_cluster.sh", "install_pve.sh", "qdevice_host.sh", "update.sh")
+HELPER_SCRIPTS = ("all_nodes.sh", "dead_cluster.sh", "install_pve.sh", "qdevice_host.sh", "update.sh")
 
 _OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
 _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
@@ -53,8 +53,9 @@ def is_built_gitattributes(content: bytes, nodes: Iterable[str]) -> bool:
     if content == _render_rules_for_repeating_files(nodes):
         return True
     current = render_gitattributes(nodes)
-    # Before version 0.8.0, there was no installation script.
-    starts = (current, current.replace(_render_rules(["install_pve.sh"], _COLLAPSE), b""))
+    before_0_10 = current.replace(_render_rules(["all_nodes.sh"], _COLLAPSE), b"")
+    before_0_8 = before_0_10.replace(_render_rules(["install_pve.sh"], _COLLAPSE), b"")
+    starts = (current, before_0_10, before_0_8)
     return any(content.startswith(start) and _SHOW_RULES.fullmatch(content, len(start)) for start in starts)
 
 

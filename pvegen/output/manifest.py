@@ -19,7 +19,15 @@ if TYPE_CHECKING:
 
 MANIFEST = "manifest.toml"
 SUMS = "SHA256SUMS"
-RUNBOOKS = ("RUNBOOK.md", "runbook.html", "qdevice_host.sh", "dead_cluster.sh", "update.sh", "install_pve.sh")
+RUNBOOKS = (
+    "RUNBOOK.md",
+    "runbook.html",
+    "qdevice_host.sh",
+    "dead_cluster.sh",
+    "update.sh",
+    "install_pve.sh",
+    "all_nodes.sh",
+)
 """The files besides the node scripts that a manifest may list."""
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}")
 """Valid names of files, nodes and clusters."""

@@ -12,8 +12,8 @@ from typing import Literal
 Kind = Literal["script", "step", "fragment", "runtime", "host", "chapter", "library"]
 
 LIBRARY_FOLDER = "shared"
-# The folders of the files that update.sh, install_pve.sh and dead_cluster.sh include.
-_SCRIPT_FOLDERS = ("update", "install", "recovery")
+# The folders of the files that all_nodes.sh, update.sh, install_pve.sh and dead_cluster.sh include.
+_SCRIPT_FOLDERS = ("all_nodes", "update", "install", "recovery")
 # The kinds that a file states in its name, as in NAME.step.sh.
 _NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
 _PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))

@@ -63,6 +63,7 @@ def test_a_bundle_contains_the_built_files_with_the_start_page_first(build_folde
             START,
             "RUNBOOK.md",
             "SHA256SUMS",
+            "all_nodes.sh",
             "dead_cluster.sh",
             "manifest.toml",
             "probe.sh",

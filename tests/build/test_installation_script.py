@@ -42,4 +42,6 @@ def test_the_public_repository_is_in_the_domain_of_the_key(monkeypatch: pytest.M
 
 def test_the_git_attributes_of_releases_without_the_script_are_recognized() -> None:
     lines = collapsed.render_gitattributes(["pve1"]).splitlines(keepends=True)
+    lines = [line for line in lines if b"all_nodes.sh" not in line]
+    assert collapsed.is_built_gitattributes(b"".join(lines), ["pve1"])
     assert collapsed.is_built_gitattributes(b"".join(line for line in lines if INSTALL.encode() not in line), ["pve1"])

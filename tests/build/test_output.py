@@ -334,6 +334,7 @@ def test_concurrent_builds_of_one_folder_wait_for_each_other(tmp_path: Path) -> 
         [
             "RUNBOOK.md",
             "SHA256SUMS",
+            "all_nodes.sh",
             "dead_cluster.sh",
             "manifest.toml",
             "pve1.sh",
@@ -345,6 +346,7 @@ def test_concurrent_builds_of_one_folder_wait_for_each_other(tmp_path: Path) -> 
         [
             "RUNBOOK.md",
             "SHA256SUMS",
+            "all_nodes.sh",
             "dead_cluster.sh",
             "manifest.toml",
             "pve4.sh",

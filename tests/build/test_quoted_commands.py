@@ -29,6 +29,7 @@ _STEP = re.compile(r"--(?:only|from) (?!and\b|or\b)([a-z][a-z-]*)")
 # These words follow "pvegen" in a sentence, not in a command.
 _PROSE = {"again", "already", "can", "cannot", "does", "has", "is", "needs"}
 _OTHER_SCRIPTS = {
+    "all_nodes.sh": ["snippets/all_nodes/arguments.sh"],
     "update.sh": ["snippets/update/main.sh"],
     "install_pve.sh": ["snippets/install/main.sh"],
     "dead_cluster.sh": ["snippets/dead_cluster.sh"],

@@ -15,6 +15,13 @@ SHARED = tomllib.loads("\n".join(path.read_text("utf-8") for path in ROOT.glob("
 NODE_FILES = ("script.sh", *layout.list_shell_files("step", "fragment", "runtime", "host", "chapter"))
 SCRIPT_FILES = {
     "node": [f"snippets/{path}" for path in NODE_FILES],
+    "all_nodes": [
+        "snippets/all_nodes.sh",
+        "snippets/all_nodes/*.sh",
+        "snippets/console/screen.runtime.sh",
+        "snippets/console/prompts.runtime.sh",
+        "snippets/engine/login.runtime.sh",
+    ],
     "update": ["snippets/update.sh", "snippets/update/**/*.sh"],
     "install": ["snippets/install_pve.sh", "snippets/install/*.sh"],
     "change": ["pvegen/runbook/change/shell/*.sh"],

@@ -1,0 +1,1853 @@
+#!/bin/sh
+# Runs the node scripts of mypve on all members. Run it as root, on any of
+# them.
+#   sh all_nodes.sh COMMAND [OPTION...]
+#   check             show what would change (the default)
+#   plan              the same, and save the plans in the report
+#   apply             show the plans, ask, apply them in order, and verify
+#   verify            test that the nodes are as described and healthy
+#   --node NAME       only this node; can be repeated
+#   --only STEP       only this step
+#   --yes             with apply: do not ask, and leave removals pending
+#   --allow-removals  with --yes: make the removals too
+#   --plan REPORT     with apply: apply the reviewed plans of this report
+#   --take-back       revert the changes of a newer build
+#   --overwrite       override a refusal, e.g. discard manual edits
+# plan, apply and verify write a report, which you carry to the workstation.
+# Exit status: 0 done; 4 something is left to do; 1 failed; 2 usage error.
+set -u
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
+unset CDPATH SSH_AUTH_SOCK # only the cluster's own key may log in
+umask 077
+
+cluster='mypve'
+is_cluster='yes'
+# In the order of applying. Only the first node changes cluster-wide objects.
+described_nodes='pve1 pve2'
+first_node=${described_nodes%% *}
+# The steps that can lock an administrator out, apart from the site's own steps.
+host_steps='accounts apt-files bundle files install kernel linux-groups node-options password-login repositories root-keys root-login ssh sysctl units web'
+here=$(uname -n)
+here=${here%%.*}
+# Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
+run_folder=/run/pvegen/all-nodes.$here.$$
+results=/run/pvegen/all-nodes
+
+# --- The start and the end of a run
+
+main() {
+    reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
+    has_changed_logins='' is_interrupted=''
+    parse_arguments "$@"
+    [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
+    need_intact_scripts
+    find_members
+    begin_run
+    if [ -z "$only" ]; then stop_for_manual_steps; fi
+    reach_selected_nodes
+    case $call in
+        check | plan) show_plans ;;
+        apply) apply_and_verify ;;
+        verify) verify_nodes ;;
+    esac
+}
+
+# need_intact_scripts: requires that the scripts beside this one are complete, and from one build.
+need_intact_scripts() {
+    is_bundled all_nodes.sh || refuse "$folder has no SHA256SUMS for this script. Run it in its unpacked bundle."
+    checksum_errors=$(cd "$folder" && grep -e '[.]sh$' SHA256SUMS | sha256sum -c --quiet 2>&1) ||
+        refuse "The scripts in $folder are damaged or incomplete. Unpack the bundle again." "$checksum_errors"
+}
+
+# is_bundled FILE: returns whether the file belongs to this build, and is no node's script. The folder may still have
+# files of an earlier bundle.
+is_bundled() {
+    ! is_word "${1%.sh}" "$described_nodes" && cut -c 67- "$folder/SHA256SUMS" 2>/dev/null | grep -q -x -F -e "$1"
+}
+
+# begin_run: takes this script's lock, and prepares $results. From here on, every run ends through "finish".
+begin_run() {
+    mkdir -p /run/pvegen || refuse 'Cannot write to /run/pvegen.'
+    exec 7>>"$results.lock"
+    if ! flock -n 7; then
+        print_wrapped "Waiting for an earlier run of all_nodes.sh on $here ..."
+        flock -w 300 7 || refuse 'The earlier run has not ended. It may wait for an answer on another terminal.'
+    fi
+    rm -rf "$results"
+    mkdir -p "$results/reviewed" "$results/approved" "$results/applied" || refuse 'Cannot write to /run/pvegen.'
+    trap 'rm -rf "$results"' EXIT
+    if [ -n "$reviewed_report" ]; then extract_reviewed_plans; fi
+    own_login=$(print_login)
+    trap : PIPE # the report is written even if nobody reads the output
+    trap 'interrupt 129' HUP
+    trap 'interrupt 130' INT
+    trap 'interrupt 143' TERM
+}
+
+# refuse LINE...: ends a run before it has contacted any node.
+refuse() {
+    print_wrapped "$@" 'Nothing was changed.' >&2
+    exit 1
+}
+
+# interrupt STATUS: stops the node scripts, which leave no file partly written, and ends the run.
+interrupt() {
+    trap '' HUP INT TERM
+    is_interrupted=yes
+    print_wrapped '' 'Stopping ...'
+    for stopped_node in $reached_nodes; do stop_script "$stopped_node"; done
+    wait
+    finish "$1" "Interrupted. To continue, run: $(format_same_command)"
+}
+
+# finish STATUS LINE...: writes the report, prints the lines and the remaining access, and exits.
+finish() {
+    trap '' HUP INT TERM
+    exit_status=$1
+    shift
+    remaining_access=$(describe_remaining_access)
+    if [ -n "$remaining_access" ] && [ "$exit_status" = 0 ]; then exit_status=4; fi
+    if [ -n "$exposed_nodes" ]; then
+        print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
+    fi
+    if [ "$call" != check ]; then write_report || exit_status=1; fi
+    for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
+    print_wrapped "$@" ${remaining_access:+"$remaining_access"}
+    exit "$exit_status"
+}
+
+# --- The command line
+
+parse_arguments() {
+    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report=''
+    folder=$(cd "$(dirname "$0")" && pwd)
+    # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        own_command=$(quote_words pvegen-bundle "$PVEGEN_BUNDLE")
+    else
+        own_command=$(quote_words sh "$0")
+    fi
+    while [ "$#" -gt 0 ]; do
+        case $1 in
+            help | -h | --help) sed -n '2,/^[^#]/s/^# //p' "$0" && exit 0 ;;
+            check | plan | apply | verify)
+                [ -z "$call" ] || reject_usage "Give only one command, not $call and $1."
+                call=$1
+                ;;
+            --node | --only | --plan)
+                parse_option_value "$1" "${2:-}"
+                shift
+                ;;
+            --yes | -y) yes=yes ;;
+            --allow-removals) allows_removals=yes ;;
+            --take-back | --overwrite) overrides="$overrides $1" ;;
+            *) reject_usage "Unknown argument: $1" ;;
+        esac
+        shift
+    done
+    call=${call:-check}
+    need_matching_options
+}
+
+# parse_option_value OPTION VALUE
+parse_option_value() {
+    case $2 in '' | -*) reject_usage "$1 needs a value." ;; esac
+    case $1 in
+        --node)
+            is_word "$2" "$described_nodes" || reject_usage "There is no node $2. The nodes are: $described_nodes"
+            named_nodes="$named_nodes $2"
+            ;;
+        --only)
+            case $2 in *[!a-z0-9_-]*) reject_usage "There is no step $2." ;; esac
+            [ -z "$only" ] || reject_usage '--only takes one step.'
+            only=$2
+            ;;
+        --plan) reviewed_report=$2 ;;
+    esac
+}
+
+need_matching_options() {
+    if [ "$call" != apply ] && [ -n "$yes$allows_removals$reviewed_report" ]; then
+        reject_usage '--yes, --allow-removals and --plan are only for apply.'
+    elif [ "$call" = verify ] && [ -n "$overrides" ]; then
+        reject_usage '--take-back and --overwrite are not for verify.'
+    elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
+        reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
+    elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
+        reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
+    elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
+        reject_usage 'There is no terminal on which to confirm the changes. Add --plan REPORT or --yes.'
+    fi
+}
+
+reject_usage() {
+    print_wrapped "$1" "All commands and options: $own_command help" >&2
+    exit 2
+}
+
+# format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
+format_command() {
+    printf '%s' "$own_command $1"
+    for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
+    printf '%s\n' "${only:+ --only $only}$overrides"
+}
+
+# format_same_command [NODES]: prints the command line that repeats this run, or runs it on these nodes.
+format_same_command() {
+    approval="${yes:+ --yes}${allows_removals:+ --allow-removals}"
+    if [ -n "$reviewed_report" ]; then approval=" --plan $(quote_words "$reviewed_report")"; fi
+    format_command "$call$approval" "${1:-}"
+}
+
+# --- The nodes that take part
+
+# find_members: compares the description with the running cluster. A run covers $selected_nodes.
+find_members() {
+    member_records=$(read_members) || refuse "pve-cluster is not running on $here." "$(advise_own_script)"
+    running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
+    if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
+        refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
+    elif [ -z "$is_cluster" ] && [ "$here" != "$first_node" ]; then
+        refuse "This build is for the node $first_node, not for $here."
+    fi
+    member_nodes=$(list_member_nodes | paste -s -d ' ' -)
+    member_nodes=${member_nodes:-$here}
+    undescribed_members=$(drop_words "$member_nodes" "$described_nodes")
+    described_members=$(keep_words "$described_nodes" "$member_nodes")
+    new_nodes=$(drop_words "${named_nodes:-$described_nodes}" "$member_nodes")
+    selected_nodes=$(keep_words "$described_members" "${named_nodes:-$described_nodes}")
+    [ -n "$selected_nodes" ] || refuse "$(describe_membership)"
+    # print_login recognizes a login that another node has relayed by this list.
+    other_nodes=$(printf '%s\n' "$member_records" | awk '$1 == "node" { printf "%s=%s ", $2, $5 }')
+}
+
+advise_own_script() {
+    if is_word "$here" "$described_nodes"; then
+        echo "To set this node up, unpack the bundle here, and run: sh $here.sh apply --ask"
+    else
+        echo "Run this on one of: $(join_words "$described_nodes")."
+    fi
+}
+
+# describe_membership: prints how the members differ from the described nodes, if they do.
+describe_membership() {
+    for new_node in $new_nodes; do
+        echo "$new_node has yet to join. Unpack the bundle at its console, and run there: sh $new_node.sh apply --ask"
+    done
+    for undescribed_member in $undescribed_members; do
+        echo "$undescribed_member is a member, but is not described, so it keeps its accounts and keys." \
+            'Describe it, or remove it with the runbook of: pvegen diff --runbook DIR'
+    done
+}
+
+# reach_selected_nodes: gives each node its script. It ends the run unless all of them answer.
+reach_selected_nodes() {
+    for selected_node in $selected_nodes; do
+        if prepare_node "$selected_node" 2>"$results/error"; then
+            reached_nodes="$reached_nodes $selected_node"
+        else
+            print_wrapped "$selected_node: $(print_last_error)"
+        fi
+    done
+    absent_nodes=$(drop_words "$selected_nodes" "$reached_nodes")
+    if [ -z "$absent_nodes" ]; then return 0; fi
+    set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
+    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run: $(format_same_command "$reached_nodes")"; fi
+    if [ "$call" != verify ]; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
+    finish 1 "$@"
+}
+
+# describe_absent_nodes NODES: prints the access that remains while these nodes are left out.
+describe_absent_nodes() {
+    if is_word "$first_node" "$1"; then
+        echo "Only the first node, $first_node, changes users, root's keys and other cluster-wide objects. If it" \
+            "stays away, move another [[node]] table to the top, then build and bundle again. Until then, anyone whom" \
+            'you have removed keeps their access to all nodes.'
+    else
+        echo "Anyone whose account or key you have removed can still log in to: $(join_words "$1")."
+    fi
+}
+
+# stop_for_manual_steps: ends the run while a step of the bundle's change.sh is due.
+stop_for_manual_steps() {
+    is_bundled change.sh || return 0
+    # change.sh tells old machines from reinstalled ones by the date of its first copy.
+    change_folder=/root
+    if ! cmp -s "$folder/change.sh" /root/change.sh; then
+        change_folder=$results
+        cp "$folder/change.sh" "$results/"
+    fi
+    change_progress=$(cd "$change_folder" && sh change.sh </dev/null 2>&1)
+    change_status=$?
+    if [ "$change_status" = 0 ]; then return 0; fi
+    print_wrapped "$change_progress" ''
+    if [ "$change_status" != 2 ]; then finish 1 'Nothing was changed, because change.sh has failed.'; fi
+    if [ "$call" != apply ]; then
+        finish 4 "Manual steps come first. To copy change.sh to /root on the members, run: $own_command apply"
+    fi
+    for member_node in $member_nodes; do
+        deliver_runbook "$member_node" 2>"$results/error" ||
+            print_wrapped "$member_node has not got change.sh: $(print_last_error)"
+    done
+    finish 4 "Nothing was applied. Run these manual steps in /root first, and then: $(format_same_command)"
+}
+
+# deliver_runbook NODE: copies the files that the manual steps use.
+deliver_runbook() {
+    put_file "$1" /root/change.sh "$folder/change.sh" || return 1
+    put_file "$1" /root/CHANGE.md "$folder/CHANGE.md" || return 1
+    if is_word "$1" "$described_nodes"; then install_script "$1"; fi
+}
+
+# --- Plans, and which of them this script may apply
+
+# show_plans: the commands check and plan.
+show_plans() {
+    plan_nodes
+    need_all_plans
+    show_rows "$(with_results plan "$selected_nodes" print_plans)"
+    find_console_node
+    if [ -n "$console_node" ]; then print_wrapped "$(describe_console_change)"; fi
+    if with_results plan "$selected_nodes" has_planned_changes; then
+        apply_command=$(format_command apply)
+        if [ "$call" = plan ]; then apply_command="$apply_command --plan REPORT"; fi
+        conclude 4 "To apply these changes: $apply_command"
+    elif [ -n "$(list_nodes_without_status 0 "$selected_nodes")" ]; then
+        conclude 4 'Manual tasks are left; see above.'
+    fi
+    conclude 0 "Nothing to change${only:+ in the step $only} on: $(join_words "$selected_nodes")."
+}
+
+plan_nodes() {
+    print_wrapped "Planning $(join_words "$selected_nodes") ..."
+    run_in_parallel plan_node "$selected_nodes"
+}
+
+# plan_node NODE: fetches a new plan, and the receipt of its check.
+plan_node() {
+    rm -f "$results/$1.plan"
+    run_script "$1" plan "$run_folder/$1.plan" >"$results/$1.output"
+    fetch_receipt "$1" plan
+    if has_finished "$1"; then fetch_file "$1" "$run_folder/$1.plan" plan; fi
+}
+
+list_unplanned_nodes() {
+    for planned_node in $selected_nodes; do
+        if [ ! -e "$results/$planned_node.plan" ]; then printf '%s ' "$planned_node"; fi
+    done
+}
+
+need_all_plans() {
+    unplanned_nodes=$(list_unplanned_nodes)
+    if [ -z "$unplanned_nodes" ]; then return 0; fi
+    print_findings "$unplanned_nodes"
+    conclude 1 "Planning has failed on: $(join_words "$unplanned_nodes"). $(describe_progress)"
+}
+
+# find_console_node: sets $console_node to the first node that needs its own console, and $driven_nodes to those before.
+find_console_node() {
+    console_node='' driven_nodes=''
+    for judged_node in $selected_nodes; do
+        if ! console_step=$(is_safe_to_drive <"$results/$judged_node.plan"); then
+            console_node=$judged_node
+            return 0
+        fi
+        driven_nodes="$driven_nodes $judged_node"
+    done
+}
+
+# is_safe_to_drive <PLAN: returns whether all changes are of a safe kind, and otherwise prints the step of one that is
+# not. A change of the network or the membership can cut this script off, and a node's login must not confirm a trial.
+is_safe_to_drive() {
+    trial='The change is reverted unless a new login confirms it within a minute.' awk '
+        /^change / {
+            step = $2
+            is_unsafe = $3 !~ /^(file|directory|unit|object|command|record|removal)$/ || step ~ /^(bridge|sdn-running)$/
+        }
+        is_unsafe || $0 == "info " ENVIRON["trial"] { print step; exit 1 }'
+}
+
+describe_console_change() {
+    echo "apply stops before $console_node, because its step $console_step needs that node's console." \
+        "You then run there: $(format_console_command)"
+}
+
+format_console_command() {
+    echo "sh /root/$console_node.sh apply --ask${only:+ --only $only}$overrides"
+}
+
+# changes_steps STEPS PLAN...: returns whether a plan changes one of the steps. "site" stands for the site's own steps.
+changes_steps() {
+    wanted_steps=$1
+    shift
+    awk -v steps=" $wanted_steps " '
+        /^change / && index(steps, " " ($2 ~ /^site-/ ? "site" : $2) " ") { is_found = 1 }
+        END { exit !is_found }' "$@"
+}
+
+# may_lock_out PLAN...: returns whether a plan changes something on which access from outside depends.
+may_lock_out() {
+    changes_steps "$host_steps site" "$@"
+}
+
+# --- The command apply
+
+apply_and_verify() {
+    plan_nodes
+    if offer_secrets "$(list_unplanned_nodes)" is_secret_needed_to_plan; then plan_nodes; fi
+    need_all_plans
+    find_console_node
+    approve_plans
+    apply_plans
+    # A secret can release other changes, and a removal can wait for another one.
+    for _ in 2 3; do
+        offer_secrets "$driven_nodes" true || can_remove_more || break
+        apply_further_changes || break
+    done
+    verify_nodes
+}
+
+# apply_further_changes: plans and applies again. Fails if there is nothing to apply.
+apply_further_changes() {
+    plan_nodes
+    need_all_plans
+    find_console_node
+    if ! with_results plan "$driven_nodes" has_planned_changes; then
+        with_results plan "$driven_nodes" rm -f
+        return 1
+    elif are_plans_approved; then
+        store_approved_plans "$results"
+    elif [ -n "$reviewed_report" ]; then
+        return 1
+    else
+        print_wrapped '' 'These further changes could not be planned before the earlier ones were made.'
+        approve_plans
+    fi
+    apply_plans
+}
+
+withholds_removals() {
+    [ -n "$yes" ] && [ -z "$allows_removals" ]
+}
+
+can_remove_more() {
+    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e '^point not ok .* # TODO by plan'
+}
+
+are_plans_approved() {
+    for covered_node in $driven_nodes; do
+        [ -e "$results/approved/$covered_node.plan" ] || return 1
+        is_plan_covered "$results/$covered_node.plan" "$results/approved/$covered_node.plan" || return 1
+    done
+}
+
+# approve_plans: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
+approve_plans() {
+    if [ -z "$driven_nodes" ]; then return 0; fi
+    plan_notices=$(list_plan_notices)
+    if [ -n "$reviewed_report" ]; then
+        store_approved_plans "$results/reviewed"
+        recheck_plans plan
+    else
+        store_approved_plans "$results"
+    fi
+    if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+        with_results plan "$driven_nodes" confirm_plans "$plan_notices" || finish 4 "Not confirmed. $(describe_progress)"
+        recheck_plans apply
+    else
+        with_results plan "$driven_nodes" print_plans
+        if [ -n "$plan_notices" ]; then print_wrapped "$plan_notices"; fi
+    fi
+}
+
+# list_plan_notices: prints what the administrator must know before the question, apart from the changes.
+list_plan_notices() {
+    describe_membership
+    if [ -n "$console_node" ]; then describe_console_change; fi
+    if with_results plan "$driven_nodes" may_lock_out; then
+        echo 'Only the logins between nodes are tested, not your access from outside.'
+    fi
+    if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
+        echo 'The removals stay pending, because --allow-removals is not given.'
+    fi
+    if [ -z "$reviewed_report" ]; then return 0; fi
+    for reviewed_node in $driven_nodes; do
+        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan"
+    done
+}
+
+# store_approved_plans FOLDER: gives each node the plan to which its apply is bound.
+store_approved_plans() {
+    for approved_node in $driven_nodes; do
+        cp "$1/$approved_node.plan" "$results/approved/"
+        put_file "$approved_node" "$run_folder/approved.plan" "$1/$approved_node.plan" 2>"$results/error" ||
+            finish 1 "$approved_node: $(print_last_error)" "$(describe_progress)"
+    done
+}
+
+# recheck_plans COMMAND: ends the run if any node has changed during the review. COMMAND makes new plans.
+recheck_plans() {
+    run_in_parallel recheck_plan "$driven_nodes"
+    stale_nodes=$(list_nodes_without_status '0 2' "$driven_nodes")
+    if [ -z "$stale_nodes" ]; then return 0; fi
+    print_findings "$stale_nodes"
+    finish 1 "These nodes have refused their plans: $(join_words "$stale_nodes"). $(describe_progress)" \
+        "For new plans, run: $(format_command "$1")"
+}
+
+recheck_plan() {
+    run_script "$1" check --plan "$run_folder/approved.plan" >"$results/$1.output"
+    fetch_receipt "$1" check
+}
+
+# apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
+apply_plans() {
+    for driven_node in $driven_nodes; do
+        driven_plan=$results/$driven_node.plan
+        was_exposed=$exposed_nodes
+        if may_lock_out "$driven_plan"; then exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node"); fi
+        if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
+        apply_node "$driven_node"
+        rm -f "$driven_plan"
+        if [ -z "$was_exposed" ] && [ -n "$exposed_nodes" ]; then pause_for_login "$driven_node"; fi
+    done
+}
+
+# apply_node NODE: runs its script, and ends the run if that or a new login fails.
+apply_node() {
+    install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
+    # A script makes every removal in its plan, and none without a plan.
+    bound_plan=$run_folder/approved.plan
+    if withholds_removals && has_planned_removals "$results/$1.plan"; then bound_plan=''; fi
+    begin_node_change "$1"
+    rm -f "$results/$1.receipt"
+    run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
+    if ! has_finished "$1"; then
+        fetch_receipt "$1" apply
+        print_findings "$1"
+        fail_on_node "$1" 'apply has failed.'
+    fi
+    need_new_login "$1"
+    fetch_receipt "$1" apply || fail_on_node "$1" 'apply has left no receipt.'
+    cp "$results/$1.receipt" "$results/applied/"
+    sed -n '/^    # warning$/ { N; p; }' "$results/$1.output" >"$results/applied/$1.warnings"
+    applied_nodes=$(keep_words "$selected_nodes" "$applied_nodes $1")
+    print_wrapped "$1: changes made: $(grep -c -e '^    ok [0-9]* - changed: ' "$results/$1.output")"
+}
+
+# begin_node_change NODE: notes whether the node accepts a login now. This node need not accept its own.
+begin_node_change() {
+    has_started=yes accepted_login=yes
+    if [ "$1" = "$here" ] && ! log_in "$1" true </dev/null >/dev/null 2>&1; then accepted_login=''; fi
+}
+
+# need_new_login NODE: ends the run if the node no longer accepts that login.
+need_new_login() {
+    if [ -z "$accepted_login" ] || log_in "$1" true </dev/null >/dev/null 2>"$results/error"; then return 0; fi
+    # Further rejected logins could get this node banned.
+    if [ "$1" != "$here" ]; then reached_nodes=$(drop_words "$reached_nodes" "$1"); fi
+    fail_on_node "$1" "a new login has failed after the change. Repair that at its console: $(print_last_error)"
+}
+
+# fail_on_node NODE WHY
+fail_on_node() {
+    finish 1 "Stopped at $1: $2" "Fix the problem, then run: $(format_same_command)"
+}
+
+# pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
+pause_for_login() {
+    if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
+    print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
+    ask_yes 'Continue with the other nodes? Type yes:' ||
+        finish 4 "Stopped after $1. Correct the description, or continue with: $(format_same_command)"
+}
+
+describe_progress() {
+    if [ -n "$has_started" ]; then echo 'The changes so far remain.'; else echo 'Nothing was changed.'; fi
+}
+
+# --- Secrets. Their values and new tokens are only in this shell's memory and in pipes
+
+# offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
+# succeeds. Returns whether any was set.
+offer_secrets() {
+    has_terminal || return 1
+    has_new_secret=''
+    for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
+        if is_word "$missing_secret" "$offered_secrets" || ! "$2" "$missing_secret"; then continue; fi
+        if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
+        offered_secrets="$offered_secrets $missing_secret"
+        lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")
+        case $(get_secret_scope "$missing_secret") in
+            cluster) offer_secret "$missing_secret" "${lacking_nodes%% *}" ;;
+            nodes) offer_secret "$missing_secret" "$lacking_nodes" ;;
+            node) for lacking_node in $lacking_nodes; do offer_secret "$missing_secret" "$lacking_node"; done ;;
+        esac
+    done
+    [ -n "$has_new_secret" ]
+}
+
+# offer_secret NAME NODES: asks until these nodes have accepted one value, or the administrator skips it.
+offer_secret() {
+    while prompt_secret "$1" "$(join_words "$2")"; do
+        set_secret "$1" "$2" || continue
+        has_new_secret=yes
+        if [ "$secret_form" = token ]; then read_typed_answer 'Store the token'\''s value, then press Enter.'; fi
+        break
+    done
+    secret_value=''
+}
+
+# set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
+set_secret() {
+    for receiving_node in $2; do
+        begin_node_change "$receiving_node"
+        # The script writes a new token only to a pipe.
+        encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        need_new_login "$receiving_node"
+        if ! has_finished "$receiving_node"; then
+            print_findings "$receiving_node"
+            return 1
+        fi
+    done
+}
+
+# encode_secret: prints the answer of prompt_secret as two lines of base64. Only a certificate uses the second one.
+encode_secret() {
+    case $secret_form in
+        line) printf '%s\n' "$secret_value" | base64 -w 0 || return 1 ;;
+        file | certificate) base64 -w 0 <"$secret_path" || return 1 ;;
+    esac
+    echo
+    if [ "$secret_form" = certificate ]; then base64 -w 0 <"$secret_key_path" || return 1; fi
+    echo
+}
+
+# send_secret NODE NAME <LINES: runs the script's command "secret". Its output goes to standard error. A line without
+# its end was cut off, and sets nothing.
+send_secret() {
+    case $secret_form in
+        line) secret_options='--password-fd 0' ;;
+        file) secret_options='--data-file /dev/stdin' ;;
+        certificate) secret_options='--cert-file /dev/stdin --key-file /dev/fd/4' ;;
+        token) secret_options='--token-file /dev/fd/3' ;;
+    esac
+    # shellcheck disable=SC2016,SC2086 # for the node's shell; split into words
+    start_script "$1" '
+        ulimit -c 0
+        read -r first && read -r second || exit 1
+        printf "%s\n" "$second" | base64 -d | {
+            printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
+        } 4<&0' secret "$2" --tap $secret_options
+}
+
+# --- The command verify, and the last lines of a run
+
+verify_nodes() {
+    print_wrapped "Verifying $(join_words "$selected_nodes") ..."
+    run_in_parallel verify_node "$selected_nodes"
+    if [ -n "$console_node" ]; then stop_at_console_node; fi
+    print_findings "$selected_nodes"
+    conclude_from_receipts
+}
+
+verify_node() {
+    job_warnings=''
+    if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
+    run_script "$1" verify $job_warnings >"$results/$1.output"
+    fetch_receipt "$1" verify
+    if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
+}
+
+# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
+stop_at_console_node() {
+    install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
+    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
+        "On $console_node, run: $(format_console_command)" "Then, here: $(format_same_command)"
+}
+
+conclude_from_receipts() {
+    verified_nodes=$(list_nodes_with_line "$selected_nodes" -x -e 'call verify')
+    verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
+    unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
+    if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
+    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
+    # A long receipt is cut off, and may lack its last steps.
+    if with_results output "$selected_nodes" grep -q -e '^not ok '; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
+    if [ -z "$failed_nodes" ]; then
+        conclude 0 "$(describe_success)"
+    elif [ "$call" = apply ] && has_unforeseen_failure; then
+        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes"). See above."
+    fi
+    conclude 4 "Something is left to do on: $(join_words "$failed_nodes"). See above."
+}
+
+# has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
+# step may fail while a node is missing.
+has_unforeseen_failure() {
+    if [ "$selected_nodes" != "$described_nodes" ] || [ -n "$undescribed_members" ]; then return 1; fi
+    awk '
+        $1 == "call" { call = $2 }
+        $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }
+        $1 == "step" && call == "verify" && $3 == "failed" && !($2 in has_task) { is_unforeseen = 1 }
+        END { exit !is_unforeseen }' "$results"/applied/*.receipt "$results"/*.receipt
+}
+
+describe_success() {
+    if [ -n "$only" ]; then
+        echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
+    elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
+        echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
+    else
+        echo "As described and healthy: $(join_words "$selected_nodes")."
+    fi
+    unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
+    if [ -n "$unchecked_nodes" ]; then echo "Not checked: $(join_words "$unchecked_nodes")."; fi
+}
+
+# conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.
+conclude() {
+    if [ -z "$new_nodes$undescribed_members" ]; then finish "$@"; fi
+    concluded_status=$1
+    shift
+    if [ "$concluded_status" = 0 ]; then concluded_status=4; fi
+    finish "$concluded_status" "$@" "$(describe_membership)"
+}
+
+# describe_remaining_access: prints who has left the description, but may still log in.
+describe_remaining_access() {
+    if [ "$call" = apply ] && [ -n "$has_started" ]; then
+        members_behind=$(list_members_left_behind)
+        if [ -n "$members_behind" ]; then describe_absent_nodes "$members_behind"; fi
+        # After a stop for a console, verify has named the access.
+        unapplied_nodes=$(drop_words "$selected_nodes" "$applied_nodes")
+        if [ -n "$unapplied_nodes" ] && [ -z "$(list_nodes_with_line "$unapplied_nodes" -x -e 'call verify')" ]; then
+            echo "Anyone whom you have removed may keep their access until you apply: $(join_words "$unapplied_nodes")."
+        fi
+    fi
+    # shellcheck disable=SC2016 # awk text
+    with_results receipt "$selected_nodes" awk '
+        $1 == "node" { node = $2 }
+        sub(/^access /, "") {
+            if (!has_name[$0]++) names = names ", " $0
+            if (!has_node[node]++) nodes = nodes ", " node
+            if (/^(user|token|acl|root-key)\//) is_everywhere = 1
+        }
+        END { if (names != "") print "Access remains on", (is_everywhere ? "all nodes" : substr(nodes, 3)) ":", substr(names, 3) }'
+}
+
+# list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.
+list_members_left_behind() {
+    for omitted_node in $(drop_words "$described_nodes" "$selected_nodes"); do
+        if ! is_word "$omitted_node" "$member_nodes"; then
+            [ "$omitted_node" = "$first_node" ] || continue
+        elif is_up "$omitted_node"; then
+            [ -n "$has_changed_logins" ] || [ "$omitted_node" = "$first_node" ] || continue
+            if has_applied_script "$omitted_node"; then continue; fi
+        fi
+        printf '%s ' "$omitted_node"
+    done
+}
+
+# --- The report: a tar archive with the nodes' receipts and plans, and the facts of one node. It never has a log
+
+# write_report: writes it beside the bundle, or else to /root, and prints where it is.
+write_report() {
+    if [ -z "$is_interrupted" ]; then fetch_facts; fi
+    # The new report may replace the reviewed one. A repeated apply --plan must find the same plans, and no others.
+    if [ -n "$reviewed_report" ]; then
+        rm -f "$results"/*.plan
+        cp "$results"/reviewed/*.plan "$results/"
+    fi
+    printf '%s\n' 'pvegen-report 1' "cluster $cluster" "call $call" "node $here" \
+        "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" >"$results/report"
+    bundle_folder=$(print_bundle_folder)
+    if save_report "$bundle_folder" 2>/dev/null; then
+        print_wrapped "Report: $report_path"
+    elif save_report /root 2>/dev/null; then
+        print_wrapped "Report: $report_path, because $bundle_folder is read-only, full, or writable by other users."
+    else
+        print_wrapped "No report: it could be written neither to $bundle_folder nor to /root."
+        return 1
+    fi
+    return 0
+}
+
+print_bundle_folder() {
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        dirname "$PVEGEN_BUNDLE"
+    elif [ "${folder##*/}" = "$cluster" ]; then
+        dirname "$folder"
+    else
+        printf '%s\n' "$folder"
+    fi
+}
+
+# save_report FOLDER: replaces $report_path atomically, unless another user could plant a file or a link there.
+save_report() {
+    report_path=$1/$cluster.report
+    [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
+    [ -z "$(find "$report_path" -prune ! -type f)" ] || return 1
+    rm -f "$report_path.new"
+    # The medium may be pulled out right afterwards.
+    if pack_report >"$report_path.new" && sync "$report_path.new" && mv -f "$report_path.new" "$report_path"; then
+        sync "$report_path" "$1"
+        return 0
+    fi
+    rm -f "$report_path.new"
+    return 1
+}
+
+pack_report() {
+    for packed_file in "$results/report" "$results"/*.receipt "$results"/*.plan "$results"/*.facts; do
+        if [ -e "$packed_file" ]; then echo "${packed_file##*/}"; fi
+    done | tar -c -f - --format=ustar -C "$results" -T -
+}
+
+# fetch_facts: runs the bundle's probe on the first node that has answered. "pvegen pull" needs only one node's facts.
+fetch_facts() {
+    is_bundled probe.sh || return 0
+    for probed_node in $reached_nodes; do
+        if on_node "$probed_node" timeout 120 sh -s <"$folder/probe.sh" >"$results/$probed_node.facts" 2>/dev/null; then
+            return 0
+        fi
+        rm -f "$results/$probed_node.facts"
+    done
+}
+
+# extract_reviewed_plans: reads the plans of --plan REPORT. The report is not signed, so no path comes from it, and a
+# plan can only limit what a script does. The node scripts refuse a plan that is damaged, cut off or not their own.
+extract_reviewed_plans() {
+    [ -f "$reviewed_report" ] || refuse "There is no file $reviewed_report."
+    [ "$(read_report_member report | head -n 2)" = "$(printf '%s\n' 'pvegen-report 1' "cluster $cluster")" ] ||
+        refuse "$reviewed_report is not a report of $cluster."
+    for reported_node in $described_members; do
+        reported_plan=$results/reviewed/$reported_node.plan
+        read_report_member "$reported_node.plan" >"$reported_plan"
+        if [ -s "$reported_plan" ]; then continue; fi
+        rm -f "$reported_plan"
+        if is_word "$reported_node" "$selected_nodes"; then
+            refuse "$reviewed_report has no plan for $reported_node. For new plans, run: $(format_command plan)"
+        fi
+    done
+}
+
+# read_report_member NAME: prints at most as much as the workstation accepts for a plan.
+read_report_member() {
+    tar -x -O -f - "$1" 2>/dev/null <"$reviewed_report" | head -c 32M
+}
+
+# --- Commands and files on the members. The programs in single quotes are for the node's shell
+
+# log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
+# (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.
+log_in() {
+    ssh_node=$1
+    shift
+    ssh_address=$(get_member_address "$ssh_node")
+    if [ -z "$ssh_address" ]; then echo 'the node is offline' >&2 && return 255; fi
+    ssh_known_hosts=/etc/pve/nodes/$ssh_node/ssh_known_hosts
+    [ -r "$ssh_known_hosts" ] || ssh_known_hosts=/root/.ssh/known_hosts
+    ssh -T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=20 -o ControlPath=none -o LogLevel=ERROR \
+        -o StrictHostKeyChecking=yes -o UpdateHostKeys=no -o CheckHostIP=no -o "HostKeyAlias=$ssh_node" \
+        -o "UserKnownHostsFile=$ssh_known_hosts" "root@$ssh_address" "$(quote_words "$@")"
+}
+
+# on_node NODE COMMAND...: runs the command there. Nothing that it starts may keep this script's lock.
+on_node() {
+    if [ "$1" = "$here" ]; then
+        shift
+        "$@" 7>&-
+    else
+        log_in "$@" 7>&-
+    fi
+}
+
+# prepare_node NODE: waits for the script of a killed run, removes that run's files, and uploads the node's script.
+prepare_node() {
+    # shellcheck disable=SC2016
+    on_node "$1" sh -c '
+        node=$1 run_folder=$2
+        umask 077
+        mkdir -p /run/pvegen || exit 1
+        if ! flock -n /run/pvegen/lock true; then
+            echo "$node: waiting for another pvegen script ..."
+            flock -w 300 /run/pvegen/lock true || { echo "another pvegen script is still running" >&2; exit 1; }
+        fi
+        rm -rf "${run_folder%.*}".*
+        mkdir "$run_folder"' sh "$1" "$run_folder" </dev/null &&
+        put_file "$1" "$run_folder/$1.sh" "$folder/$1.sh"
+}
+
+# put_file NODE PATH SOURCE: replaces the node's file atomically. An unchanged file keeps its date.
+put_file() {
+    source_checksum=$(sha256sum <"$3")
+    # shellcheck disable=SC2016
+    on_node "$1" sh -c '
+        path=$1 checksum=$2 new=$1.new.$$
+        umask 077
+        trap "rm -f $new" EXIT
+        cat >"$new" && [ "$(sha256sum <"$new")" = "$checksum" ] || exit 1
+        cmp -s "$new" "$path" || mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
+}
+
+install_script() {
+    put_file "$1" "/root/$1.sh" "$folder/$1.sh"
+}
+
+# has_applied_script NODE: returns whether the node has last applied its script of this build.
+has_applied_script() {
+    on_node "$1" cmp -s - "/var/lib/pvegen/$cluster/newest.sh" <"$folder/$1.sh" >/dev/null 2>&1
+}
+
+# fetch_file NODE PATH plan|receipt: replaces the node's file of that kind in $results, or removes it and fails.
+fetch_file() {
+    rm -f "$results/$1.$3"
+    on_node "$1" cat "$2" </dev/null >"$results/$1.fetched" 2>>"$results/$1.output" || return 1
+    # Root's login shell may print something first.
+    sed -n "/^pvegen-$3 /,\$p" "$results/$1.fetched" >"$results/$1.new" && mv "$results/$1.new" "$results/$1.$3"
+}
+
+# fetch_receipt NODE COMMAND: fetches the receipt of the script that has just ended. After any other status, such as that
+# of a failed login, the file may be from an earlier run.
+fetch_receipt() {
+    rm -f "$results/$1.receipt"
+    has_status "$1" '0 1 2 78' && fetch_file "$1" "$(print_receipt_path "$1" "$2")" receipt
+}
+
+# print_receipt_path NODE COMMAND: "pvegen status" reads the receipt in /root.
+print_receipt_path() {
+    case $2 in
+        apply | verify) echo "/root/$1.receipt" ;;
+        *) echo "$run_folder/$1.receipt" ;;
+    esac
+}
+
+# run_script NODE COMMAND [ARGUMENT...]: runs the node's script with the options of this run, and prints its TAP output.
+run_script() {
+    script_node=$1 script_receipt=$(print_receipt_path "$1" "$2")
+    shift
+    script_options="--tap ${only:+--only $only}"
+    if [ "$1" != verify ]; then script_options="$script_options$overrides"; fi
+    # shellcheck disable=SC2016,SC2086 # split into words
+    start_script "$script_node" '
+        receipt=$1
+        shift
+        rm -f "$receipt"
+        echo "$$" >"$run_folder/pid"
+        exec sh "$script" "$@" --receipt "$receipt"' "$script_receipt" "$@" $script_options </dev/null 2>&1
+}
+
+# start_script NODE PROGRAM ARGUMENT...: runs a program that starts $script, and stores its status for has_status. It
+# prefers the copy in /root, because a script's advice names its own path.
+start_script() {
+    started_node=$1 started_program=$2
+    shift 2
+    rm -f "$results/$started_node.status"
+    # shellcheck disable=SC2016
+    on_node "$started_node" env "PVEGEN_LOGIN=$(print_login_for "$started_node")" sh -c '
+        node=$1 run_folder=$2
+        shift 2
+        script=$run_folder/$node.sh
+        if cmp -s "$script" "/root/$node.sh"; then script=/root/$node.sh; fi
+        '"$started_program" sh "$started_node" "$run_folder" "$@"
+    echo "$?" >"$results/$started_node.status"
+}
+
+# print_login_for NODE: prints the administrator's login as if it had been made to that node. This node's script finds
+# the login itself.
+print_login_for() {
+    if [ "$1" = "$here" ]; then return 0; fi
+    printf '%s\n' "$own_login"
+    print_login_connection | awk -v server="$(get_member_address "$1")" '{ print "connection", $1, $2, server, $4 }'
+}
+
+# stop_script NODE: interrupts the node's script, if it is running, and waits until it has released its lock.
+stop_script() {
+    # shellcheck disable=SC2016
+    on_node "$1" sh -c '
+        node=$1 run_folder=$2
+        read -r pid <"$run_folder/pid" && grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
+        kill -s TERM "$pid"
+        flock -w 60 /run/pvegen/lock true || echo "$node: the script stops after its current command."
+    ' sh "$1" "$run_folder" </dev/null 2>/dev/null
+}
+
+# run_in_parallel FUNCTION NODES
+run_in_parallel() {
+    for parallel_node in $2; do "$1" "$parallel_node" & done
+    wait
+}
+
+# has_status NODE STATUSES: returns whether the node's script has last ended with one of them.
+has_status() {
+    is_word "$(cat "$results/$1.status" 2>/dev/null)" "$2"
+}
+
+# has_finished NODE: 2 means that changes are pending, or that access remains.
+has_finished() {
+    has_status "$1" '0 2'
+}
+
+# list_nodes_without_status STATUSES NODES
+list_nodes_without_status() {
+    for status_node in $2; do has_status "$status_node" "$1" || printf '%s ' "$status_node"; done
+}
+
+# list_nodes_with_line NODES GREP-ARGUMENT...: prints the nodes whose last receipt has such a line.
+list_nodes_with_line() {
+    searched_nodes=$1
+    shift
+    for searched_node in $searched_nodes; do
+        if grep -q -s "$@" "$results/$searched_node.receipt"; then printf '%s ' "$searched_node"; fi
+    done
+}
+
+# with_results plan|receipt|output NODES COMMAND...: appends these nodes' files to the command. Fails if there is none.
+with_results() {
+    result_kind=$1 result_nodes=$2
+    shift 2
+    command_length=$#
+    for result_node in $result_nodes; do
+        if [ -e "$results/$result_node.$result_kind" ]; then set -- "$@" "$results/$result_node.$result_kind"; fi
+    done
+    [ "$#" -gt "$command_length" ] && "$@"
+}
+
+# --- Output, and lists of words
+
+# shellcheck disable=SC2016 # awk text
+awk_findings='
+# --- all_nodes/findings.awk
+# Prints the failures, tasks and warnings in the files NODE.output, which have the TAP output of node scripts. A finding
+# that several nodes share is printed once. It follows awk_tap.
+
+FNR == 1 {
+    end_finding()
+    Node = get_stem(FILENAME)
+    HasFailure = 0
+}
+TapKind == "key" { DetailLines = 0 }
+TapKind == "detail" && Finding != "" { add_detail() }
+/^      / { next }
+{ end_finding() }
+TapKind == "point" && !TapIsOk { begin_result() }
+TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) { Finding = "WARNING " TapText }
+{ IsWarning = TapKind == "note" && TapText == "warning" }
+TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }
+# Usage errors, and the errors of ssh and of the shell, are no TAP.
+TapKind == "" && /^[^ ]/ { Finding = $0 }
+END {
+    end_finding()
+    for (Number = 1; Number <= Count; Number++) print substr(NodesOf[Findings[Number]], 3) ": " Findings[Number]
+    if (NamesTemporaryScript) print "NODE.sh is the script in this bundle. Only apply copies it to /root on its node."
+}
+
+function begin_result() {
+    gsub(/\\#/, "#", TapText)
+    sub(/^by (hand|plan): /, "", TapReason)
+    if (TapDirective == "TODO") Finding = "TO DO " TapText ": " TapReason
+    else {
+        Finding = "FAILED " TapText
+        HasFailure = 1
+    }
+}
+
+function add_detail() {
+    if (TapKey == "diff" && TapText !~ /^[-+]/) return
+    if (++DetailLines <= 6 || TapKey == "help") Finding = Finding "\n  " TapText
+    else if (DetailLines == 7) Finding = Finding "\n  ..."
+}
+
+function end_finding() {
+    if (Finding == "") return
+    Finding = convert_commands(Finding)
+    if (!(Finding in NodesOf)) Findings[++Count] = Finding
+    if (!IsListed[Finding, Node]++) NodesOf[Finding] = NodesOf[Finding] ", " Node
+    Finding = ""
+}
+
+# Returns TEXT with commands that work at this console, or that say where to run them.
+function convert_commands(text,    converted, command) {
+    # apply makes its own plans.
+    if (gsub(/sh [^ ]+[.]sh plan [^;\n]*; sh /, "sh ", text)) gsub(/ --plan [^ ;,\n]+/, "", text)
+    while (match(text, /sh [^ ]+[.]sh [a-z]+( FILE| --only [a-z0-9_-]+| --[a-z-]+)*/)) {
+        converted = converted substr(text, 1, RSTART - 1)
+        command = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        converted = converted convert_command(command)
+    }
+    return converted text
+}
+
+function convert_command(command,    words, path, node, arguments) {
+    split(command, words, " ")
+    path = words[2]
+    node = get_stem(path)
+    if (!index(" " ENVIRON["members"] " ", " " node " ")) return command
+    arguments = substr(command, length("sh " path " ") + 1)
+    if (arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
+        gsub(/ (FILE|--ask)/, "", arguments)
+        # The manual edits of other nodes must not be discarded too.
+        return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")
+    }
+    if (path ~ /^\/run\//) {
+        NamesTemporaryScript = 1
+        path = node ".sh"
+    }
+    return "(on " node ") sh " path " " arguments
+}
+
+function get_stem(path) {
+    sub(/.*\//, "", path)
+    sub(/[.][a-z]+$/, "", path)
+    return path
+}
+'
+
+# print_findings NODES: prints the failures, tasks and warnings of their last scripts, equal ones once.
+print_findings() {
+    findings=$(with_results output "$1" env "own_command=$own_command" "members=$described_members" \
+        awk "$awk_tap$awk_findings")
+    if [ -n "$findings" ]; then show_rows "$(print_wrapped "$findings")"; fi
+}
+
+# show_rows TEXT: pages it, unless the run is unattended.
+show_rows() {
+    if has_terminal && [ -z "$yes" ]; then page_rows '' "$1"; else printf '%s\n' "$1"; fi
+}
+
+# print_announcements NODE <TAP: prints the script's messages about waits as they come. awk would buffer its input.
+print_announcements() {
+    code_announcement='plan code: '
+    while IFS= read -r tap_line; do
+        case $tap_line in
+            "    # ... $code_announcement"*) ;;
+            '    # ... '*) print_wrapped "$1: ${tap_line#*... }" ;;
+        esac
+    done
+}
+
+print_last_error() {
+    tail -n 1 "$results/error" | tr -d '\r' | grep . || echo 'the command has failed without a message'
+}
+
+# quote_words WORD...: prints the words as a shell command, quoted where necessary.
+quote_words() {
+    word_separator=''
+    for quoted_word in "$@"; do
+        case $quoted_word in
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) quoted_word="'$(printf '%s\n' "$quoted_word" | sed "s/'/'\\\\''/g")'" ;;
+        esac
+        printf '%s' "$word_separator$quoted_word"
+        word_separator=' '
+    done
+}
+
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
+is_word() {
+    case $1 in '' | *' '*) return 1 ;; esac
+    case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# keep_words LIST OTHERS: prints the words of LIST that OTHERS has too.
+keep_words() {
+    drop_words "$1" "$(drop_words "$1" "$2")"
+}
+
+# drop_words LIST OTHERS: prints the words of LIST that OTHERS lacks.
+drop_words() {
+    for listed_word in $1; do is_word "$listed_word" "$2" || echo "$listed_word"; done | paste -s -d ' ' -
+}
+
+# join_words LIST: prints the words with commas.
+join_words() {
+    echo "$1" | sed 's/^ *//; s/ *$//; s/  */, /g'
+}
+
+# --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+
+# shellcheck disable=SC2016 # awk text
+awk_console_plans='
+# --- console/plans.awk
+# Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
+# is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
+# The environment has the texts, as text_NAME.
+#
+# Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
+
+FNR == 1 { finish_plan(); PlanCount++ }
+/^(change|code) / { finish_change() }
+/^change / { begin_change(); next }
+Step != "" { read_detail(); next }
+/^node / { Node = $2 }
+# A prompt takes the place of this command.
+/^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
+/^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
+/^removal / { read_removal_effect(drop_words($0, 1)) }
+/^keep / { KeepAdvice = drop_words($0, 1) }
+/^except = / { read_exceptions() }
+
+END {
+    finish_plan()
+    if (Part == "routine") print_sections("routine note manual secret")
+    else {
+        print_sections("interruption access irreversible removal warning")
+        if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
+        print_counts("interruption access irreversible removal")
+    }
+}
+
+function drop_words(line, count) {
+    while (count-- > 0) sub(/^[^ ]* ?/, "", line)
+    return line
+}
+
+# Returns the text for a word of the plan. An unknown word is shown as it is.
+function translate(word,    name) {
+    name = "text_" word
+    gsub(/-/, "_", name)
+    return (name in ENVIRON) ? ENVIRON[name] : word
+}
+
+# Reads "NAME[: EFFECT]". The heading of a plan lists its removals with the most harmful first.
+function read_removal_effect(text) {
+    RemovalRank[substr(text, 1, index(text ": ", ": ") - 1)] = ++RemovalCount
+    RemovalTitle[RemovalCount] = translate("remove") " " text
+}
+
+# Each node lists only its own objects, but the description has one list.
+function read_exceptions(    rest, entry) {
+    for (rest = $0; match(rest, /"([^"\\]|\\.)*"/); rest = substr(rest, RSTART + RLENGTH)) {
+        entry = substr(rest, RSTART, RLENGTH)
+        if (!IsException[entry]++) Exceptions = Exceptions ", " entry
+    }
+}
+
+function finish_plan(    rank) {
+    finish_change()
+    for (rank = 1; rank <= RemovalCount; rank++)
+        if (rank in RankedText) add_item("removal", RankedStep[rank], RankedText[rank])
+    RemovalCount = 0
+    split("", RemovalRank)
+    split("", RankedText)
+}
+
+function begin_change() {
+    Step = $2
+    Kind = $3
+    Object = drop_words($0, 3)
+    Title = Marks = Commands = Details = ""
+    IsDeletedFile = 0
+    split("", HasMark)
+    split("", LastSign)
+}
+
+function read_detail(    text) {
+    text = drop_words($0, 1)
+    if ($0 == "after none") IsDeletedFile = 1
+    if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
+    if ($0 ~ /^[-+ ]/) read_diff_line()
+    else if ($1 == "title") Title = text
+    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "run") Commands = Commands "    " text "\n"
+    else if ($1 == "info") Details = Details "      " text "\n"
+    else Details = Details "      " translate($1) " " text "\n"
+}
+
+function read_mark(mark) {
+    # The section says that a change is irreversible.
+    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    HasMark[mark] = 1
+}
+
+function read_diff_line() {
+    # An upgraded package has a line with each sign.
+    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
+    if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
+    Details = Details "      " $0 "\n"
+}
+
+# Returns whether the line is an object'\''s "+KEY=VALUE", and its command has "--KEY VALUE".
+function is_shown_as_option(line,    at, option, value) {
+    if (Kind != "object" || line !~ /^[+][^=]+=/) return 0
+    at = index(line, "=")
+    option = " --" substr(line, 2, at - 2) " "
+    value = substr(line, at + 1)
+    return index(Commands, option value " ") || index(Commands, option value "\n") ||
+        index(Commands, option "\047" value "\047")
+}
+
+function finish_change(    rank) {
+    if (Step == "") return
+    if (Kind == "removal" && Object in RemovalRank) {
+        rank = RemovalRank[Object]
+        delete RemovalRank[Object]
+        RankedStep[rank] = Step
+        RankedText[rank] = format_change(RemovalTitle[rank])
+    } else add_item(choose_section(), Step, format_change(Title))
+    Step = ""
+}
+
+function format_change(title,    text, at) {
+    text = Commands
+    # The title of any other change repeats its command.
+    if (Commands == "" || Kind ~ /^(file|network|removal)$/) {
+        text = "    " title "\n" Commands
+        gsub(/\n /, "\n   ", text)
+    }
+    at = index(text, "\n")
+    return substr(text, 1, at - 1) Marks substr(text, at) Details
+}
+
+function choose_section() {
+    if (is_removal()) return "removal"
+    if ("irreversible" in HasMark) return "irreversible"
+    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
+        return "access"
+    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
+    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
+    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
+}
+
+function is_removal(    name) {
+    if (Kind == "removal" || IsDeletedFile) return 1
+    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
+    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
+    for (name in LastSign) if (LastSign[name] == "-") return 1
+    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+}
+
+# Adds the item, or this node to an equal one of another plan.
+function add_item(section, step, text,    key) {
+    key = section SUBSEP step SUBSEP text
+    key = key SUBSEP (++Repeats[PlanCount, key])
+    if (key in ItemNumber) {
+        Item[ItemNumber[key], "nodes"] = Item[ItemNumber[key], "nodes"] ", " Node
+        return
+    }
+    ItemNumber[key] = ++ItemCount
+    Item[ItemCount, "section"] = section
+    Item[ItemCount, "step"] = step
+    Item[ItemCount, "text"] = text
+    Item[ItemCount, "nodes"] = Node
+    SectionSize[section]++
+    if (step != "") ChangeCount++
+}
+
+function print_sections(names,    sections, count, i) {
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++) if (sections[i] in SectionSize) print_section(sections[i])
+}
+
+function print_section(section,    i, heading, last_heading) {
+    print "\n" translate(section) ":"
+    for (i = 1; i <= ItemCount; i++) {
+        if (Item[i, "section"] != section) continue
+        if (Item[i, "step"] == "") {
+            print "  " Item[i, "nodes"] ": " Item[i, "text"]
+            continue
+        }
+        heading = "  " Item[i, "nodes"] ": " Item[i, "step"]
+        if (heading != last_heading) print heading
+        last_heading = heading
+        printf "%s", Item[i, "text"]
+    }
+}
+
+function print_counts(names,    sections, count, i, line) {
+    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    count = split(names, sections, " ")
+    for (i = 1; i <= count; i++)
+        if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
+    print "\n" line
+}
+'
+
+# shellcheck disable=SC2016 # awk text
+awk_console_wrap='
+# --- console/wrap.awk
+# Wraps each line to at most Width bytes, so that one line of output is one row of the terminal. Control characters
+# become "?", because they could overwrite other rows.
+
+{
+    gsub(/\t/, "  ")
+    gsub(/[\001-\037\177]/, "?")
+    # This line is TOML, which allows no line break within a string.
+    Separator = ($0 ~ /^except = /) ? "\", " : " "
+    wrap_line($0)
+}
+
+# The further rows of an indented line are indented more.
+function wrap_line(text,    margin, at) {
+    if (match(text, /^ +/)) margin = substr(substr(text, 1, RLENGTH) "    ", 1, 10)
+    while (length(text) > Width) {
+        at = find_break(text, length(margin))
+        print substr(text, 1, at)
+        text = substr(text, at + 1)
+        sub(/^ /, "", text)
+        text = margin text
+    }
+    print text
+}
+
+# Returns the length of the first row. Only a word that fills a row is broken, and not within a UTF-8 character.
+function find_break(text, margin_size,    at) {
+    for (at = Width; at > margin_size; at--)
+        if (substr(text, at + 2 - length(Separator), length(Separator)) == Separator) return at
+    for (at = Width; at > Width - 3 && substr(text, at + 1, 1) ~ "[\200-\277]";) at--
+    return at
+}
+'
+
+# has_terminal: returns whether somebody can read a plan and answer a question.
+has_terminal() {
+    [ -t 0 ] && [ -t 1 ] && { true </dev/tty; } 2>/dev/null
+}
+
+# get_screen_size rows|columns: prints that size of the terminal. A serial console reports 0, and counts as 80x24.
+get_screen_size() {
+    stty size 2>/dev/null </dev/tty | awk -v wanted="$1" '
+        BEGIN { size["rows"] = 24; size["columns"] = 80 }
+        $1 >= 5 && $2 >= 20 { size["rows"] = $1; size["columns"] = $2 }
+        END { print size[wanted] }'
+}
+
+# wrap_for_screen <TEXT: prints the text in lines that fit the terminal.
+wrap_for_screen() {
+    awk -v Width="$(($(get_screen_size columns) - 1))" "$awk_console_wrap"
+}
+
+# print_wrapped TEXT...: prints each text as a paragraph that fits the terminal.
+print_wrapped() {
+    printf '%s\n' "$@" | wrap_for_screen
+}
+
+# format_plans routine|decisions PLAN...: prints that part of the plan files, wrapped. Fails if they cannot be read.
+format_plans() {
+    formatted_part=$1
+    shift
+    formatted_plans=$(
+        text_routine='Changes' \
+            text_note='Notes' \
+            text_manual='Manual tasks' \
+            text_secret='Missing secrets' \
+            text_interruption='Interruptions' \
+            text_access='Access changes' \
+            text_irreversible='Irreversible' \
+            text_removal='Removals' \
+            text_warning='Warnings' \
+            text_total='All changes' \
+            text_nothing='No changes are planned.' \
+            text_conditional='if needed' \
+            text_may_run='if needed': \
+            text_needs_secret='with its secret' \
+            text_stops_guest='stops the guest' \
+            text_grants_access='grants access' \
+            text_grants='grants access': \
+            text_remove='remove' \
+            text_disk='formats' \
+            text_down='also takes down' \
+            text_member='also on' \
+            text_state='afterwards:' \
+            text_with='also removes' \
+            awk -v Part="$formatted_part" "$awk_console_plans" "$@" </dev/null
+    ) || return 1
+    if [ -n "$formatted_plans" ]; then print_wrapped "$formatted_plans"; fi
+}
+
+# print_plans PLAN...: prints the plan files without a pause.
+print_plans() {
+    format_plans routine "$@" && format_plans decisions "$@"
+}
+
+# confirm_plans NOTICE PLAN...: pages the plan files and the notice, and returns whether the user approves them.
+confirm_plans() {
+    plan_notice=$1
+    shift
+    routine_rows=$(format_plans routine "$@") || return 1
+    decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
+        return 1
+    plan_question='Apply these changes? Type yes:'
+    if has_planned_removals "$@"; then
+        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+        plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
+    fi
+    page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
+}
+
+# page_rows SKIPPABLE REQUIRED: prints both texts, and pauses before an unread row would leave the screen. The second
+# starts a new page unless it fits on the present one. Fails if the user cancels.
+page_rows() {
+    page_size=$(($(get_screen_size rows) - 1))
+    required_count=$(printf '%s\n' "$2" | wc -l)
+    unread_rows=$1
+    while [ -n "$unread_rows" ]; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_count=$(printf '%s\n' "$unread_rows" | wc -l)
+        if [ $((unread_count + required_count)) -le "$page_size" ]; then break; fi
+        ask_for_next_page '-- More. Enter: next page, s: skip to the critical changes, q: cancel --' || return 1
+        if [ "$typed_answer" = s ]; then break; fi
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+    done
+    unread_rows=$2
+    while true; do
+        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        if [ -z "$unread_rows" ]; then return 0; fi
+        ask_for_next_page '-- More. Enter: next page, q: cancel --' || return 1
+    done
+}
+
+# ask_for_next_page PROMPT: waits for a line, and fails if the user cancels.
+ask_for_next_page() {
+    read_typed_answer "$1" && [ "$typed_answer" != q ]
+}
+
+# read_typed_answer PROMPT: reads a line from the terminal into $typed_answer. Fails at the end of the input.
+read_typed_answer() {
+    printf '%s ' "$(print_wrapped "${1% }")"
+    if read -r typed_answer </dev/tty; then return 0; fi
+    printf '\n'
+    return 1
+}
+
+# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+ask_yes() {
+    while read_typed_answer "$1"; do
+        case $typed_answer in
+            '') ;;
+            [Yy][Ee][Ss]) return 0 ;;
+            *) return 1 ;;
+        esac
+    done
+    return 1
+}
+
+# has_planned_changes PLAN...: returns whether one of the plan files has a change.
+has_planned_changes() {
+    grep -q -e '^change ' "$@" </dev/null
+}
+
+# has_planned_removals PLAN...: returns whether one of the plan files has a removal, which only "apply --plan" makes.
+has_planned_removals() {
+    grep -q -e '^change [^ ]* removal ' "$@" </dev/null
+}
+
+# is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
+# conditional change.
+is_plan_covered() {
+    awk '
+        /^(change|code) / {
+            if (FILENAME == ARGV[1]) approved[change]
+            else if (change ~ /^change / && !(change in approved)) exit 1
+            change = ""
+        }
+        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+}
+
+# --- Prompts for missing secrets. This part needs only the functions for plans and questions on a console
+
+# list_missing_secrets RECEIPT...: prints the name of each secret that the receipts request, once.
+list_missing_secrets() {
+    awk '$1 == "secret" && !seen[$2]++ { print $2 }' "$@" </dev/null
+}
+
+# get_secret_scope NAME: prints whether the secret is stored once for the "cluster", with one value on all "nodes" that
+# take it, or for each "node".
+get_secret_scope() {
+    case ${1%%/*} in
+        account | file) echo nodes ;;
+        certificate | subscription) echo node ;;
+        *) echo cluster ;;
+    esac
+}
+
+# get_secret_form NAME: prints what the "secret" command takes: a "line", a "file", a "certificate" with its key, or
+# nothing for a "token".
+get_secret_form() {
+    case ${1%%/*} in
+        acme | file | storage-key) echo file ;;
+        certificate | token) echo "${1%%/*}" ;;
+        *) echo line ;;
+    esac
+}
+
+# is_secret_chosen NAME: returns whether the administrator chooses the secret, so that nothing would reveal a typo.
+is_secret_chosen() {
+    case ${1%%/*} in
+        account | copies | user) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# is_secret_needed_to_plan NAME: returns whether a node may be unable to plan without the secret.
+is_secret_needed_to_plan() {
+    [ "$1" = subscription ]
+}
+
+# prompt_secret NAME NODES: asks for a secret, and fails if the user skips it. It sets $secret_form, and for that form
+# $secret_value, or $secret_path and $secret_key_path.
+prompt_secret() {
+    secret_form=$(get_secret_form "$1")
+    secret_value='' secret_path='' secret_key_path=''
+    case $secret_form in
+        token)
+            read_typed_answer "Create $1 now? Its value is shown only once. [y/N]" || return 1
+            case $typed_answer in [Yy] | [Yy][Ee][Ss]) ;; *) return 1 ;; esac
+            ;;
+        file)
+            prompt_path "File with the content of $1:" || return 1
+            secret_path=$typed_answer
+            ;;
+        certificate)
+            prompt_path "File with the certificate chain of $2:" || return 1
+            secret_path=$typed_answer secret_key_path=$typed_answer
+            if prompt_path 'File with its private key (Enter if it is the same file):'; then secret_key_path=$typed_answer; fi
+            ;;
+        *) prompt_secret_line "$1" "$2" ;;
+    esac
+}
+
+# prompt_path PROMPT: reads the path of an existing file into $typed_answer. Fails if the answer is empty.
+prompt_path() {
+    while read_typed_answer "$1" && [ -n "$typed_answer" ]; do
+        case $typed_answer in
+            /*) ;;
+            \~/*) typed_answer=$HOME/${typed_answer#*/} ;;
+            *) typed_answer=$PWD/$typed_answer ;;
+        esac
+        if [ -f "$typed_answer" ]; then return 0; fi
+        print_wrapped 'There is no such file on this node.'
+    done
+    return 1
+}
+
+# prompt_secret_line NAME NODES: reads $secret_value without an echo, twice if it is chosen. Fails if it is empty.
+prompt_secret_line() {
+    # shellcheck disable=SC3045 # all supported shells have it
+    ulimit -c 0 # a core file would contain the secret
+    secret_prompt="Password or key of $1: "
+    if [ "$(get_secret_scope "$1")" = node ]; then secret_prompt="Key for the $1 of $2: "; fi
+    if [ "$1" = copies ]; then print_wrapped 'Create the secret with: openssl rand -base64 24. Keep it outside the cluster: no copy can be opened without it.'; fi
+    while secret_value=$(read_hidden_line "$secret_prompt") && [ -n "$secret_value" ]; do
+        if ! is_secret_chosen "$1"; then return 0; fi
+        if [ "$(read_hidden_line 'Type it again: ')" = "$secret_value" ]; then return 0; fi
+        print_wrapped 'The two entries differ, so nothing was set.'
+    done
+    return 1
+}
+
+# read_hidden_line PROMPT: prints a line that is typed without an echo. It must run in a subshell.
+read_hidden_line() {
+    exec </dev/tty
+    terminal_settings=$(stty -g) || exit 1
+    trap 'stty "$terminal_settings"; echo >/dev/tty' EXIT
+    trap 'exit 1' HUP INT TERM
+    stty -echo susp undef quit undef || exit 1
+    printf '%s' "$1" >/dev/tty
+    head -n 1
+    exit
+}
+
+# --- The login that started this run
+#
+# all_nodes.sh reaches other nodes with the cluster's key, which is no administrator's login. It passes its own login in
+# PVEGEN_LOGIN instead: the lines of print_login, and for an SSH login "connection CLIENT PORT SERVER PORT".
+
+# print_login_connection: prints "CLIENT PORT SERVER PORT" for the ssh login that started this run. Under sudo, only a
+# parent process still has SSH_CONNECTION.
+print_login_connection() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
+        return 0
+    fi
+    login=$$
+    while [ "${login:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
+        login=$(get_parent_process "$login")
+    done 2>/dev/null
+    return 0
+}
+
+# get_parent_process PID: prints the ID of its parent, without starting a program.
+get_parent_process() {
+    while read -r status_key status_value; do
+        if [ "$status_key" = PPid: ]; then printf '%s\n' "$status_value" && break; fi
+    done <"/proc/$1/status"
+}
+
+# print_login_address: prints the client address of that login.
+print_login_address() {
+    print_login_connection | sed -n 's/^\([0-9A-Fa-f:.]*\) .*/\1/p'
+}
+
+# list_login_traces: prints as NAME=VALUE what this process and its parents, the nearest first, reveal about the login.
+# A detached run has lost its parents, but logind still knows its session.
+list_login_traces() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^account //p' | while read -r traced_account; do
+            get_account_field passwd "$traced_account" 3 | sed 's/^/User=/'
+        done
+        return 0
+    fi
+    traced=$$
+    while [ "${traced:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$traced/environ" | grep -e '^SSH_CONNECTION=.' -e '^SUDO_UID='
+        sed -n 's/^Name:./Program=/p; s/^Uid:.\([0-9]*\).*/User=\1/p' "/proc/$traced/status"
+        traced=$(get_parent_process "$traced")
+    done
+    timeout 5 loginctl show-session "$(cat /proc/self/sessionid)" -p User -p Service
+} 2>/dev/null
+
+# print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
+# "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
+# key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
+# tmux and screen, whose environment may be that of an earlier login.
+print_login() {
+    if [ -n "${PVEGEN_LOGIN:-}" ]; then
+        printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
+        return 0
+    fi
+    login_traces=$(list_login_traces)
+    login_accounts=$(printf '%s\n' "$login_traces" User=0 | sed -n 's/^\(SUDO_UID\|User\)=\([0-9][0-9]*\)$/\2/p' |
+        sort -u | while read -r login_uid; do get_account_field passwd "$login_uid" 1; done)
+    printf '%s\n' "$login_accounts" | sed 's/^/account /'
+    case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
+    login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
+    case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+        $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
+            if ($2 == "publickey" && keys == "") exit
+            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
+            print "account " $4 "\nssh", $4, $2 keys
+            is_found = 1
+            exit
+        }
+        END { exit !is_found }'; then return 0; fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
+read_sshd_log() {
+    timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
+}
+
+# --- Readers that all scripts of pvegen share
+
+# get_account_field passwd|shadow NAME NUMBER: prints a field of the account. getent also reads ALT's /etc/tcb.
+get_account_field() {
+    getent "$1" "$2" | cut -d : -f "$3"
+}
+
+# members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
+members() {
+    tr -d ' \t\n' 2>/dev/null </etc/pve/.members
+}
+
+# awk_members: defines format_members(TEXT), which returns the records of parse_members. pmxcfs writes one flat object
+# for the cluster and one for each node (cfs_create_memberlist_msg in status.c). Their keys distinguish them,
+# because a node may be named "cluster". A read that overlaps an update can repeat the last nodes.
+awk_members='
+    function get_member_field(object, key) {
+        if (!match(object, "\"" key "\":[^,{}]+")) return "-"
+        object = substr(object, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+        gsub(/"/, "", object)
+        return object == "" ? "-" : object
+    }
+    function format_members(text,    records, object, name, seen) {
+        gsub(/[ \t\r\n]/, "", text)
+        if (text ~ /^[{][^{]*"version":/) records = "version " get_member_field(text, "version") "\n"
+        while (match(text, /"[^"]*":[{][^{}]*[}]/)) {
+            object = substr(text, RSTART, RLENGTH)
+            text = substr(text, RSTART + RLENGTH)
+            name = substr(object, 2, index(object, "\":") - 2)
+            object = substr(object, length(name) + 4)
+            if (object ~ /"quorate":/)
+                records = records "cluster " get_member_field(object, "name") " " \
+                    get_member_field(object, "quorate") "\n"
+            else if (object ~ /"online":/ && !seen[name]++)
+                records = records "node " name " " get_member_field(object, "id") " " \
+                    get_member_field(object, "online") " " get_member_field(object, "ip") "\n"
+        }
+        return records
+    }
+'
+
+# parse_members <.MEMBERS: prints "version NUMBER", and in a cluster "cluster NAME QUORATE" and, for each member,
+# "node NAME ID ONLINE ADDRESS". QUORATE and ONLINE are 1 or 0. A value that is not known is "-".
+parse_members() {
+    awk "$awk_members"'{ text = text $0 } END { printf "%s", format_members(text) }'
+}
+
+# read_members: prints the records of parse_members for this node. It fails if pve-cluster is not running.
+read_members() {
+    [ -r /etc/pve/.members ] && parse_members 2>/dev/null </etc/pve/.members
+}
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
+}
+
+# is_up NODE: returns whether this node sees that member online.
+is_up() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
+}
+
+# get_member_address NODE: prints the address that the member has announced, or nothing.
+get_member_address() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized
+# spaces.
+print_section() {
+    [ -f "/etc/pve/$1" ] || return 0
+    awk -v section="$2" '
+        { sub(/#.*/, ""); $1 = $1 }
+        /^\[/ { inside = tolower($0) == tolower(section) }
+        inside && /./' "/etc/pve/$1"
+}
+
+# awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:
+#   version  the first line                       subtest  the start of a step, whose name stays in TapStep
+#   point    a result within a step               summary  the result of a whole step
+#   note     a comment within a step              remark   a comment on the whole run
+#   key      the start of the detail TapKey       detail   one line of that detail
+#   plan     the line that ends a complete run    bail     the reason why a run has ended early
+# For other lines both are empty. A point or summary also sets TapIsOk, TapDirective (TODO, SKIP or empty) and
+# TapReason, and a point sets TapId. In TapText "#" and "\" stay escaped; TapResult has the directive too.
+# shellcheck disable=SC2016 # awk text
+awk_tap='
+    function match_tap(kind, prefix) {
+        if (!match($0, prefix)) return 0
+        TapKind = kind
+        TapText = substr($0, RLENGTH + 1)
+        return 1
+    }
+    { TapKind = TapText = TapDirective = TapReason = TapId = "" }
+    match_tap("point", "^    (not )?ok [0-9]+ - ") || match_tap("summary", "^(not )?ok [0-9]+ - ") {
+        TapIsOk = $0 ~ /^ *ok/
+        TapResult = TapText
+        if (match(TapResult, / # (TODO|SKIP)( |$)/)) {
+            TapText = substr(TapResult, 1, RSTART - 1)
+            TapDirective = substr(TapResult, RSTART + 3, 4)
+            TapReason = substr(TapResult, RSTART + 8)
+        }
+        TapId = TapNextId
+        TapNextId = ""
+    }
+    TapKind == "" {
+        if (match_tap("subtest", "^# Subtest: ")) TapStep = TapText
+        else if (match_tap("note", "^    # ")) { if (TapText ~ /^id: /) TapNextId = substr(TapText, 5) }
+        else if (match_tap("key", "^      [a-z]+: ")) TapKey = substr($0, 7, RLENGTH - 8)
+        else if (match_tap("detail", "^        ") || match_tap("remark", "^# ")) {}
+        else if (match_tap("plan", "^1[.][.]") || match_tap("bail", "^Bail out! ")) {}
+        else match_tap("version", "^TAP version ")
+    }
+'
+
+main "$@"

@@ -1,0 +1,23 @@
+"""Template values for all_nodes.sh, which runs the scripts of all members from one console."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
+from pvegen.tables import list_undo_steps
+
+ALL_NODES = "all_nodes.sh"
+# These steps have no undo, but can lock an administrator out like those of the host tables.
+_LOGIN_STEPS = ("linux-groups", "root-login", "ssh", "web")
+
+
+def plan_all_nodes_script(view: View) -> dict[str, dict[str, Any]]:
+    """Return {file name: template values} for all_nodes.sh."""
+    values = {
+        "cluster": view.description.cluster.name,
+        "is_cluster": view.is_cluster,
+        "nodes": [node.name for node in sort_nodes_in_run_order(view.nodes)],
+        "host_steps": sorted([*list_undo_steps(), *_LOGIN_STEPS]),
+    }
+    return {ALL_NODES: values}

@@ -1,0 +1,61 @@
+#!/bin/sh
+{{ ("Runs the node scripts of " ~ cluster ~ " on all members. Run it as root, on any of them.") | comment }}
+#   sh all_nodes.sh COMMAND [OPTION...]
+#   check             show what would change (the default)
+#   plan              the same, and save the plans in the report
+#   apply             show the plans, ask, apply them in order, and verify
+#   verify            test that the nodes are as described and healthy
+#   --node NAME       only this node; can be repeated
+#   --only STEP       only this step
+#   --yes             with apply: do not ask, and leave removals pending
+#   --allow-removals  with --yes: make the removals too
+#   --plan REPORT     with apply: apply the reviewed plans of this report
+#   --take-back       revert the changes of a newer build
+#   --overwrite       override a refusal, e.g. discard manual edits
+# plan, apply and verify write a report, which you carry to the workstation.
+# Exit status: 0 done; 4 something is left to do; 1 failed; 2 usage error.
+set -u
+export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
+unset CDPATH SSH_AUTH_SOCK # only the cluster's own key may log in
+umask 077
+
+cluster={{ cluster | string }}
+is_cluster={{ ("yes" if is_cluster else "") | string }}
+# In the order of applying. Only the first node changes cluster-wide objects.
+described_nodes={{ nodes | join(" ") | string }}
+first_node=${described_nodes%% *}
+# The steps that can lock an administrator out, apart from the site's own steps.
+host_steps={{ host_steps | join(" ") | string }}
+here=$(uname -n)
+here=${here%%.*}
+# Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
+run_folder=/run/pvegen/all-nodes.$here.$$
+results=/run/pvegen/all-nodes
+
+{% include 'all_nodes/main.sh' %}
+
+{% include 'all_nodes/arguments.sh' %}
+
+{% include 'all_nodes/members.sh' %}
+
+{% include 'all_nodes/plans.sh' %}
+
+{% include 'all_nodes/apply.sh' %}
+
+{% include 'all_nodes/secrets.sh' %}
+
+{% include 'all_nodes/verdict.sh' %}
+
+{% include 'all_nodes/report.sh' %}
+
+{% include 'all_nodes/nodes.sh' %}
+
+{% include 'all_nodes/output.sh' %}
+
+{% include 'console/screen.runtime.sh' %}
+
+{% include 'console/prompts.runtime.sh' %}
+
+{% include 'engine/login.runtime.sh' %}
+
+main "$@"

@@ -1,0 +1,175 @@
+# --- The command apply
+
+apply_and_verify() {
+    plan_nodes
+    if offer_secrets "$(list_unplanned_nodes)" is_secret_needed_to_plan; then plan_nodes; fi
+    need_all_plans
+    find_console_node
+    approve_plans
+    apply_plans
+    # A secret can release other changes, and a removal can wait for another one.
+    for _ in 2 3; do
+        offer_secrets "$driven_nodes" true || can_remove_more || break
+        apply_further_changes || break
+    done
+    verify_nodes
+}
+
+# apply_further_changes: plans and applies again. Fails if there is nothing to apply.
+apply_further_changes() {
+    plan_nodes
+    need_all_plans
+    find_console_node
+    if ! with_results plan "$driven_nodes" has_planned_changes; then
+        with_results plan "$driven_nodes" rm -f
+        return 1
+    elif are_plans_approved; then
+        store_approved_plans "$results"
+    elif [ -n "$reviewed_report" ]; then
+        return 1
+    else
+        print_wrapped '' {{ m("ask.further_changes") }}
+        approve_plans
+    fi
+    apply_plans
+}
+
+withholds_removals() {
+    [ -n "$yes" ] && [ -z "$allows_removals" ]
+}
+
+can_remove_more() {
+    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e '^point not ok .* # TODO by plan'
+}
+
+are_plans_approved() {
+    for covered_node in $driven_nodes; do
+        [ -e "$results/approved/$covered_node.plan" ] || return 1
+        is_plan_covered "$results/$covered_node.plan" "$results/approved/$covered_node.plan" || return 1
+    done
+}
+
+# approve_plans: shows the plans of $driven_nodes, and gets their approval. It ends the run without one.
+approve_plans() {
+    if [ -z "$driven_nodes" ]; then return 0; fi
+    plan_notices=$(list_plan_notices)
+    if [ -n "$reviewed_report" ]; then
+        store_approved_plans "$results/reviewed"
+        recheck_plans plan
+    else
+        store_approved_plans "$results"
+    fi
+    if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+        with_results plan "$driven_nodes" confirm_plans "$plan_notices" || finish 4 "Not confirmed. $(describe_progress)"
+        recheck_plans apply
+    else
+        with_results plan "$driven_nodes" print_plans
+        if [ -n "$plan_notices" ]; then print_wrapped "$plan_notices"; fi
+    fi
+}
+
+# list_plan_notices: prints what the administrator must know before the question, apart from the changes.
+list_plan_notices() {
+    describe_membership
+    if [ -n "$console_node" ]; then describe_console_change; fi
+    if with_results plan "$driven_nodes" may_lock_out; then
+        echo 'Only the logins between nodes are tested, not your access from outside.'
+    fi
+    if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
+        echo 'The removals stay pending, because --allow-removals is not given.'
+    fi
+    if [ -z "$reviewed_report" ]; then return 0; fi
+    for reviewed_node in $driven_nodes; do
+        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan"
+    done
+}
+
+# store_approved_plans FOLDER: gives each node the plan to which its apply is bound.
+store_approved_plans() {
+    for approved_node in $driven_nodes; do
+        cp "$1/$approved_node.plan" "$results/approved/"
+        put_file "$approved_node" "$run_folder/approved.plan" "$1/$approved_node.plan" 2>"$results/error" ||
+            finish 1 "$approved_node: $(print_last_error)" "$(describe_progress)"
+    done
+}
+
+# recheck_plans COMMAND: ends the run if any node has changed during the review. COMMAND makes new plans.
+recheck_plans() {
+    run_in_parallel recheck_plan "$driven_nodes"
+    stale_nodes=$(list_nodes_without_status '0 2' "$driven_nodes")
+    if [ -z "$stale_nodes" ]; then return 0; fi
+    print_findings "$stale_nodes"
+    finish 1 "These nodes have refused their plans: $(join_words "$stale_nodes"). $(describe_progress)" \
+        "For new plans, run: $(format_command "$1")"
+}
+
+recheck_plan() {
+    run_script "$1" check --plan "$run_folder/approved.plan" >"$results/$1.output"
+    fetch_receipt "$1" check
+}
+
+# apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
+apply_plans() {
+    for driven_node in $driven_nodes; do
+        driven_plan=$results/$driven_node.plan
+        was_exposed=$exposed_nodes
+        if may_lock_out "$driven_plan"; then exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node"); fi
+        if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
+        apply_node "$driven_node"
+        rm -f "$driven_plan"
+        if [ -z "$was_exposed" ] && [ -n "$exposed_nodes" ]; then pause_for_login "$driven_node"; fi
+    done
+}
+
+# apply_node NODE: runs its script, and ends the run if that or a new login fails.
+apply_node() {
+    install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
+    # A script makes every removal in its plan, and none without a plan.
+    bound_plan=$run_folder/approved.plan
+    if withholds_removals && has_planned_removals "$results/$1.plan"; then bound_plan=''; fi
+    begin_node_change "$1"
+    rm -f "$results/$1.receipt"
+    run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
+    if ! has_finished "$1"; then
+        fetch_receipt "$1" apply
+        print_findings "$1"
+        fail_on_node "$1" 'apply has failed.'
+    fi
+    need_new_login "$1"
+    fetch_receipt "$1" apply || fail_on_node "$1" 'apply has left no receipt.'
+    cp "$results/$1.receipt" "$results/applied/"
+    sed -n '/^    # warning$/ { N; p; }' "$results/$1.output" >"$results/applied/$1.warnings"
+    applied_nodes=$(keep_words "$selected_nodes" "$applied_nodes $1")
+    print_wrapped "$1: changes made: $(grep -c -e '^    ok [0-9]* - changed: ' "$results/$1.output")"
+}
+
+# begin_node_change NODE: notes whether the node accepts a login now. This node need not accept its own.
+begin_node_change() {
+    has_started=yes accepted_login=yes
+    if [ "$1" = "$here" ] && ! log_in "$1" true </dev/null >/dev/null 2>&1; then accepted_login=''; fi
+}
+
+# need_new_login NODE: ends the run if the node no longer accepts that login.
+need_new_login() {
+    if [ -z "$accepted_login" ] || log_in "$1" true </dev/null >/dev/null 2>"$results/error"; then return 0; fi
+    # Further rejected logins could get this node banned.
+    if [ "$1" != "$here" ]; then reached_nodes=$(drop_words "$reached_nodes" "$1"); fi
+    fail_on_node "$1" "a new login has failed after the change. Repair that at its console: $(print_last_error)"
+}
+
+# fail_on_node NODE WHY
+fail_on_node() {
+    finish 1 "Stopped at $1: $2" "Fix the problem, then run: $(format_same_command)"
+}
+
+# pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
+pause_for_login() {
+    if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
+    print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
+    ask_yes 'Continue with the other nodes? Type yes:' ||
+        finish 4 "Stopped after $1. Correct the description, or continue with: $(format_same_command)"
+}
+
+describe_progress() {
+    if [ -n "$has_started" ]; then echo 'The changes so far remain.'; else echo 'Nothing was changed.'; fi
+}

@@ -1,0 +1,82 @@
+# --- The command line
+
+parse_arguments() {
+    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report=''
+    folder=$(cd "$(dirname "$0")" && pwd)
+    # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        own_command=$(quote_words pvegen-bundle "$PVEGEN_BUNDLE")
+    else
+        own_command=$(quote_words sh "$0")
+    fi
+    while [ "$#" -gt 0 ]; do
+        case $1 in
+            help | -h | --help) sed -n '2,/^[^#]/s/^# //p' "$0" && exit 0 ;;
+            check | plan | apply | verify)
+                [ -z "$call" ] || reject_usage "Give only one command, not $call and $1."
+                call=$1
+                ;;
+            --node | --only | --plan)
+                parse_option_value "$1" "${2:-}"
+                shift
+                ;;
+            --yes | -y) yes=yes ;;
+            --allow-removals) allows_removals=yes ;;
+            --take-back | --overwrite) overrides="$overrides $1" ;;
+            *) reject_usage "Unknown argument: $1" ;;
+        esac
+        shift
+    done
+    call=${call:-check}
+    need_matching_options
+}
+
+# parse_option_value OPTION VALUE
+parse_option_value() {
+    case $2 in '' | -*) reject_usage "$1 needs a value." ;; esac
+    case $1 in
+        --node)
+            is_word "$2" "$described_nodes" || reject_usage "There is no node $2. The nodes are: $described_nodes"
+            named_nodes="$named_nodes $2"
+            ;;
+        --only)
+            case $2 in *[!a-z0-9_-]*) reject_usage "There is no step $2." ;; esac
+            [ -z "$only" ] || reject_usage '--only takes one step.'
+            only=$2
+            ;;
+        --plan) reviewed_report=$2 ;;
+    esac
+}
+
+need_matching_options() {
+    if [ "$call" != apply ] && [ -n "$yes$allows_removals$reviewed_report" ]; then
+        reject_usage '--yes, --allow-removals and --plan are only for apply.'
+    elif [ "$call" = verify ] && [ -n "$overrides" ]; then
+        reject_usage '--take-back and --overwrite are not for verify.'
+    elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
+        reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
+    elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
+        reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
+    elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
+        reject_usage 'There is no terminal on which to confirm the changes. Add --plan REPORT or --yes.'
+    fi
+}
+
+reject_usage() {
+    print_wrapped "$1" "All commands and options: $own_command help" >&2
+    exit 2
+}
+
+# format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
+format_command() {
+    printf '%s' "$own_command $1"
+    for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
+    printf '%s\n' "${only:+ --only $only}$overrides"
+}
+
+# format_same_command [NODES]: prints the command line that repeats this run, or runs it on these nodes.
+format_same_command() {
+    approval="${yes:+ --yes}${allows_removals:+ --allow-removals}"
+    if [ -n "$reviewed_report" ]; then approval=" --plan $(quote_words "$reviewed_report")"; fi
+    format_command "$call$approval" "${1:-}"
+}

@@ -1,0 +1,84 @@
+# Prints the failures, tasks and warnings in the files NODE.output, which have the TAP output of node scripts. A finding
+# that several nodes share is printed once. It follows awk_tap.
+
+FNR == 1 {
+    end_finding()
+    Node = get_stem(FILENAME)
+    HasFailure = 0
+}
+TapKind == "key" { DetailLines = 0 }
+TapKind == "detail" && Finding != "" { add_detail() }
+/^      / { next }
+{ end_finding() }
+TapKind == "point" && !TapIsOk { begin_result() }
+TapKind == "note" && IsWarning && sub(/^also: /, "", TapText) { Finding = "WARNING " TapText }
+{ IsWarning = TapKind == "note" && TapText == "warning" }
+TapKind == "bail" && !HasFailure { Finding = "FAILED " TapText }
+# Usage errors, and the errors of ssh and of the shell, are no TAP.
+TapKind == "" && /^[^ ]/ { Finding = $0 }
+END {
+    end_finding()
+    for (Number = 1; Number <= Count; Number++) print substr(NodesOf[Findings[Number]], 3) ": " Findings[Number]
+    if (NamesTemporaryScript) print "NODE.sh is the script in this bundle. Only apply copies it to /root on its node."
+}
+
+function begin_result() {
+    gsub(/\\#/, "#", TapText)
+    sub(/^by (hand|plan): /, "", TapReason)
+    if (TapDirective == "TODO") Finding = "TO DO " TapText ": " TapReason
+    else {
+        Finding = "FAILED " TapText
+        HasFailure = 1
+    }
+}
+
+function add_detail() {
+    if (TapKey == "diff" && TapText !~ /^[-+]/) return
+    if (++DetailLines <= 6 || TapKey == "help") Finding = Finding "\n  " TapText
+    else if (DetailLines == 7) Finding = Finding "\n  ..."
+}
+
+function end_finding() {
+    if (Finding == "") return
+    Finding = convert_commands(Finding)
+    if (!(Finding in NodesOf)) Findings[++Count] = Finding
+    if (!IsListed[Finding, Node]++) NodesOf[Finding] = NodesOf[Finding] ", " Node
+    Finding = ""
+}
+
+# Returns TEXT with commands that work at this console, or that say where to run them.
+function convert_commands(text,    converted, command) {
+    # apply makes its own plans.
+    if (gsub(/sh [^ ]+[.]sh plan [^;\n]*; sh /, "sh ", text)) gsub(/ --plan [^ ;,\n]+/, "", text)
+    while (match(text, /sh [^ ]+[.]sh [a-z]+( FILE| --only [a-z0-9_-]+| --[a-z-]+)*/)) {
+        converted = converted substr(text, 1, RSTART - 1)
+        command = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        converted = converted convert_command(command)
+    }
+    return converted text
+}
+
+function convert_command(command,    words, path, node, arguments) {
+    split(command, words, " ")
+    path = words[2]
+    node = get_stem(path)
+    if (!index(" " ENVIRON["members"] " ", " " node " ")) return command
+    arguments = substr(command, length("sh " path " ") + 1)
+    if (arguments ~ /^(check|plan FILE|apply|verify)( --only [^ ]+| --overwrite| --take-back| --ask)*$/) {
+        gsub(/ (FILE|--ask)/, "", arguments)
+        # The manual edits of other nodes must not be discarded too.
+        return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")
+    }
+    if (path ~ /^\/run\//) {
+        NamesTemporaryScript = 1
+        path = node ".sh"
+    }
+    return "(on " node ") sh " path " " arguments
+}
+
+function get_stem(path) {
+    sub(/.*\//, "", path)
+    sub(/[.][a-z]+$/, "", path)
+    return path
+}

@@ -1,0 +1,64 @@
+# --- Output, and lists of words
+
+# shellcheck disable=SC2016 # awk text
+awk_findings={{ awk("all_nodes/findings") }}
+
+# print_findings NODES: prints the failures, tasks and warnings of their last scripts, equal ones once.
+print_findings() {
+    findings=$(with_results output "$1" env "own_command=$own_command" "members=$described_members" \
+        awk "$awk_tap$awk_findings")
+    if [ -n "$findings" ]; then show_rows "$(print_wrapped "$findings")"; fi
+}
+
+# show_rows TEXT: pages it, unless the run is unattended.
+show_rows() {
+    if has_terminal && [ -z "$yes" ]; then page_rows '' "$1"; else printf '%s\n' "$1"; fi
+}
+
+# print_announcements NODE <TAP: prints the script's messages about waits as they come. awk would buffer its input.
+print_announcements() {
+    code_announcement={{ m("plan.code", code="") }}
+    while IFS= read -r tap_line; do
+        case $tap_line in
+            "    # ... $code_announcement"*) ;;
+            '    # ... '*) print_wrapped "$1: ${tap_line#*... }" ;;
+        esac
+    done
+}
+
+print_last_error() {
+    tail -n 1 "$results/error" | tr -d '\r' | grep . || echo 'the command has failed without a message'
+}
+
+# quote_words WORD...: prints the words as a shell command, quoted where necessary.
+quote_words() {
+    word_separator=''
+    for quoted_word in "$@"; do
+        case $quoted_word in
+            '' | *[!A-Za-z0-9_./:@%+,=-]*) quoted_word="'$(printf '%s\n' "$quoted_word" | sed "s/'/'\\\\''/g")'" ;;
+        esac
+        printf '%s' "$word_separator$quoted_word"
+        word_separator=' '
+    done
+}
+
+# is_word WORD LIST: returns whether the space-separated LIST contains WORD.
+is_word() {
+    case $1 in '' | *' '*) return 1 ;; esac
+    case " $2 " in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# keep_words LIST OTHERS: prints the words of LIST that OTHERS has too.
+keep_words() {
+    drop_words "$1" "$(drop_words "$1" "$2")"
+}
+
+# drop_words LIST OTHERS: prints the words of LIST that OTHERS lacks.
+drop_words() {
+    for listed_word in $1; do is_word "$listed_word" "$2" || echo "$listed_word"; done | paste -s -d ' ' -
+}
+
+# join_words LIST: prints the words with commas.
+join_words() {
+    echo "$1" | sed 's/^ *//; s/ *$//; s/  */, /g'
+}

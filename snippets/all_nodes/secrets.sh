@@ -1,0 +1,74 @@
+# --- Secrets. Their values and new tokens are only in this shell's memory and in pipes
+
+# offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
+# succeeds. Returns whether any was set.
+offer_secrets() {
+    has_terminal || return 1
+    has_new_secret=''
+    for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
+        if is_word "$missing_secret" "$offered_secrets" || ! "$2" "$missing_secret"; then continue; fi
+        if [ -z "$offered_secrets" ]; then print_wrapped '' {{ m("ask.secrets_missing") }}; fi
+        offered_secrets="$offered_secrets $missing_secret"
+        lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")
+        case $(get_secret_scope "$missing_secret") in
+            cluster) offer_secret "$missing_secret" "${lacking_nodes%% *}" ;;
+            nodes) offer_secret "$missing_secret" "$lacking_nodes" ;;
+            node) for lacking_node in $lacking_nodes; do offer_secret "$missing_secret" "$lacking_node"; done ;;
+        esac
+    done
+    [ -n "$has_new_secret" ]
+}
+
+# offer_secret NAME NODES: asks until these nodes have accepted one value, or the administrator skips it.
+offer_secret() {
+    while prompt_secret "$1" "$(join_words "$2")"; do
+        set_secret "$1" "$2" || continue
+        has_new_secret=yes
+        if [ "$secret_form" = token ]; then read_typed_answer {{ m("ask.store_token") }}; fi
+        break
+    done
+    secret_value=''
+}
+
+# set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
+set_secret() {
+    for receiving_node in $2; do
+        begin_node_change "$receiving_node"
+        # The script writes a new token only to a pipe.
+        encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
+        need_new_login "$receiving_node"
+        if ! has_finished "$receiving_node"; then
+            print_findings "$receiving_node"
+            return 1
+        fi
+    done
+}
+
+# encode_secret: prints the answer of prompt_secret as two lines of base64. Only a certificate uses the second one.
+encode_secret() {
+    case $secret_form in
+        line) printf '%s\n' "$secret_value" | base64 -w 0 || return 1 ;;
+        file | certificate) base64 -w 0 <"$secret_path" || return 1 ;;
+    esac
+    echo
+    if [ "$secret_form" = certificate ]; then base64 -w 0 <"$secret_key_path" || return 1; fi
+    echo
+}
+
+# send_secret NODE NAME <LINES: runs the script's command "secret". Its output goes to standard error. A line without
+# its end was cut off, and sets nothing.
+send_secret() {
+    case $secret_form in
+        line) secret_options='--password-fd 0' ;;
+        file) secret_options='--data-file /dev/stdin' ;;
+        certificate) secret_options='--cert-file /dev/stdin --key-file /dev/fd/4' ;;
+        token) secret_options='--token-file /dev/fd/3' ;;
+    esac
+    # shellcheck disable=SC2016,SC2086 # for the node's shell; split into words
+    start_script "$1" '
+        ulimit -c 0
+        read -r first && read -r second || exit 1
+        printf "%s\n" "$second" | base64 -d | {
+            printf "%s\n" "$first" | base64 -d | sh "$script" "$@" 3>&1 >&2
+        } 4<&0' secret "$2" --tap $secret_options
+}

@@ -1,0 +1,107 @@
+# --- The command verify, and the last lines of a run
+
+verify_nodes() {
+    print_wrapped "Verifying $(join_words "$selected_nodes") ..."
+    run_in_parallel verify_node "$selected_nodes"
+    if [ -n "$console_node" ]; then stop_at_console_node; fi
+    print_findings "$selected_nodes"
+    conclude_from_receipts
+}
+
+verify_node() {
+    job_warnings=''
+    if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
+    run_script "$1" verify $job_warnings >"$results/$1.output"
+    fetch_receipt "$1" verify
+    if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
+}
+
+# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
+stop_at_console_node() {
+    install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
+    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
+        "On $console_node, run: $(format_console_command)" "Then, here: $(format_same_command)"
+}
+
+conclude_from_receipts() {
+    verified_nodes=$(list_nodes_with_line "$selected_nodes" -x -e 'call verify')
+    verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
+    unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
+    if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
+    failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
+    # A long receipt is cut off, and may lack its last steps.
+    if with_results output "$selected_nodes" grep -q -e '^not ok '; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
+    if [ -z "$failed_nodes" ]; then
+        conclude 0 "$(describe_success)"
+    elif [ "$call" = apply ] && has_unforeseen_failure; then
+        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes"). See above."
+    fi
+    conclude 4 "Something is left to do on: $(join_words "$failed_nodes"). See above."
+}
+
+# has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
+# step may fail while a node is missing.
+has_unforeseen_failure() {
+    if [ "$selected_nodes" != "$described_nodes" ] || [ -n "$undescribed_members" ]; then return 1; fi
+    awk '
+        $1 == "call" { call = $2 }
+        $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }
+        $1 == "step" && call == "verify" && $3 == "failed" && !($2 in has_task) { is_unforeseen = 1 }
+        END { exit !is_unforeseen }' "$results"/applied/*.receipt "$results"/*.receipt
+}
+
+describe_success() {
+    if [ -n "$only" ]; then
+        echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
+    elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
+        echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
+    else
+        echo "As described and healthy: $(join_words "$selected_nodes")."
+    fi
+    unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
+    if [ -n "$unchecked_nodes" ]; then echo "Not checked: $(join_words "$unchecked_nodes")."; fi
+}
+
+# conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.
+conclude() {
+    if [ -z "$new_nodes$undescribed_members" ]; then finish "$@"; fi
+    concluded_status=$1
+    shift
+    if [ "$concluded_status" = 0 ]; then concluded_status=4; fi
+    finish "$concluded_status" "$@" "$(describe_membership)"
+}
+
+# describe_remaining_access: prints who has left the description, but may still log in.
+describe_remaining_access() {
+    if [ "$call" = apply ] && [ -n "$has_started" ]; then
+        members_behind=$(list_members_left_behind)
+        if [ -n "$members_behind" ]; then describe_absent_nodes "$members_behind"; fi
+        # After a stop for a console, verify has named the access.
+        unapplied_nodes=$(drop_words "$selected_nodes" "$applied_nodes")
+        if [ -n "$unapplied_nodes" ] && [ -z "$(list_nodes_with_line "$unapplied_nodes" -x -e 'call verify')" ]; then
+            echo "Anyone whom you have removed may keep their access until you apply: $(join_words "$unapplied_nodes")."
+        fi
+    fi
+    # shellcheck disable=SC2016 # awk text
+    with_results receipt "$selected_nodes" awk '
+        $1 == "node" { node = $2 }
+        sub(/^access /, "") {
+            if (!has_name[$0]++) names = names ", " $0
+            if (!has_node[node]++) nodes = nodes ", " node
+            if (/^(user|token|acl|root-key)\//) is_everywhere = 1
+        }
+        END { if (names != "") print "Access remains on", (is_everywhere ? "all nodes" : substr(nodes, 3)) ":", substr(names, 3) }'
+}
+
+# list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.
+list_members_left_behind() {
+    for omitted_node in $(drop_words "$described_nodes" "$selected_nodes"); do
+        if ! is_word "$omitted_node" "$member_nodes"; then
+            [ "$omitted_node" = "$first_node" ] || continue
+        elif is_up "$omitted_node"; then
+            [ -n "$has_changed_logins" ] || [ "$omitted_node" = "$first_node" ] || continue
+            if has_applied_script "$omitted_node"; then continue; fi
+        fi
+        printf '%s ' "$omitted_node"
+    done
+}

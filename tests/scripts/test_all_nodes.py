@@ -1,0 +1,114 @@
+"""all_nodes.sh changes a cluster from the console of its second node, through real sshd."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from helpers.account_support import declare_account, format_table
+from sandbox import Saved, make_once
+
+from .medium import ALL_NODES, MOUNT, PASSWORD, REPORT, Medium, create_key
+from .nodes import Nodes, get_node_address, plain_description
+from .workstation import SSHWorkstation
+
+pytestmark = pytest.mark.sandbox
+
+MOTD = format_table("[[file]]", path="/etc/site-motd", content="Hello\n")
+EVE = format_table("[[user]]", name="eve@pve") + format_table("[[token]]", user="eve@pve", name="ci", privsep=False)
+
+
+def describe(tables: str = "", count: int = 2) -> str:
+    return plain_description("pve-9", count, tables=tables).replace("format = 1", "format = 3")
+
+
+@pytest.fixture
+def nodes() -> Iterator[Nodes]:
+    def form_and_save() -> dict[str, Saved]:
+        with Nodes(describe()) as new:
+            new.form()
+            return new.save()
+
+    with Nodes(describe(), saved=make_once("two members for all_nodes.sh", form_and_save)) as formed:
+        formed.agree()
+        yield formed
+
+
+def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(MOTD + EVE))
+    output = medium.run(0, f"{ALL_NODES} apply")
+    assert output.count("+Hello") == 1 and "Access to pve1 from outside is untested" in output
+    assert medium.fetch_report() == ["report", "pve1.receipt", "pve2.receipt", "pve1.facts"]
+    [token] = re.findall(r"eve@pve!ci=(\S+)", output)
+    for name, node in nodes.node.items():
+        assert node.read("/etc/site-motd") == "Hello\n"
+        assert node.read(f"/root/{name}.sh") == (tmp_path / f"dist/mypve/{name}.sh").read_text()
+        assert node.run("find /run/pvegen -type d -name 'all-nodes*'").stdout == ""
+        assert node.run(f"grep -r -l -e {token} /root /run/pvegen /var/log/pvegen {MOUNT}").stdout == ""
+
+
+@pytest.mark.weekly
+def test_reviewed_plans_are_rechecked_and_a_shared_secret_is_typed_once(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(MOTD + declare_account("bob", needs_password=True)))
+    medium.run(4, f"{ALL_NODES} apply", {"Type yes": "no"})
+    medium.run(4, f"{ALL_NODES} plan")
+    nodes["pve2"].put("/etc/site-motd", "Edited\n")
+    assert "refused their plans: pve2" in medium.run(1, f"{ALL_NODES} apply --plan {REPORT}")
+    assert not nodes["pve1"].exists("/etc/site-motd") and "site-motd" not in nodes["pve1"].read("/root/pve1.sh")
+
+    nodes["pve2"].remove("/etc/site-motd")
+    nodes["pve2"].run(f"chmod 777 {MOUNT}").check()
+    output = medium.run(0, f"{ALL_NODES} apply --plan {REPORT}")
+    assert output.count("Password or key") == 1 and PASSWORD not in output
+    assert all("\nbob:$" in node.read("/etc/shadow") for node in nodes.node.values())
+    assert nodes["pve2"].exists("/root/mypve.report")
+
+
+@pytest.mark.weekly
+def test_guards_protect_the_administrators_login_and_not_the_nodes(nodes: Nodes, tmp_path: Path) -> None:
+    SSHWorkstation(nodes, tmp_path)
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(format_table("[web]", allow=["192.0.2.0/24"])))
+    ssh = [*nodes.switch.enter(), tmp_path / "bin/ssh", f"root@{get_node_address(2)}"]
+    done = subprocess.run(
+        [*ssh, f"cd {MOUNT} && {ALL_NODES} apply --yes --node pve1"], capture_output=True, text=True, check=False
+    )
+    print(done.stdout)
+    assert done.returncode == 1 and "pve1: FAILED web" in done.stdout, done
+
+    key = create_key(tmp_path / "eve")
+    nodes["pve1"].run("cat >>/root/.ssh/authorized_keys", stdin=f"{key}\n").check()
+    medium.carry(describe(format_table("[exclusive]", tables=["ssh.root_keys"])))
+    assert "Access remains on all nodes: root-key/" in medium.run(4, f"{ALL_NODES} apply --yes")
+    medium.run(0, f"{ALL_NODES} apply --yes --allow-removals")
+    assert key not in nodes["pve1"].read("/root/.ssh/authorized_keys")
+
+
+@pytest.mark.weekly
+def test_trials_manual_steps_and_unknown_host_keys_stop_the_run(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(format_table("[firewall]", enable=True)))
+    assert "On pve1, run: sh /root/pve1.sh apply --ask" in medium.run(4, f"{ALL_NODES} apply --yes")
+    assert "step_firewall" in nodes["pve1"].read("/root/pve1.sh")
+    assert not nodes["pve1"].exists("/etc/pve/firewall/cluster.fw")
+
+    replaced = describe().replace('"pve2"', '"pve3"').replace(get_node_address(2), get_node_address(3))
+    medium.carry(replaced, with_runbook=True)
+    assert "DUE" in medium.run(4, f"{ALL_NODES} apply")
+    assert all(node.exists("/root/change.sh") for node in nodes.node.values())
+
+    # The earlier bundle has left its change.sh in the folder.
+    medium.carry(replaced)
+    output = medium.run(4, f"{ALL_NODES} verify")
+    assert "pve3 has yet to join" in output and "pve2 is a member, but is not described" in output
+
+    medium.carry(describe())
+    nodes["pve2"].put("/root/.ssh/config", "StrictHostKeyChecking no\nGlobalKnownHostsFile none\n")
+    nodes["pve2"].run("echo >/etc/pve/nodes/pve1/ssh_known_hosts").check()
+    output = medium.run(1, f"{ALL_NODES} apply")
+    assert f"{ALL_NODES} apply --node pve2" in output and output.endswith("keeps their access to all nodes.")

@@ -1,0 +1,131 @@
+"""The decisions of all_nodes.sh, on text. No node is contacted."""
+
+from __future__ import annotations
+
+import subprocess
+from functools import cache
+from pathlib import Path
+
+import pytest
+from helpers.library_support import write_files
+
+from pvegen.compose.all_nodes import ALL_NODES
+from pvegen.shell.render import Renderer
+from pvegen.shell.snippets import Messages
+
+STATE = """
+results=$PWD here=pve2 call=apply only='' has_started='' own_command=DRIVER new_nodes='' undescribed_members=''
+selected_nodes=$described_nodes described_members=$described_nodes
+on_node() { exit 99; }
+log_in() { exit 99; }
+finish() { echo "$@"; exit; }
+print_wrapped() { printf '%s\\n' "$@"; }
+"""
+
+
+@cache
+def render_functions() -> str:
+    values = {"cluster": "office", "is_cluster": True, "nodes": ["pve1", "pve2"], "host_steps": ["files"]}
+    return Renderer().render_auxiliary_script(ALL_NODES, values).rpartition('main "$@"')[0]
+
+
+def run(folder: Path, commands: str, files: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
+    write_files(folder, files or {})
+    script = render_functions() + STATE + commands
+    return subprocess.run(["sh"], input=script, cwd=folder, capture_output=True, text=True, check=False)
+
+
+@pytest.mark.parametrize(
+    ("change", "is_driven"),
+    [
+        ("change files file /etc/motd\n change bridge network interfaces", True),
+        ("change exclusive removal user/eve@pve", True),
+        ("change firewall object firewall", True),
+        ("change firewall object firewall\ninfo {trial}", False),
+        ("change bridge network interfaces\nmark conditional", False),
+        ("change bridge file /etc/network/interfaces", False),
+        ("change sdn-running command pvesh", False),
+        ("change qdevice cluster office", False),
+        ("change files unknown-kind x", False),
+    ],
+)
+def test_only_listed_kinds_of_changes_are_driven(tmp_path: Path, change: str, is_driven: bool) -> None:
+    plan = change.format(trial=Messages().format_plain_message("plan.firewall_trial"))
+    done = run(tmp_path, "find_console_node; echo $driven_nodes/$console_node", {"pve1.plan": "", "pve2.plan": plan})
+    assert done.stdout == ("pve1 pve2/\n" if is_driven else "pve1/pve2\n")
+
+
+@pytest.mark.parametrize(
+    "words",
+    ["apply", "check --yes", "apply --plan r --yes", "apply --plan r --allow-removals", "--node pve9", "--only", "x"],
+)
+def test_a_usage_error_has_the_status_of_the_workstation(tmp_path: Path, words: str) -> None:
+    done = run(tmp_path, f"parse_arguments {words}")
+    assert done.returncode == 2 and done.stderr.endswith(" help\n")
+
+
+@pytest.mark.parametrize(
+    ("applied", "verified", "setup", "status"),
+    [
+        ("ok", "status 0\nstep access ok", "", "0"),
+        ("ok", "status 0\nstep access ok", "undescribed_members=pve9", "4"),
+        ("ok", "status 0\nstep access waits", "", "4"),
+        ("waits", "status 1\nstep access failed", "", "4"),
+        ("ok", "status 1\nstep access failed", "", "1"),
+        ("ok", "status 1\nstep access failed", "call=verify", "4"),
+        ("ok", "status 1\nbail pmxcfs is down", "call=verify", "1"),
+        ("ok", "status 0", "rm pve2.receipt", "1"),
+    ],
+)
+def test_the_status_follows_from_the_receipts(
+    tmp_path: Path, applied: str, verified: str, setup: str, status: str
+) -> None:
+    files = {
+        "applied/pve1.receipt": f"call apply\nstep access {applied}\n",
+        "pve1.receipt": "call verify\nstatus 0\n",
+        "pve2.receipt": f"call verify\n{verified}\n",
+    }
+    assert run(tmp_path, f"{setup}\nconclude_from_receipts", files).stdout.split()[0] == status
+
+
+@pytest.mark.parametrize(
+    ("advice", "shown"),
+    [
+        ("sh /run/x/pve1.sh apply --only files", "DRIVER apply --only files"),
+        ("sh /root/pve1.sh apply --overwrite", "DRIVER apply --overwrite --node pve1"),
+        (
+            "sh pve1.sh plan r.plan --only access; sh pve1.sh apply --plan r.plan --only access",
+            "DRIVER apply --only access",
+        ),
+        ("sh /root/pve1.sh secret user/eve@pve", "(on pve1) sh /root/pve1.sh secret user/eve@pve"),
+        ("sh pve3.sh apply", "sh pve3.sh apply"),
+    ],
+)
+def test_equal_findings_are_shown_once_with_advice_for_this_console(tmp_path: Path, advice: str, shown: str) -> None:
+    output = f"    not ok 1 - broken\n      ---\n      help: |2\n        Run: {advice}\n      ...\n    ok 2 - fine\n"
+    done = run(tmp_path, 'print_findings "pve1 pve2"', {"pve1.output": output, "pve2.output": output})
+    assert done.stdout == f"pve1, pve2: FAILED broken\n  Run: {shown}\n"
+
+
+def test_a_driven_script_sees_the_administrators_login_at_its_own_address(tmp_path: Path) -> None:
+    commands = """
+        get_member_address() { echo 10.0.0.1; }
+        PVEGEN_LOGIN=$(printf '%s\\n' 'ssh anna publickey SHA256:x' 'connection 192.0.2.7 5000 10.0.0.2 22')
+        own_login=$(print_login)
+        PVEGEN_LOGIN=$(print_login_for pve1)
+        print_login
+        print_login_connection
+    """
+    assert run(tmp_path, commands).stdout == "ssh anna publickey SHA256:x\n192.0.2.7 5000 10.0.0.1 22\n"
+
+
+def test_a_node_that_rejects_a_new_login_ends_the_run(tmp_path: Path) -> None:
+    commands = """
+        parse_arguments apply --yes
+        log_in() { echo 'Permission denied' >&2; return 255; }
+        reached_nodes=$selected_nodes
+        begin_node_change pve1
+        need_new_login pve1
+    """
+    output = run(tmp_path, commands).stdout
+    assert output.startswith("1 ") and "Permission denied" in output
