@@ -14,40 +14,65 @@ is_firewall_trial_over() {
     [ ! -e "$firewall_trial/pending" ] && [ ! -e "$firewall_trial/reverting" ]
 }
 
-# needs_firewall_trial: returns whether the merged files can lock somebody out.
+# needs_firewall_trial: returns whether the merged files can lock somebody out. $new_enable is the firewall's option
+# "enable" if this run sets it, and $enabled is its present value. merge.awk prints the record "risky".
 needs_firewall_trial() {
-    [ "${new_enable:-${enabled:-}}" = 1 ] && printf '%s\n' "$firewall_records" | grep -q -x -e risky
+    [ "${new_enable:-${enabled:-}}" = 1 ] || return 1
+    printf '%s\n' "$firewall_records" | grep -q -x -e risky
 }
 
 # can_confirm_firewall: returns whether a person or "pvegen run" follows this run, and can open a new login.
 can_confirm_firewall() {
-    is_run_from_workstation || { true </dev/tty; } 2>/dev/null
+    if is_run_from_workstation; then return 0; fi
+    # Only a process with a terminal can open this device.
+    { true </dev/tty; } 2>/dev/null
 }
 
 # is_run_from_workstation: returns whether "pvegen run" has started this script, and reads its output.
 is_run_from_workstation() {
-    case $first_output in /run/pvegen/desk/*.lines) ;; *) return 1 ;; esac
+    # $first_output is the file that was the script's standard output at its start.
+    case $first_output in
+        /run/pvegen/desk/*.lines) return 0 ;;
+        *) return 1 ;;
+    esac
 }
 
 # is_login_newer_than SECONDS: returns whether this login is known to have begun after that time since 1970.
 is_login_newer_than() {
-    login_ticks=$(sed 's/.*) //' "/proc/$(find_login_process)/stat" 2>/dev/null | cut -s -d ' ' -f 20)
-    [ -n "$1" ] && [ -n "$login_ticks" ] || return 1
+    [ -n "$1" ] || return 1
+    login_ticks=$(print_start_ticks "$(find_login_process)")
+    [ -n "$login_ticks" ] || return 1
     # The clock is read last, so that the login cannot seem older than a trial that began just before it.
     read -r uptime_seconds _ </proc/uptime
-    awk -v since="$1" -v ticks="$login_ticks" -v uptime="$uptime_seconds" -v now="$(date +%s.%N)" \
-        'BEGIN { exit now - uptime + (ticks + 1) / 100 < since + 0 }'
+    awk -v since="$1" -v ticks="$login_ticks" -v uptime="$uptime_seconds" -v now="$(date +%s.%N)" 'BEGIN {
+        boot_time = now - uptime
+        # The kernel rounds the ticks down.
+        latest_login_time = boot_time + (ticks + 1) / 100
+        if (latest_login_time < since + 0) exit 1
+    }'
 }
 
-# find_login_process: prints the ID of this login's sshd; without one, that of the session leader, or "none" if that has
-# ended. For a window of tmux or a similar program it is that program, which outlives logins. In a container the leader
-# may be outside, and then the first visible process counts.
+# find_login_process: prints the ID of the process with which this login began, or "none" if that has ended. It is the
+# nearest parent that is sshd or a program like tmux, whose windows outlive logins. Otherwise it is the session leader.
 find_login_process() {
-    ps -A -o pid= -o ppid= -o sid= -o comm= | awk -v pid=$$ '
-        { above[$1] = $2; leader[$1] = $3; is_login[$1] = $4 ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/ }
+    ps -A -o pid= -o ppid= -o sid= -o comm= | awk -v script=$$ '
+        function find_login(    process, oldest_visible) {
+            for (process = script; process > 1; process = parent[process]) {
+                if (program[process] ~ /^(sshd|tmux|screen|zellij|dtach|mosh)/) return process
+                oldest_visible = process
+            }
+            if (session_leader[script]) return session_leader[script]
+            # In a container, ps shows 0 for a parent or a session leader that is outside.
+            if (!process) return oldest_visible
+            return "none"
+        }
+        {
+            parent[$1] = $2
+            session_leader[$1] = $3
+            program[$1] = $4
+        }
         END {
-            for (up = pid; up > 1 && !is_login[up]; up = above[up]) first = up
-            if (up <= 1) up = leader[pid] ? leader[pid] : up ? "none" : first
-            print((up in above) ? up : "none")
+            login = find_login()
+            print((login in parent) ? login : "none")
         }'
 }
