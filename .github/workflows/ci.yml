@@ -14,3 +14,21 @@ jobs:
     with:
       parts: '["quick", "lint", "core", "ci"]'
       timeout-minutes: 60
+
+  # Unlike .ci/run, this installs the newest packages, as a new user does.
+  python:
+    name: quick tests on Python ${{ matrix.python }}
+    strategy:
+      fail-fast: false
+      matrix:
+        python: ["3.11", "3.12", "3.13", "3.14"]
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-python@v5
+        with:
+          python-version: ${{ matrix.python }}
+      - run: python -m venv .venv && .venv/bin/pip install -q '.[test]' && .venv/bin/pytest

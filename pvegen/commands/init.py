@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+import tomllib
 from functools import partial
 from pathlib import Path
 
@@ -17,13 +18,12 @@ from pvegen.messages import catalogue, errors
 
 _SCHEMA = "description.schema.json"
 # The lines that each of git's files needs, by the keys of their messages.
-_GIT_LINES = {
-    "attributes": {
-        "add_attributes": "dist/** text eol=lf",
-        "add_generated": f"{_SCHEMA} linguist-generated gitlab-generated",
-    },
-    "ignore": {"add_ignore": "receipts/"},
+# Each line of .gitattributes, with the message that asks to add it.
+_ATTRIBUTES = {
+    "dist/** text eol=lf": "add_attributes",
+    f"{_SCHEMA} linguist-generated gitlab-generated": "add_generated",
 }
+_IGNORED_FILES = ("receipts/", "/{cluster}.tar*", "/{cluster}.iso", "*.report", "*.receipt", "*.facts")
 
 _format = partial(catalogue.format_message, "init")
 
@@ -86,7 +86,11 @@ def create_companion_files(description: Path) -> None:
     """Creates the schema and the files for git that belong beside a new description, unless they exist."""
     _create_schema(description.with_name(_SCHEMA))
     # dist/ is created in the working directory. For a description outside it, assume the description's folder.
-    _create_git_files(description.parent if description.is_absolute() or ".." in description.parts else Path())
+    folder = description.parent if description.is_absolute() or ".." in description.parts else Path()
+    cluster = tomllib.loads(description.read_text("utf-8"))["cluster"]["name"]
+    ignored = [pattern.format(cluster=cluster) for pattern in _IGNORED_FILES]
+    _create_git_file(folder, "attributes", _ATTRIBUTES)
+    _create_git_file(folder, "ignore", dict.fromkeys(ignored, "add_ignore"))
 
 
 def _prompt_for_cluster_settings() -> dict[str, str]:
@@ -144,14 +148,14 @@ def _create_schema(path: Path) -> None:
         print(_format("schema", path=path))
 
 
-def _create_git_files(folder: Path) -> None:
-    """Creates .gitattributes and .gitignore. For an existing one, it only prints the lines that are missing."""
-    for key, lines in _GIT_LINES.items():
-        path = folder / f".git{key}"
-        if not os.path.lexists(path):
-            _create_new_file(path, "".join(f"{line}\n" for line in lines.values()))
-            print(_format(key, path=path))
-            continue
-        for message, line in lines.items():
-            if line.rstrip("/") not in path.read_text("utf-8", errors="replace"):
-                print(_format(message, path=path, line=line))
+def _create_git_file(folder: Path, kind: str, lines: dict[str, str]) -> None:
+    """Creates .gitattributes or .gitignore. For an existing one, it only prints the message of each missing line."""
+    path = folder / f".git{kind}"
+    if not os.path.lexists(path):
+        _create_new_file(path, "".join(f"{line}\n" for line in lines))
+        print(_format(kind, path=path))
+        return
+    present = path.read_text("utf-8", errors="replace")
+    for line, message in lines.items():
+        if line.rstrip("/") not in present:
+            print(_format(message, path=path, line=line))

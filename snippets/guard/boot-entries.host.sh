@@ -24,14 +24,14 @@ get_boot_loader() {
 # read_boot_place PLACE cat|ls PATH: prints a file or a directory of /boot or an ESP. An ESP is not mounted for this,
 # because that would write to it or, if read-only, make proxmox-boot-tool skip it meanwhile.
 read_boot_place() {
-    place_device=/dev/disk/by-uuid/$1 place_reader=$2 place_path=$3
+    place_device=/dev/disk/by-uuid/$1 place_path=$3
     case $1 in
         /boot | next) place_directory=/boot ;;
         *) place_directory=$(findmnt -n -f -o TARGET -S "$place_device") ;;
     esac
     if [ -n "$place_directory" ]; then
-        "$place_reader" "$place_directory$place_path"
-    elif [ "$place_reader" = ls ]; then
+        "$2" "$place_directory$place_path"
+    elif [ "$2" = ls ]; then
         # grub-fstest prints all names on one line, with a slash after each directory.
         grub-fstest "$place_device" ls "$place_path" | tr -s '/ ' '[\n*]'
     else

@@ -36,6 +36,7 @@ PROGRAMS = {
     "grub-entries": ("guard/grub_entries",),
     "running-network": ("shared/words", "shared/addresses", "install/running_network"),
     "static-interfaces": ("install/static_interfaces",),
+    "other-objects": ("objects/other_objects",),
     "entry-faults": ("guard/entry_faults",),
     "text-options": ("guard/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),

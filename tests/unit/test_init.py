@@ -97,6 +97,12 @@ def test_nodes_get_addresses_of_the_network(network: str, first: str) -> None:
     assert next(iter(load_addresses().values())) == first
 
 
+def test_git_ignores_bundles_and_the_files_from_nodes() -> None:
+    assert run_init("--name", "office") == 0
+    ignored = Path(".gitignore").read_text().splitlines()
+    assert ignored == ["receipts/", "/office.tar*", "/office.iso", "*.report", "*.receipt", "*.facts"]
+
+
 def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) -> None:
     Path("cluster.toml").write_text("mine")
     kept = {".gitattributes": "*.txt text\n", ".gitignore": "/venv\n", "description.schema.json": "{}"}
@@ -105,7 +111,7 @@ def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) 
     assert run_init() == 1
     assert "was not changed" in capsys.readouterr().err
     assert run_init("other.toml") == 0
-    assert capsys.readouterr().out.count("Add this line") == 3
+    assert capsys.readouterr().out.count("Add this line") == 8
     assert Path("cluster.toml").read_text() == "mine" and {name: Path(name).read_text() for name in kept} == kept
     os.symlink("nowhere", "link.toml")
     assert run_init("link.toml") == 1

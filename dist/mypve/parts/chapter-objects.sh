@@ -1,6 +1,81 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 60a857e5588b600b312d54bc3516cc1451dc01a96f0bb4fc127015cd5c5f7512
+# CHAPTER objects 58e9f177a3e2065b6b1d5d9d2d51c4a6cb9c3758ab4ecd44c6f84c2ec217b633
+
+# The functions work on one object at a time:
+#   $thing           its name, such as storage/backup
+#   $thing_create    the command that creates it
+#   $thing_change    the command that changes it
+#   $thing_always    the options that a change passes even if they do not differ, or "all"
+#   $thing_more      further arguments of both commands
+#   $thing_differs   set by thing_is: "new" if it is missing, and a line "--OPTION VALUE" for each option to set
+#   $other_is        set by thing_is: its present fixed options, if they differ
+#   $makes           set if this run manages the cluster's objects; otherwise it only compares them
+#   $described       the names of all objects so far
+
+# shellcheck disable=SC2016 # awk text
+awk_other_objects='
+# --- objects/other_objects.awk
+# Prints the names of up to twenty undescribed objects, and the number of the others. The first input line lists the
+# described objects. The rest are lines "OBJECT KEY VALUE" of cluster_values, in which each object has the key "type".
+# Exclusive lists the kinds to leave out, between spaces.
+
+NR == 1 {
+    for (Field = 1; Field <= NF; Field++) Described[$Field] = 1
+    next
+}
+
+# A permission is not listed beside its undescribed user, group or token. Its key is "HOLDER:ROLE".
+$1 ~ /^acl:/ {
+    if (!(name_holder($2) in Undescribed)) add_object("acl/" substr($1, 5) ":" $2)
+    next
+}
+
+# Nor is a token listed beside its undescribed user.
+$1 ~ /^token/ && (name_token_owner($1) in Undescribed) {
+    Undescribed[$1] = 1
+    next
+}
+
+# Each datacenter option counts as an object.
+$1 == "options" {
+    add_object("options/" $2)
+    next
+}
+
+$2 == "type" { add_object($1) }
+
+END {
+    if (Count > 20) Names = Names " (+" (Count - 20) ")"
+    print substr(Names, 2)
+}
+
+function add_object(name) {
+    if (name in Described || name in Undescribed) return
+    Undescribed[name] = 1
+    if (index(Exclusive, " " get_kind(name) " ")) return
+    if (++Count <= 20) Names = Names " " name
+}
+
+# The kind is the path of a configuration file, or else the first part of the name.
+function get_kind(name) {
+    if (!sub(/[.]cfg\/.*/, ".cfg", name)) sub(/\/.*/, "", name)
+    return name
+}
+
+function name_holder(holder) {
+    sub(/:[^:]*$/, "", holder)
+    if (holder ~ /^@/) return "group/" substr(holder, 2)
+    if (holder ~ /!/) return "token/" holder
+    return "user/" holder
+}
+
+function name_token_owner(token) {
+    sub(/^token/, "user", token)
+    sub(/!.*/, "", token)
+    return token
+}
+'
 
 # want_thing OBJECT CREATE CHANGE [FIXED... --] WORD...: ensures that the cluster object exists with these options. Each
 # WORD is one of:
@@ -14,21 +89,40 @@
 # CREATE and CHANGE are Proxmox VE commands, and get the differing options. They are equal for a built-in object. FIXED
 # are options that Proxmox VE cannot change: if one differs, the run is refused with the advice in $other_do.
 want_thing() {
-    thing=$1 thing_create=$2 thing_change=$3 thing_before='' thing_do=${other_do:-} other_do=''
+    thing=$1 thing_create=$2 thing_change=$3
+    # The advice is only for this call.
+    thing_do=${other_do:-} other_do=''
     shift 3
     if [ "$phase" = need ]; then
-        if [ -z "$makes" ] || ! is_word -- "$*" || thing_is "$@" || [ -z "$other_is" ]; then return 0; fi
-        thing_delete=${thing_change%% --*}
-        if [ -z "$thing_do" ]; then thing_do="Proxmox VE cannot change these settings. Choose another name, or remove the existing object manually and run apply again: pvesh delete ${thing_delete#pvesh set }"; fi
-        need_failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is" "$thing_do"
+        need_matching_fixed_options "$@"
         return 0
     fi
     in_its_cluster "$thing" || return 0
     described="$described$thing "
     find_deleted_keys "$@"
     # shellcheck disable=SC2086 # split into words on purpose
-    set -- "$@" $unset_words
-    # Compare again after a change: another administrator may have just created the object with other options.
+    reconcile_thing "$@" $unset_words
+}
+
+# need_matching_fixed_options [FIXED... --] WORD...: requires that $thing, if it exists, has the FIXED options.
+need_matching_fixed_options() {
+    [ -n "$makes" ] || return 0
+    # Without the separator, no option is fixed.
+    is_word -- "$*" || return 0
+    if thing_is "$@"; then return 0; fi
+    [ -n "$other_is" ] || return 0
+    if [ -z "$thing_do" ]; then
+        thing_api_path=${thing_change#pvesh set }
+        thing_api_path=${thing_api_path%% --*}
+        thing_do="Proxmox VE cannot change these settings. Choose another name, or remove the existing object manually and run apply again: pvesh delete $thing_api_path"
+    fi
+    need_failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is" "$thing_do"
+}
+
+# reconcile_thing [FIXED... --] WORD...: compares $thing with the words, changes it if this run may, and reports the
+# result. It compares again after a change: another administrator may have just created the object with other options.
+reconcile_thing() {
+    thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
             # The script that manages the object has already reported this as a failed requirement.
@@ -36,16 +130,30 @@ want_thing() {
                 failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
             fi
             return 0
-        elif [ "$thing_differs" = "$thing_before" ]; then
+        fi
+        if [ "$thing_differs" = "$thing_before" ]; then
+            # The command has succeeded, but had no effect.
             report_outcome false
             return 0
         fi
         thing_before=$thing_differs
         make_thing || return 0
     done
-    if [ -n "$thing_before" ]; then report_outcome true; else same "$thing"; fi
+    if [ -n "$thing_before" ]; then
+        report_outcome true
+    else
+        same "$thing"
+    fi
     note_applied_keys
     if is_cluster_state_unknown; then conditionally plan_all_values "$@"; fi
+}
+
+# is_new_thing: returns whether thing_is has found that $thing does not exist.
+is_new_thing() {
+    case $thing_differs in
+        new*) return 0 ;;
+        *) return 1 ;;
+    esac
 }
 
 # want_realm_thing realm/NAME CREATE CHANGE FIXED... -- WORD...: ensures that the authentication realm exists with these
@@ -61,30 +169,47 @@ plan_all_values() {
     thing_is "$@" || make_thing
 }
 
-# make_thing: calls change_thing with the options that thing_is has found, and $thing_more.
+# make_thing: calls change_thing with the options that thing_is has found, and $thing_more. Fails if no change was made,
+# as in check and verify.
 make_thing() {
+    thing_command=$thing_change
+    if is_new_thing; then thing_command=$thing_create; fi
+    # The command is collected in "$@", because a value may contain spaces.
     # shellcheck disable=SC2086 # split into words on purpose
-    case $thing_differs in new*) set -- $thing_create ;; *) set -- $thing_change ;; esac
+    set -- $thing_command
     while IFS= read -r thing_line; do
-        case $thing_line in --*) set -- "$@" "${thing_line%% *}" "${thing_line#* }" ;; esac
+        thing_option=${thing_line%% *}
+        thing_option_value=${thing_line#* }
+        case $thing_option in
+            --*) set -- "$@" "$thing_option" "$thing_option_value" ;;
+        esac
     done <<END
 $thing_differs
 END
+    prepare_thing_report
     # shellcheck disable=SC2086 # split into words on purpose
-    set -- "$@" ${thing_more:-}
+    change_thing "$@" ${thing_more:-}
+    thing_status=$?
+    described_details='' changed_object='' has_unknown_values='' thing_details='' hidden_options=''
+    return "$thing_status"
+}
+
+# prepare_thing_report: sets the variables that decide what the output and a plan show of the change of $thing.
+prepare_thing_report() {
     changed_object=$thing
     if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
-    if [ -n "$is_planning$plan_from" ]; then thing_details=$(print_thing_details); fi
+    if [ -n "$is_planning" ] || [ -n "$plan_from" ]; then thing_details=$(print_thing_details); fi
     case $thing_differs in
         *'hidden '*) hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p') ;;
         *) hidden_options='' ;;
     esac
-    # A plan shows described values in full. Only an update can repeat present ones.
-    case $step:$thing_differs in site-*) ;; *:new*) described_details='+ run title' ;; *) described_details=+ ;; esac
-    change_thing "$@"
-    set -- "$?"
-    described_details='' changed_object='' has_unknown_values='' thing_details='' hidden_options=''
-    return "$1"
+    # $described_details lists the kinds of plan lines that have only described values, and are therefore shown in full.
+    # A site's step can pass any value. The command and the title of an update can repeat present values.
+    case $step in
+        site-*) return 0 ;;
+    esac
+    described_details=+
+    if is_new_thing; then described_details='+ run title'; fi
 }
 
 # print_thing_details: prints the checksums of the values that the change of $thing replaces, for a plan. If these are
@@ -92,9 +217,12 @@ END
 print_thing_details() {
     if [ -z "${has_unknown_values:-}" ]; then
         printf '%s\n' "$thing_differs" | sed -n 's/^old //p' | print_value_checksums
-    elif [ -n "$thing_change" ] && [ "$thing_create" != "$thing_change" ]; then
-        case $thing_differs in new*) set -- "$thing_change" ;; *) set -- "$thing_create" ;; esac
-        printf 'may-run %s\n' "$1"
+    elif [ -z "$thing_change" ] || [ "$thing_create" = "$thing_change" ]; then
+        return 0
+    elif is_new_thing; then
+        printf 'may-run %s\n' "$thing_change"
+    else
+        printf 'may-run %s\n' "$thing_create"
     fi
 }
 
@@ -107,6 +235,7 @@ value_of() {
 # want_cluster_options WORD...: ensures that the datacenter options have these values, and no deleted ones.
 want_cluster_options() {
     want_thing options 'pvesh set /cluster/options' 'pvesh set /cluster/options' "$@"
+    # Each word KEY=VALUE adds the name options/KEY.
     described=$described$(printf ' options/%s\n' "$@" | sed 's/[+?:]*=.*/ /' | tr -d '\n')
     tell_others options
 }
@@ -132,36 +261,15 @@ want_job() {
 # tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described. The step
 # "exclusive" reports those of its own kinds, and the deleted ones.
 tell_others() {
-    if [ "$phase $call" != 'want verify' ] || ! in_its_cluster ''; then return 0; fi
-    # The list of described objects may be too long for a command-line argument.
-    known_objects="$described $(list_removable_objects)"
-    others=$({ printf '%s\n' "$known_objects"; for others_kind in "$@"; do cluster_values "$others_kind"; done; } |
-        awk -v exclusive=" ${exclusive_kinds:-} " '
-        NR == 1 { for (i = 1; i <= NF; i++) described[$i]; next }
-        # List each option, and each permission unless its user, group or token is already listed.
-        $1 ~ /^acl:/ {
-            who = $2
-            sub(/:[^:]*$/, "", who)
-            kind = who ~ /^@/ ? "group/" substr(who, 2) : who ~ /!/ ? "token/" who : "user/" who
-            $1 = "acl/" substr($1, 5) ":" $2
-            $2 = kind in strays ? "" : "type"
-        }
-        $1 ~ /^token/ {
-            owner = $1
-            sub(/^token/, "user", owner)
-            sub(/!.*/, "", owner)
-            if (owner in strays) { strays[$1]; next }
-        }
-        $1 == "options" { $1 = "options/" $2; $2 = "type" }
-        $2 != "type" || $1 in described || $1 in strays { next }
-        { strays[$1] }
-        {
-            kind = $1
-            if (!sub(/[.]cfg\/.*/, ".cfg", kind)) sub(/\/.*/, "", kind)
-            if (index(exclusive, " " kind " ")) next
-        }
-        ++count <= 20 { names = names " " $1 }
-        END { print substr(names, 2) (count > 20 ? " (+" count - 20 ")" : "") }')
+    [ "$phase $call" = 'want verify' ] || return 0
+    in_its_cluster '' || return 0
+    others=$({
+        # The list of described objects may be too long for a command-line argument.
+        printf '%s\n' "$described $(list_removable_objects)"
+        for others_kind in "$@"; do
+            cluster_values "$others_kind"
+        done
+    } | awk -v Exclusive=" ${exclusive_kinds:-} " "$awk_other_objects")
     if [ -n "$others" ]; then note "also: ""not in the description, left unchanged: $others"; fi
 }
 

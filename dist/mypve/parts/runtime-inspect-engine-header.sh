@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 965ca46f3688ab7bce187de83cd2caae8726a6d088f62645b5c8e35e7b49309a
+# RUNTIME 0.10.0 etcnet 82ba6e0d02507e14a55330c10a715186bd5aafea2ba01ac7445bb4d431729be0
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -6,7 +6,11 @@
 try_update_grub() {
     consult timeout -s KILL 300 unshare --mount --net --ipc --uts --pid --fork --mount-proc --propagation private \
         /bin/sh -c "$(print_grub_trial)" </dev/null 2>/dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
-    case $? in 0) ;; 3) return 1 ;; *) return 2 ;; esac
+    case $? in
+        0) return 0 ;;
+        3) return 1 ;;
+        *) return 2 ;;
+    esac
 }
 
 # print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails.
@@ -25,6 +29,7 @@ cat /mnt/output && cat /mnt/errors >&2 && exit "$status"
 SUBSTITUTE
 chmod 700 /mnt/grub-probe
 if probe=$(command -v grub-probe); then
+    # This server's first status only says that its namespace exists. Each later one is that of a call.
     unshare --mount /bin/sh -c 'while echo "$?" >/mnt/status; do
         xargs -d "\n" grub-probe </mnt/arguments >/mnt/output 2>/mnt/errors
     done' &
@@ -35,6 +40,7 @@ fi
 if [ -e /etc/grub.d/30_os-prober ]; then mount -n --bind /dev/null /etc/grub.d/30_os-prober; fi
 # A read-only mount does not protect the sockets of services, so /run is hidden. Hidden mounts fail to remount.
 mount -n -t tmpfs -o mode=700,size=256m pvegen /run
+# /proc has \040 for a space in a path, which printf's %b needs as \0040.
 cut -d ' ' -f 2 /proc/self/mounts | sed '\,^/run$,d; s/\\/\\0/g' | sort -u | while read -r target; do
     target=$(printf '%b' "$target")
     mount -n -o remount,bind,ro,nodev "$target" || [ ! -w "$target" ] || exit 1

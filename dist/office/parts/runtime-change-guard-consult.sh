@@ -6,9 +6,13 @@ consult() {
         "$@"
         return
     fi
+    # The copies are in /run, which may forbid executing files. update-grub must execute those of /etc/grub.d.
     # shellcheck disable=SC2016 # for that shell
-    unshare -m --propagation private /bin/sh -c 'while read -r copy; do
-            mount -n --bind "$0$copy" "$copy" && mount -n -o remount,bind,exec "$copy" || exit 1
-        done <"$0/mounts" && exec "$@"' "$preview_root" "$@"
+    unshare -m --propagation private /bin/sh -c '
+        copies=$0
+        while read -r original; do
+            mount -n --bind "$copies$original" "$original" || exit 1
+            mount -n -o remount,bind,exec "$original" || exit 1
+        done <"$copies/mounts" && exec "$@"' "$preview_root" "$@"
 }
 

@@ -27,6 +27,7 @@ close_journal() {
 
 # copy_to_journal PATH...: saves those of the files that exist and are not saved yet.
 copy_to_journal() {
+    # Each path is taken off the front of "$@", and appended again only if it must be copied.
     for journal_file in "$@"; do
         shift
         if is_there "$state_dir/journal/saved$journal_file"; then continue; fi
@@ -68,11 +69,11 @@ record_working_logins() {
 
 # record_damage: keeps the journal's verdicts and logins, until report_earlier_damage sees that they hold again.
 record_damage() {
-    set -- "$state_dir/damage/$step"
-    if [ -f "$1/verdicts" ]; then return 0; fi
-    mkdir -p "$1" || cannot_write
-    save "$1/logins" "$(cat "$(existing "$state_dir/journal/logins")")$line_break"
-    save "$1/verdicts" "$(cat "$state_dir/journal/verdicts")$line_break"
+    new_damage_record=$state_dir/damage/$step
+    if [ -f "$new_damage_record/verdicts" ]; then return 0; fi
+    mkdir -p "$new_damage_record" || cannot_write
+    save "$new_damage_record/logins" "$(cat "$(existing "$state_dir/journal/logins")")$line_break"
+    save "$new_damage_record/verdicts" "$(cat "$state_dir/journal/verdicts")$line_break"
 }
 
 # forget_damage STEP: removes that record.
@@ -80,30 +81,53 @@ forget_damage() {
     rm -rf "$state_dir/damage/$1"
 }
 
-# revert_journal CONDITIONS KEPT-FILES: puts back everything else in the journal, and lists it in $reverted_paths. The
-# files' services and these conditions then load the files again.
+# revert_journal CONDITIONS KEPT-FILES: puts back the journal's files, apart from the kept ones, and lists them in
+# $reverted_paths. The files' services and these conditions then load the files again.
 revert_journal() {
-    reverted_paths='' reverted_files=$(list_journal_files | grep -v -x -F -e "$2")
-    for_each_line revert_file "$reverted_files"
+    lost_conditions=$1 unreverted_files=$2
+    reverted_paths=''
+    for_each_line revert_file "$(list_journal_files | grep -v -x -F -e "$unreverted_files")"
     for_each_line revert_directory "$(tac "$state_dir/journal/directories")"
-    reverted_services=$(cat "$state_dir/paths" "$state_dir/journal/saved$state_dir/paths" |
-        select_path_records "$reverted_paths" 1 | cut -d ' ' -f 2 | sort -u)
-    # A file that stays keeps its new records.
-    save "$state_dir/paths" "$(select_path_records "$2" 0 <"$state_dir/journal/saved$state_dir/paths" &&
-        select_path_records "$2" 1 <"$state_dir/paths")$line_break"
-    # The step's new entries stay, because they record changes other than files. An undo can be repeated.
-    for_each_line restore_entry "$(cat "$(existing "$state_dir/journal/saved$state_dir/entries")")"
+    reverted_services=$(list_services_of_paths "$reverted_paths")
+    revert_store_lists "$unreverted_files"
     for_each_line reload_reverted_service "$reverted_services"
-    for reloaded_condition in $1; do
-        if command -v "reload_condition_$reloaded_condition" >/dev/null; then "reload_condition_$reloaded_condition"; fi
+    for lost_condition in $lost_conditions; do
+        if command -v "reload_condition_$lost_condition" >/dev/null; then
+            "reload_condition_$lost_condition"
+        fi
     done
 }
 
-# select_path_records PATHS 1|0 <RECORDS: prints the lines of the list "paths" that are, or are not, about these paths.
+# list_services_of_paths PATHS: prints the services that load these files, by the present and the saved list "paths".
+list_services_of_paths() {
+    cat "$state_dir/paths" "$state_dir/journal/saved$state_dir/paths" |
+        select_path_records only "$1" | cut -d ' ' -f 2 | sort -u
+}
+
+# revert_store_lists KEPT-FILES: puts back the store's lists "paths" and "entries". A kept file keeps its new records.
+revert_store_lists() {
+    saved_store=$state_dir/journal/saved$state_dir
+    reverted_records=$(
+        select_path_records except "$1" <"$saved_store/paths" &&
+            select_path_records only "$1" <"$state_dir/paths"
+    )
+    save "$state_dir/paths" "$reverted_records$line_break"
+    # The step's new entries stay, because they record changes other than files. An undo can be repeated.
+    for_each_line restore_entry "$(cat "$(existing "$saved_store/entries")")"
+}
+
+# select_path_records only|except PATHS <RECORDS: filters the lines of the list "paths", each of which ends with a path.
 select_path_records() {
-    { printf '%s\n' "$1" . && cat; } | awk -v wanted="$2" '
-        !is_list { listed[$0]; is_list = $0 == "."; next }
-        (substr($0, index($0, " /") + 1) in listed) == wanted'
+    # The paths may be too long for an argument, so they precede the records. A line with a dot separates them.
+    { printf '%s\n' "$2" . && cat; } | awk -v mode="$1" '
+        !in_records {
+            listed[$0] = 1
+            in_records = ($0 == ".")
+            next
+        }
+        { path = substr($0, index($0, " /") + 1) }
+        mode == "only" && (path in listed) { print }
+        mode == "except" && !(path in listed) { print }'
 }
 
 # reload_reverted_service NAME: lets a service, as on_change names it, load the earlier files if it has loaded the new.
@@ -136,11 +160,14 @@ revert_file() {
 
 # revert_directory 'MODE OWNER PATH': puts back the attributes of the directory.
 revert_directory() {
-    set -- "${1#* * }" "${1%% *}" "${1#* }"
-    if [ "$(stat -c '%a %u:%g' "$1" 2>/dev/null)" = "$2 ${3%% *}" ]; then return 0; fi
-    if set_directory_attributes "$1" "$2" "${3%% *}" 2>/dev/null; then
-        reverted_paths=$reverted_paths$1$line_break
-        point ok "$1: put back"
+    saved_mode=${1%% *}
+    owner_and_path=${1#* }
+    saved_owner=${owner_and_path%% *}
+    saved_directory=${owner_and_path#* }
+    if [ "$(stat -c '%a %u:%g' "$saved_directory" 2>/dev/null)" = "$saved_mode $saved_owner" ]; then return 0; fi
+    if set_directory_attributes "$saved_directory" "$saved_mode" "$saved_owner" 2>/dev/null; then
+        reverted_paths=$reverted_paths$saved_directory$line_break
+        point ok "$saved_directory: put back"
     fi
 }
 
@@ -151,11 +178,14 @@ restore_entry() {
 
 # copy_from_journal PATH: replaces the file by the saved one, or removes it if none was saved.
 copy_from_journal() {
-    set -- "$1" "$state_dir/journal/saved$1" "$(beside "$1")"
+    journal_copy=$state_dir/journal/saved$1
     if [ -d "$1" ] && [ ! -L "$1" ]; then
         remove_empty_directory "$1"
-    elif [ -f "$2" ] || [ -L "$2" ]; then
-        mkdir -p "${1%/*}/" && copy_whole "$2" "$3" && replace "$3" "$1"
+    elif [ -f "$journal_copy" ] || [ -L "$journal_copy" ]; then
+        temporary_journal_copy=$(beside "$1")
+        mkdir -p "${1%/*}/" || return 1
+        copy_whole "$journal_copy" "$temporary_journal_copy" || return 1
+        replace "$temporary_journal_copy" "$1"
     elif is_there "$1"; then
         rm -f "$1" && flush "${1%/*}/"
     fi

@@ -27,9 +27,15 @@ has_all_apt_lists() {
     # shellcheck disable=SC2016 # APT's placeholders
     consult apt-get indextargets --no-release-info --format '$(REPO_URI)$(RELEASE) $(FILENAME)' 'Created-By: Packages' |
         while read -r apt_repository apt_list; do
-            set -- "$apt_list"*
-            if [ -e "$1" ]; then echo "$apt_repository fetched"; else echo "$apt_repository"; fi
-        done | awk '{ lists[$1] += NF - 1 } END { for (repository in lists) if (!lists[repository]) exit 1 }'
+            echo "$apt_repository listed"
+            # A compressed list has a further extension.
+            for apt_list_file in "$apt_list"*; do
+                if [ -e "$apt_list_file" ]; then echo "$apt_repository fetched"; fi
+            done
+        done | awk '
+            $2 == "listed" { listed[$1] = 1 }
+            $2 == "fetched" { fetched[$1] = 1 }
+            END { for (repository in listed) if (!(repository in fetched)) exit 1 }'
 } 2>/dev/null
 
 # judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.

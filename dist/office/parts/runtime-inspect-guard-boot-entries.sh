@@ -88,25 +88,34 @@ function print_entries(    path, state, name, i) {
 # get_boot_loader: prints "grub" or "systemd-boot"; nothing if another loader has started the node. Only GRUB passes
 # the kernel's own path to it.
 get_boot_loader() {
-    case $(get_boot_tool):$(cat /proc/cmdline) in
-        ?*-tool:*BOOT_IMAGE=*) echo grub ;;
-        :*BOOT_IMAGE=* | :*/vmlinuz*) if command -v update-grub >/dev/null; then echo grub; fi ;;
-        :*) ;;
-        *) echo systemd-boot ;;
-    esac
+    running_parameters=$(cat /proc/cmdline)
+    if [ -n "$(get_boot_tool)" ]; then
+        case $running_parameters in
+            *BOOT_IMAGE=*) echo grub ;;
+            *) echo systemd-boot ;;
+        esac
+    elif command -v update-grub >/dev/null; then
+        case $running_parameters in
+            *BOOT_IMAGE=* | */vmlinuz*) echo grub ;;
+        esac
+    fi
 }
 
 # read_boot_place PLACE cat|ls PATH: prints a file or a directory of /boot or an ESP. An ESP is not mounted for this,
 # because that would write to it or, if read-only, make proxmox-boot-tool skip it meanwhile.
 read_boot_place() {
-    place_directory=/boot
-    case $1 in /boot | next) ;; *) place_directory=$(findmnt -n -f -o TARGET -S "/dev/disk/by-uuid/$1") ;; esac
+    place_device=/dev/disk/by-uuid/$1 place_path=$3
+    case $1 in
+        /boot | next) place_directory=/boot ;;
+        *) place_directory=$(findmnt -n -f -o TARGET -S "$place_device") ;;
+    esac
     if [ -n "$place_directory" ]; then
-        "$2" "$place_directory$3"
+        "$2" "$place_directory$place_path"
     elif [ "$2" = ls ]; then
-        grub-fstest "/dev/disk/by-uuid/$1" ls "$3" | tr -s '/ ' '[\n*]'
+        # grub-fstest prints all names on one line, with a slash after each directory.
+        grub-fstest "$place_device" ls "$place_path" | tr -s '/ ' '[\n*]'
     else
-        grub-fstest "/dev/disk/by-uuid/$1" cat "$3"
+        grub-fstest "$place_device" cat "$place_path"
     fi
 } 2>/dev/null
 
@@ -133,22 +142,47 @@ read_grub_entries() {
 }
 
 # list_systemd_boot_entries UUID: prints the entries without their place. The default is the newest one that matches
-# the pattern of an EFI variable or of loader.conf (config_default_entry_select in systemd's boot.c).
+# the default pattern (config_default_entry_select in systemd's boot.c).
 list_systemd_boot_entries() {
-    entry_pattern=$(tail -q -c +5 /sys/firmware/efi/efivars/LoaderEntryDefault-* 2>/dev/null | tr -d '\0')
-    entry_pattern=${entry_pattern:-$(read_boot_place "$1" cat /loader/loader.conf | awk '$1 == "default" { print $2 }')}
+    entry_pattern=$(print_default_entry_pattern "$1")
     newest_entry='other -' chosen_entry=''
     for entry_file in $(read_boot_place "$1" ls /loader/entries | grep -e '[.]conf$' | sort -V); do
-        loader_entry=$(read_boot_place "$1" cat "/loader/entries/$entry_file" | awk '
-            $1 == "linux" { kernel = $2 }
-            $1 == "initrd" { initrd = "," $2 }
-            sub(/^[ \t]*options[ \t]+/, "") { options = options " " $0 }
-            END { print kernel == "" ? "other -" : "linux " kernel initrd options }')
-        case $entry_file in proxmox-*) newest_entry=$loader_entry && printf '%s\n' "$entry_file $loader_entry" ;; esac
+        loader_entry=$(read_boot_place "$1" cat "/loader/entries/$entry_file" | parse_loader_entry)
+        case $entry_file in
+            proxmox-*)
+                newest_entry=$loader_entry
+                printf '%s\n' "$entry_file $loader_entry"
+                ;;
+        esac
         # shellcheck disable=SC2254 # it is a pattern
-        case $entry_file in $entry_pattern | $entry_pattern.conf) chosen_entry=$loader_entry ;; esac
+        case $entry_file in
+            $entry_pattern | $entry_pattern.conf) chosen_entry=$loader_entry ;;
+        esac
     done
     printf 'default %s\n' "${chosen_entry:-$newest_entry}"
+}
+
+# print_default_entry_pattern UUID: prints the pattern of systemd-boot's EFI variable, or else that of loader.conf.
+print_default_entry_pattern() {
+    # The variable has four bytes of attributes, and then text in UTF-16.
+    efi_pattern=$(tail -q -c +5 /sys/firmware/efi/efivars/LoaderEntryDefault-* 2>/dev/null | tr -d '\0')
+    if [ -n "$efi_pattern" ]; then
+        printf '%s\n' "$efi_pattern"
+    else
+        read_boot_place "$1" cat /loader/loader.conf | awk '$1 == "default" { print $2 }'
+    fi
+}
+
+# parse_loader_entry <FILE: prints "STATE FILES PARAMETERS..." for an entry of systemd-boot.
+parse_loader_entry() {
+    awk '
+        $1 == "linux" { kernel = $2 }
+        $1 == "initrd" { initrd = "," $2 }
+        sub(/^[ \t]*options[ \t]+/, "") { options = options " " $0 }
+        END {
+            if (kernel == "") print "other -"
+            else print "linux " kernel initrd options
+        }'
 }
 
 # list_next_entries: prints the entries that the next update-grub or kernel update would write.
@@ -160,22 +194,38 @@ list_next_entries() {
             printf 'default linux - %s\n' "$next_parameters"
             ;;
         grub)
-            grub_config=$(try_update_grub)
-            case $?:$grub_config in
-                0:*) printf '%s\n' "$grub_config" | read_grub_entries /boot ;;
-                # The trial itself can be the cause, so this is no answer.
-                1:*'Read-only file system'* | 1:*'ermission denied'* | 1:*'not permitted'* | 1:*unreachable*) ;;
-                1:*)
-                    printf 'default fails - %s\n' "$(printf '%s\n' "$grub_config" | grep -i -m 1 -E 'error|invalid')"
-                    ;;
+            grub_output=$(try_update_grub)
+            case $? in
+                0) printf '%s\n' "$grub_output" | read_grub_entries /boot ;;
+                1) print_failed_grub_entry "$grub_output" ;;
             esac
             ;;
     esac | sed 's/^/next /'
 }
 
+# print_failed_grub_entry OUTPUT: prints a default entry with update-grub's first error. It prints nothing if the
+# confinement of the trial can be the cause.
+print_failed_grub_entry() {
+    case $1 in
+        *'Read-only file system'* | *'ermission denied'* | *'not permitted'* | *unreachable*) return 0 ;;
+    esac
+    grub_error=$(printf '%s\n' "$1" | grep -i -m 1 -E 'error|invalid')
+    printf 'default fails - %s\n' "$grub_error"
+}
+
 # print_default_parameters <ENTRIES: prints the kernel command line of the first default entry.
 print_default_parameters() {
-    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !count++ { $1 = $2 = $3 = $4 = ""; sub(/^ +/, ""); print }'
+    awk '$2 == "default" && $3 ~ /^(linux|waits|locked)$/ && !is_printed {
+        $1 = $2 = $3 = $4 = ""
+        sub(/^ +/, "")
+        print
+        is_printed = 1
+    }'
+}
+
+# select_default_entries ENTRIES: prints the default entry of each place.
+select_default_entries() {
+    printf '%s\n' "$1" | grep -e '^[^ ]* default '
 }
 
 # print_next_command_line: prints the kernel command line that the present files give the default entry, if it is known.

@@ -15,39 +15,73 @@ judge_conditions() {
     find_disproved_causes
     present_inputs=''
     for condition in $condition_names; do
-        set -- "$condition=$(print_inputs_checksum "$condition")"
-        present_inputs="$present_inputs $1"
-        if is_word "$1" "${judged_inputs:-}"; then continue; fi
-        verdicts=$(printf '%s\n' "${verdicts:-}" | grep -v -e "^$condition|" -e '^$'
-            print_verdicts "$condition")
+        inputs_state="$condition=$(print_inputs_checksum "$condition")"
+        present_inputs="$present_inputs $inputs_state"
+        if is_word "$inputs_state" "${judged_inputs:-}"; then continue; fi
+        verdicts=$(
+            printf '%s\n' "${verdicts:-}" | grep -v -e "^$condition|" -e '^$'
+            print_verdicts "$condition"
+        )
     done
     judged_inputs=$present_inputs
 }
 
-# print_verdicts NAME: asks one condition.
+# print_verdicts NAME: asks one condition. Its programs inherit neither the script's input, nor its log or lock.
 print_verdicts() {
     "judge_$1" </dev/null 2>/dev/null 8>&- 9>&- | sed "s/^/$1|/"
 }
 
+# print_all_verdicts: asks each condition.
+print_all_verdicts() {
+    for condition in $condition_names; do
+        print_verdicts "$condition"
+    done
+}
+
 # print_inputs_checksum NAME: prints a checksum that changes with any input, or with the permissions of its directory.
 print_inputs_checksum() {
-    "list_$1_inputs" | sed 'p; s|/[^/]*$|/.|' | {
-        while read -r input; do set -- "$@" "$input"; done
-        shift
-        find -L "$@" -maxdepth 2 -name . -prune -printf '%p %m %U\n' -o -printf '%p %i %s %T@ %C@\n'
-    } | cksum | tr ' ' -
+    "list_$1_inputs" | print_input_attributes | cksum | tr ' ' -
 } 2>/dev/null
+
+# print_input_attributes <PATHS: prints the inode, size and times of each path and of the files up to two levels below.
+# For its directory, which find gets as "DIRECTORY/.", it prints only the mode and the owner.
+print_input_attributes() {
+    input_paths=$(sed 'p; s|/[^/]*$|/.|')
+    while read -r input; do
+        set -- "$@" "$input"
+    done <<END
+$input_paths
+END
+    find -L "$@" -maxdepth 2 \
+        -name . -prune -printf '%p %m %U\n' \
+        -o -printf '%p %i %s %T@ %C@\n'
+}
 
 # list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
 # broken subject counts if all others of its condition worked.
 list_lost_subjects() {
     printf '%s\n' "$1" = "$2" | awk -F '|' '
-        BEGIN { rank["works"] = rank["seen"] = 2; rank["unsure"] = 1; rank["broken"] = 0 }
+        function get_earlier_rank(name, subject) {
+            if ((name, subject) in earlier_rank) return earlier_rank[name, subject]
+            if (had_subjects[name] && !had_fault[name]) return rank["unsure"]
+            return rank["broken"]
+        }
+        BEGIN {
+            rank["broken"] = 0
+            rank["unsure"] = 1
+            rank["works"] = rank["seen"] = 2
+        }
         $0 == "=" { is_after = 1 }
         NF < 3 { next }
-        !is_after { before[$1, $3] = rank[$2]; subjects[$1]++; working[$1] += rank[$2] == 2; next }
-        !(($1, $3) in before) && working[$1] && working[$1] == subjects[$1] { before[$1, $3] = rank["unsure"] }
-        rank[$2] < before[$1, $3] + 0 { print $1 "|" $3 ": " substr($0, length($1 $2 $3) + 4) }'
+        !is_after {
+            earlier_rank[$1, $3] = rank[$2] + 0
+            had_subjects[$1] = 1
+            if (rank[$2] < rank["works"]) had_fault[$1] = 1
+        }
+        is_after && rank[$2] < get_earlier_rank($1, $3) {
+            cause = substr($0, length($1 "|" $2 "|" $3 "|") + 1)
+            print $1 "|" $3 ": " cause
+        }'
 }
 
 # print_repairs SUBJECTS: prints the advice for each condition among these lines, which start with "NAME|".
@@ -63,17 +97,24 @@ print_without_names() {
 # need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
 # none of them.
 need_conditions() {
+    runs_any_host_step || return 0
+    if [ "$call" = verify ]; then
+        find_disproved_causes
+        for_each_line report_verdict "$(print_all_verdicts)"
+    elif [ "$bad" = 0 ]; then
+        # No other requirement has failed, so all candidate files are known.
+        if [ "$call" = apply ]; then find_disproved_causes; fi
+        need_harmless_candidates
+    fi
+    return 0
+}
+
+# runs_any_host_step: returns whether a host step is among the steps that this run has selected.
+runs_any_host_step() {
     for host_step in $step_names; do
-        if ! is_host_step "$host_step" || ! comes_to "$host_step"; then continue; fi
-        if [ "$call" = verify ]; then
-            find_disproved_causes
-            for_each_line report_verdict "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
-        elif [ "$bad" = 0 ]; then
-            if [ "$call" = apply ]; then find_disproved_causes; fi
-            need_harmless_candidates
-        fi
-        return 0
+        if is_host_step "$host_step" && comes_to "$host_step"; then return 0; fi
     done
+    return 1
 }
 
 # report_verdict 'NAME|VERDICT|SUBJECT|CAUSE': reports one subject in verify.

@@ -1,24 +1,38 @@
 # --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
-# step's files, and at the end of the step. $guarded_step is the step whose journal is open
+# step's files, and at the end of the step.
+#   $guarded_step         the step whose journal is open
+#   $has_unjudged_files   set if the step has written a file since the conditions were judged
+#   $latest_change        the change in progress; guard_path empties it, because a file can be put back
+#   $lasting_changes      the step's earlier changes that cannot be put back, for the report
 
-# begin_guard WHAT HOW DIFF FUNCTION...: records what works, before "differs" makes this change. $latest_change is
-# emptied if it turns out to be that of a file, and otherwise joins the $lasting_changes, which cannot be put back.
+# begin_guard WHAT HOW DIFF FUNCTION...: records what works, before "differs" calls the function to make this change.
 begin_guard() {
     open_guard
-    if [ -z "${guarded_step:-}" ] || [ "${4:-}" = write_record ]; then return 0; fi
+    if [ -z "${guarded_step:-}" ]; then return 0; fi
+    changing_function=${4:-}
+    if [ "$changing_function" = write_record ]; then return 0; fi
     record_working_logins
-    lasting_changes=$lasting_changes${latest_change:+$latest_change$line_break} latest_change="$1: $2"
-    case ${4:-} in reload_unit | load_unit_files | update_boot_files) latest_change='' ;; esac
+    if [ -n "${latest_change:-}" ]; then
+        lasting_changes=$lasting_changes$latest_change$line_break
+    fi
+    case $changing_function in
+        # These only load files, and run again after the files were put back.
+        reload_unit | load_unit_files | update_boot_files) latest_change='' ;;
+        *) latest_change="$1: $2" ;;
+    esac
 }
 
 # open_guard: opens the journal of the current step, if that is a host step.
 open_guard() {
-    if [ -n "${guarded_step:-}${is_reverting:-}" ] || ! is_changing || ! is_host_step "$step"; then return 0; fi
+    if [ -n "${guarded_step:-}" ] || [ -n "${is_reverting:-}" ]; then return 0; fi
+    is_changing || return 0
+    is_host_step "$step" || return 0
     judge_conditions
     open_journal "$verdicts"
     record_disproved_causes "$disproved_causes"
     begin_foreign_code
-    guarded_step=$step lasting_changes='' latest_change='' changes_before_step=$changes
+    guarded_step=$step changes_before_step=$changes
+    lasting_changes='' latest_change=''
 }
 
 # guard_path PATH: lets the guard put back a file, or the attributes of a directory, that the step is about to change.
@@ -50,7 +64,11 @@ list_condition_inputs() {
 
 # guard_before_command: tests the files that the step has written so far, because the next command may load them.
 guard_before_command() {
-    case ${has_unjudged_files:-}:${guarded_step:-} in yes:?* | *:site-*) guard_conditions ;; esac
+    case ${guarded_step:-} in
+        # A site's step can write files without guard_path.
+        site-*) guard_conditions ;;
+        ?*) if [ -n "${has_unjudged_files:-}" ]; then guard_conditions; fi ;;
+    esac
 }
 
 # end_guard: tests the conditions and the logins at the end of a step, however it ends.
@@ -78,8 +96,8 @@ guard_conditions() {
     has_unjudged_files='' earlier_verdicts=$verdicts
     judge_conditions
     if [ "$verdicts" = "$earlier_verdicts" ]; then return 0; fi
-    set -- "$(list_lost_subjects "$earlier_verdicts" "$verdicts")"
-    if [ -n "$1" ]; then revert_guarded_step "$1"; fi
+    worse_subjects=$(list_lost_subjects "$earlier_verdicts" "$verdicts")
+    if [ -n "$worse_subjects" ]; then revert_guarded_step "$worse_subjects"; fi
 }
 
 # list_journal_files: prints each file that the step may have changed, created or removed, before its directory.
@@ -120,7 +138,11 @@ is_in_journal_tree() {
 
 # is_as_in_journal PATH: returns whether the file has its saved content and attributes, or is absent as it was.
 is_as_in_journal() {
-    set -- "$1" "$state_dir/journal/saved$1"
-    [ "$(sum_of "$1" && stat -c '%f %u %g' "$1")" = "$(sum_of "$2" && stat -c '%f %u %g' "$2")" ]
+    [ "$(print_checksum_and_attributes "$1")" = "$(print_checksum_and_attributes "$state_dir/journal/saved$1")" ]
 } 2>/dev/null
+
+# print_checksum_and_attributes PATH: prints the file's checksum, and its type, mode and owner.
+print_checksum_and_attributes() {
+    sum_of "$1" && stat -c '%f %u %g' "$1"
+}
 

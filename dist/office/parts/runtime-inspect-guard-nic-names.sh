@@ -25,7 +25,9 @@ judge_nics_with() {
 # first one, and loses it with the other.
 list_renamed_nics() {
     if [ -z "$1" ] || [ -z "$2" ] || [ "$1" = "$2" ]; then return 0; fi
-    list_lost_subjects "$(judge_nics_with "$1" | sed 's/^/|/')" "$(judge_nics_with "$2" | sed 's/^/|/')" | cut -c 2-
+    first_nic_verdicts=$(judge_nics_with "$1" | sed 's/^/nic_names|/')
+    other_nic_verdicts=$(judge_nics_with "$2" | sed 's/^/nic_names|/')
+    list_lost_subjects "$first_nic_verdicts" "$other_nic_verdicts" | sed 's/^nic_names|//'
 } 2>/dev/null
 
 # print_nic_names_repair: prints the advice for a NIC that would be renamed.

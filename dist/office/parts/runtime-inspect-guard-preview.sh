@@ -55,6 +55,6 @@ need_harmless_candidates() {
 
 # list_preview_losses: prints the subjects that are worse in the preview, as list_lost_subjects does.
 list_preview_losses() {
-    list_lost_subjects "$verdicts" "$(for condition in $condition_names; do print_verdicts "$condition"; done)"
+    list_lost_subjects "$verdicts" "$(print_all_verdicts)"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4cd6853d11e2f3ee2907552c12666a541d83be74b8dfe45ecff600b249344939'
+digest='704fb90286b490c785fd6cdceff6ae74c59fe511922c9a51f7a0762f83ab2d7d'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
