@@ -36,6 +36,7 @@ _ADVICE = {
     "web": (("port ports", "no_web_port"),),
 }  # fmt: skip
 _MAIL = ("email", "mail", "mailto", "to", "recipient", "recipients", "notify", "address")
+_HOOK_KEYS = ("pre_up", "post_up", "ethtool", "offload", "offloading")
 _ENABLE_KEYS = ("enable", "enabled", "active", "on")
 
 
@@ -46,6 +47,8 @@ def diagnose_unsupported_key(
     table, lower_name = format_table_name(path).lstrip(AGAIN), name.lower()
     if table == "watch" and lower_name in _MAIL:
         return Fault("mail_address_in_watch", {"lines": _build_root_email_sample(value, data)})
+    if table.partition(".")[0] in ("network", "node") and lower_name.replace("-", "_") in _HOOK_KEYS:
+        return Fault("unsupported_key", {"advice": GlossaryTerm("no_hooks")})
     has_no_switch = len(path) == 1 and table not in SEVERAL and "enable" not in kind.KEYS
     if lower_name in _ENABLE_KEYS and isinstance(value, bool) and has_no_switch:
         return Fault("unsupported_key", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
