@@ -251,7 +251,10 @@ print_cluster_objects() {
     for file in ha/resources.cfg ha/groups.cfg ha/rules.cfg status.cfg notifications.cfg replication.cfg mapping/pci.cfg \
         mapping/usb.cfg mapping/directory.cfg sdn/controllers.cfg sdn/ipams.cfg sdn/dns.cfg sdn/zones.cfg sdn/vnets.cfg \
         sdn/subnets.cfg; do
-        print_options "object $file" sections "/etc/pve/$file"
+        case $file in
+            notifications.cfg) print_notifications_config | print_options "object $file" sections - "$file" ;;
+            *) print_options "object $file" sections "/etc/pve/$file" ;;
+        esac
     done
 }
 

@@ -12,7 +12,9 @@
     need_server {{ one.thing }} {{ one.server }} {{ one.port }}
 {% endfor %}
 {% for thing in things %}
-{% if thing.after %}
+{% if "type=matcher" in thing.words %}
+    want_matcher {{ thing.after | join(" ") | string }} {{ thing.thing }} {{ thing.create }} \
+{% elif thing.after %}
     {{ thing.function | sh }} {{ thing.after | join(" ") }} {{ thing.thing }} {{ thing.create }} \
 {% elif thing.secret %}
     want_secret_thing {{ thing.secret }} {{ thing.thing }} {{ thing.create }} \

@@ -42,6 +42,11 @@ awk_properties='
     }
     function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
     function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
 '
 
 # print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them

@@ -21,7 +21,7 @@
 # (check_local_resources) and PVE::LXC::Migrate (prepare, phase1).
 list_migration_obstacles() {
     {
-        read_storages | sed 's/^/storage /'
+        read_guest_storages "$1" | sed 's/^/storage /'
         read_replication_jobs | sed 's/^/replication /'
         for mapping_kind in pci usb directory; do
             read_sections "/etc/pve/mapping/$mapping_kind.cfg" | sed "s/^/$mapping_kind /"
@@ -59,11 +59,6 @@ drop_lifted_obstacles() {
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }
     function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
-    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
-    function is_cloudinit(volume) {
-        return GuestType != "lxc" && volume !~ /^\// &&
-            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
-    }
     function is_medium(volume) {
         return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\// && !is_cloudinit(volume)
     }

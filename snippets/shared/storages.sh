@@ -26,6 +26,28 @@ parse_storages() {
         }'
 }
 
+# read_guest_storages FILE...: prints the records of read_storages. For a storage of an unknown type that one of these
+# guest configurations names, it asks Proxmox VE whether it is shared. That takes a second.
+read_guest_storages() {
+    read_storages | while read -r listed_id listed_type listed_shared listed_rest; do
+        case $listed_shared:$listed_type in
+            1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
+            *)
+                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                    listed_shared=1
+                fi
+                ;;
+        esac
+        printf '%s\n' "$listed_id $listed_type $listed_shared $listed_rest"
+    done
+}
+
+# is_shared_by_api ID: returns whether Proxmox VE calls the storage shared (read in PVE::API2::Storage::Config).
+is_shared_by_api() {
+    timeout 60 pvesh get "/storage/$1" --output-format json </dev/null 2>/dev/null |
+        flatten_json | grep -q -x -E -e '/shared (1|true)'
+}
+
 # locate_storage ID NODE: prints "DIRECTORY MOUNT-POINT CONTENT-DIRS" if the storage is file-based and enabled on the
 # node. The last two may be "-". The mount point is the one that Proxmox VE requires (activate_storage and
 # parse_is_mountpoint of the storage plugins).

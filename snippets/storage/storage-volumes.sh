@@ -56,6 +56,8 @@ select_cut_volumes() {
         -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
         function has(list, word) { gsub(/[; ]/, ",", list); return list == "" || index("," list ",", "," word ",") }
         function loses(word) { return has(old, word) && !has(new, word) }
+        # These are the narrower types of Proxmox VE 9.3 (content_allows in PVE::Storage::Common).
+        key == "content" { gsub(/vm-vol|vm-state/, "images", old); gsub(/ct-vol/, "rootdir", old) }
         key == "nodes" && !loses($1) { next }
         { content = $6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images" }
         $5 == "hookscript" || $5 == "cicustom" { content = "snippets" }

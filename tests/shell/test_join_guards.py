@@ -41,3 +41,9 @@ def test_a_node_joins_only_if_it_resolves_the_names_of_the_corosync_links(
 member_said='{links}'
 find_unresolved_link || echo none"""
     assert run_during_apply(tmp_path, commands, "joining") == ["none" if is_accepted else "unknown"]
+
+
+def test_the_numbers_of_destroyed_guests_are_no_loss_but_an_unknown_file_is(tmp_path: Path) -> None:
+    lost = ["./multipath-overrides.conf", "./multipath.cfg", "./virtual-guest/unknown"]
+    write_files(tmp_path / "pve", dict.fromkeys([*lost, "virtual-guest/used-guest-ids"], "100\n"))
+    assert run_during_apply(tmp_path, "list_data_lost_by_join | sort", "joining") == lost

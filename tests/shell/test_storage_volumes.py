@@ -162,3 +162,11 @@ def test_diff_states_the_risk_for_snippets(tmp_path: Path) -> None:
         for content in (["backup", "snippets"], ["backup"])
     ]
     assert [change.risk for change in compare_views(*views).changes] == ["volumes"]
+
+
+def test_the_narrower_content_types_also_hold_volumes() -> None:
+    records = "pve1 qemu-server 100 - scsi0 nas:a\npve1 lxc 200 - rootfs nas:b"
+    commands = f"""{read_chapters("storage-volumes")}
+        storage_id=nas node=pve1
+        echo '{records}' | select_cut_volumes content ct-vol,vm-vol images"""
+    assert run_runtime(commands).splitlines() == records.splitlines()[1:]
