@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='927c811962c53631bb6859679bf570380db13f3d8a039ad21f9b3356029adee2'
+digest='ab7f556d5cd7aaf26a5de364f17c3a350fc6536f54a5e313777be3b2c66df669'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -344,9 +344,11 @@ step_manager() {
     check_undescribed_backups # checks the backups in a script without the step "backup"
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described. It changes nothing.
+# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
+# guests. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
 }
 
 # ===========================================================================
@@ -455,7 +457,7 @@ end_admission() {
 
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 235c4e2299e8018c38ba13a9babb34f331a217530d248380a11b5223239b1a53
+# CHAPTER backup-results 02574e2882cfd341c6b7c6abb00a5fc4613ff0a7d4f51a45d87ca3887f0ba61b
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -727,10 +729,26 @@ list_backup_guests() {
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
     report_job_failure --fault "backup.last_run|id=$1|name=$node" "the last scheduled run of backup job $1 on $node has failed; guests without a backup since then: ${backup_failure%%|*}" \
         "${backup_failure#*|}" 'Fix the cause, then back up these guests to the job'\''s storage (Datacenter > Backup > Run now). To find the log: pvenode task list --typefilter vzdump'
+}
+
+# report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
+# no further run, and sends no mail (starting_job in PVE::Jobs).
+report_stalled_backup() {
+    running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
+        { state[$1] = $2 }
+        END {
+            split(state["/upid"], fields, ":")
+            if (state["/state"] == "started") print substr(fields[5], 8) "/" state["/upid"]
+        }')
+    if [ -z "$running_log" ]; then return 0; fi
+    running_log=/var/log/pve/tasks/$running_log
+    if [ -z "$(find "$running_log" -prune -type f -mmin +2880 2>/dev/null)" ]; then return 0; fi
+    report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 hangs on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
 }
 
 # print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in
@@ -1196,9 +1214,126 @@ remove_file() {
 }
 
 # ---------------------------------------------------------------------------
+# Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
+# (select_service_node in PVE::HA::Manager).
+# CHAPTER ha-health 13abe527cb7f7410736c9f79576af8b493c38f4c22a5d484dc990545b6bc130c
+
+# shellcheck disable=SC2016 # for awk
+awk_disk_nodes='
+# --- health/disk_nodes.awk
+# Finds the disks that not all nodes have. Nodes and Guests are lists with spaces. The input, in this order:
+#   storage RECORD    from read_storages
+#   job RECORD        from read_sections for replication.cfg
+#   disk RECORD       from list_attached_disks
+#
+# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s, and
+# HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
+# Job[ID, KEY] has the options of the jobs, such as target, source, disable and remove_job.
+
+# After a failover, the target has the guest, and the job'\''s next run reverses it (job_status in PVE::ReplicationState).
+function is_replicated_to(node,    id) {
+    for (id in IsJob) {
+        if (index(id, Guest "-") != 1 || Job[id, "disable"] == 1 || Job[id, "remove_job"] != "") continue
+        if (Job[id, "target"] == node) return 1
+        if (Job[id, "target"] == Owner && Job[id, "source"] == node) return 1
+    }
+    return 0
+}
+
+# Of the built-in types, only ZFS can replicate (get_replicatable_volumes in PVE::QemuConfig).
+function has_disk(node,    storage) {
+    if (Source ~ /^\//) return IsMarkedShared
+    storage = substr(Source, 1, index(Source, ":") - 1)
+    if (StorageNodes[storage] != "-" && !index("," StorageNodes[storage] ",", "," node ",")) return 0
+    if (IsShared[storage]) return 1
+    return Replicates && StorageType[storage] !~ /^(dir|btrfs|lvm|lvmthin)$/ && is_replicated_to(node)
+}
+
+function print_disk(key,    names, count, number, others, holders) {
+    others = holders = ","
+    count = split(Nodes, names, " ")
+    for (number = 1; number <= count; number++) {
+        if (names[number] == Owner) continue
+        others = others names[number] ","
+        if (has_disk(names[number])) holders = holders names[number] ","
+    }
+    if (holders != others) print Guest, key, others, holders, Source
+}
+
+$1 == "storage" { StorageType[$2] = $3; IsShared[$2] = $4; StorageNodes[$2] = $6 }
+$1 == "job" { IsJob[$2] = 1; Job[$2, $4] = $5 }
+$1 == "disk" && index(" " Guests " ", " " $3 " ") {
+    Owner = $2
+    Guest = $3
+    IsMarkedShared = $5
+    Replicates = $6
+    Source = $7
+    print_disk($4)
+}
+'
+
+# expect_working_ha: tests the state of HA, and the disks of this node's HA guests. Without HA it starts no process.
+expect_working_ha() {
+    if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
+    if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
+    look_member
+    recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
+    while read -r stranded_guest stranded_key stranded_source; do
+        if [ -z "$stranded_guest" ]; then continue; fi
+        fail_or_warn health --fault "health.ha_disk|guest=$stranded_guest|key=$stranded_key|volume=$stranded_source" "HA cannot recover guest $stranded_guest: no other permitted node has its disk $stranded_key ($stranded_source)" '' \
+            'Move the disk to shared storage, replicate it, or restrict the guest to its node with a strict HA rule or restricted group. If all nodes do have the disk, mark its storage or device as shared.'
+    done <<END
+$(list_stranded_disks "$node" '*' "$recovered_guests" "$member_nodes" '')
+END
+}
+
+# is_ha_suspended_by_pvegen: returns whether update.sh or change.sh is at work. The marker of change.sh expires after a
+# day, because it stays if HA is armed manually.
+is_ha_suspended_by_pvegen() {
+    [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ] ||
+        [ -n "$(find /etc/pve/pvegen-ha-suspended -mmin -1440 2>/dev/null)" ]
+}
+
+# report_suspended_ha: reports a disarmed HA, and each online node in maintenance mode. Both survive a reboot.
+report_suspended_ha() {
+    if [ -n "$(get_disarm_mode)" ]; then
+        fail_or_warn health --fault 'health.ha_disarmed' 'HA is disarmed, so it neither starts nor recovers guests' '' 'When the maintenance is over, run: ha-manager crm-command arm-ha'
+    fi
+    for maintained_node in $(read_ha_nodes | sed -n 's/ maintenance$//p'); do
+        if [ "$maintained_node" != "$node" ] && ! is_up "$maintained_node"; then continue; fi
+        fail_or_warn health --fault "health.ha_maintenance|name=$maintained_node" "$maintained_node is online but in HA maintenance mode, so HA places no guests on it" '' \
+            "When the maintenance is over, run: ha-manager crm-command node-maintenance disable $maintained_node"
+    done
+}
+
+# list_stranded_disks OWNER|\* VMID|\* GUESTS NODES JOBS: prints "VMID KEY SOURCE" for each disk that the guest would
+# lack after a failover to any of the NODES. The first two arguments select the configurations, and GUESTS the guests
+# among them. JOBS are replication jobs that do not exist yet, as records of read_sections.
+list_stranded_disks() {
+    {
+        # shellcheck disable=SC2086 # the arguments are patterns
+        read_guest_storages /etc/pve/nodes/$1/*/$2.conf | sed 's/^/storage /'
+        printf '%s\n' "$(read_sections /etc/pve/replication.cfg)" "$5" | sed 's/^/job /'
+        list_attached_disks "$1" "$2" | sed 's/^/disk /'
+    } | awk -v Guests="$3" -v Nodes="$4" "$awk_disk_nodes" |
+        while read -r disk_guest disk_key disk_others disk_holders disk_source; do
+            if permits_any_node "$disk_guest" "$disk_holders"; then continue; fi
+            if ! permits_any_node "$disk_guest" "$disk_others"; then continue; fi
+            printf '%s\n' "$disk_guest $disk_key $disk_source"
+        done
+}
+
+# permits_any_node VMID NODES: returns whether HA may run the guest on one of the nodes, which have commas between them.
+permits_any_node() {
+    candidate_nodes=$(printf '%s\n' "$2" | tr , '\n' | grep .) || return 1
+    # shellcheck disable=SC2086 # split into words
+    [ "$(list_forbidden_nodes "$1" $candidate_nodes)" != "$candidate_nodes" ]
+}
+
+# ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 781e767a06efa9e977efca58dbde1ecc2f4035c78e4355a586e8c6ed73bba072
+# CHAPTER health 0ff41073a2641394c0dd39f78f2a236b2349c0f7505c738894579c4349e5ec9a
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -1209,10 +1344,11 @@ awk_used_disks='
 #   root-pool NAME, zfs NAME            a ZFS pool
 #   thin GROUP/NAME, group NAME         a thin pool, a volume group
 #   btrfs MOUNT-POINT, device PATH      a Btrfs file system; the device of any other file system
-#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there
+#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there.
+#                                       A further field has the path without which it stays inactive
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd'\''s mount units, one on each line.
-# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, pool, vgname and thinpool.
+# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -1315,6 +1451,13 @@ function find_missing_mount(mount_points, directory, mount,    path, found) {
     return found
 }
 
+# Returns the storage'\''s path unless Proxmox VE creates it (config_aware_base_mkdir in PVE::Storage::Plugin).
+function get_required_path(id,    creates) {
+    creates = Option[id, "create-base-path"]
+    if (creates == "") creates = Option[id, "mkdir"]
+    return tolower(creates) ~ /^(0|no|off|false)$/ ? Option[id, "path"] : ""
+}
+
 # Proxmox VE creates a missing directory, unless is_mountpoint is true or a path (activate_storage in
 # PVE::Storage::DirPlugin). If it is false, the storage is meant for nodes without the pool too.
 function print_directory(id, directory,    mount, guard, missing) {
@@ -1324,7 +1467,8 @@ function print_directory(id, directory,    mount, guard, missing) {
     if (!IsSystemDisk[Disk[mount]] || guard !~ /^(0|no|off|false)?$/) return
     missing = find_missing_mount(IsExpected, directory, mount)
     if (missing == "" && guard == "") missing = find_missing_mount(IsOtherPool, directory, mount)
-    if (missing != "" && !IsReported[id, missing]++) print "unmounted\t" id "\t" directory "\t" missing
+    if (missing == "" || IsReported[id, missing]++) return
+    print "unmounted\t" id "\t" directory "\t" missing "\t" get_required_path(id)
 }
 
 function print_storage(id, type,    path) {
@@ -1360,7 +1504,7 @@ expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
     used_disks=$(list_used_disks "$2")
-    while IFS='	' read -r used_kind used_name used_path missing_mount; do
+    while IFS='	' read -r used_kind used_name used_path missing_mount required_path; do
         case $used_kind in
             system) expect_system_space "$used_name" ;;
             root-pool) expect_used_zfs_pool "$used_name" && expect_boot_partitions "$used_name" ;;
@@ -1369,7 +1513,7 @@ expect_healthy_disks() {
             btrfs) expect_complete_btrfs "$used_name" ;;
             group) used_groups="$used_groups $used_name" ;;
             device) used_devices="$used_devices $used_name" ;;
-            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" ;;
+            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" "$required_path" ;;
         esac
     done <<END
 $used_disks
@@ -1414,7 +1558,21 @@ expect_used_zfs_pool() {
     if ! is_word "zfs/$1" "$described_pools"; then expect_healthy_zfs_pool "$1"; fi
     if [ -z "$zfs_status" ]; then return 0; fi
     expect_free_space "zfs/$1" "$zfs_capacity" "Guests stop when the pool is full. See what uses the space: zfs list -r -o space $1" rounded-down
+    case $zfs_capacity in 9[5-9] | 100) ;; *) report_reserved_pool "$1" ;; esac
     used_devices="$used_devices $(query_zfs_status '' | cut -d ' ' -f 2)"
+}
+
+# report_reserved_pool NAME: reports a pool with less than 1 GiB and less than 1% available. Unlike zpool, zfs counts
+# the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
+report_reserved_pool() {
+    pool_bytes=$(query_disks zfs get -H -p -o value available,used "$1") || return 0
+    # Not every shell can calculate with these numbers.
+    if printf '%s\n' "$pool_bytes" | awk '
+        NR == 1 { available = $1 }
+        NR == 2 { is_full = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
+        END { exit !is_full }'; then
+        fail_or_warn health --fault "health.reserved|name=$1" "zfs/$1 has almost no space available, counting reservations" '' "Snapshots, replication and the writes of containers fail. Thick volumes reserve their full size. Free some space, or extend the pool. See: zfs list -r -o space $1"
+    fi
 }
 
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
@@ -1429,10 +1587,11 @@ expect_used_thin_pool() {
     expect_free_space "the metadata of lvmthin/$1" "$thin_metadata" "Full metadata can damage the pool. Extend it: lvextend --poolmetadatasize +1G $1"
 }
 
-# report_unmounted_storage ID DIRECTORY MOUNT-POINT: reports a storage that lacks its disk. The mount table has resolved
-# paths, so it says nothing about a directory with a symbolic link in its path.
+# report_unmounted_storage ID DIRECTORY MOUNT-POINT REQUIRED-PATH: reports a storage that lacks its disk. The mount
+# table has resolved paths, so it says nothing about a directory with a symbolic link in its path.
 report_unmounted_storage() {
     if has_link_in_path "$2"; then return 0; fi
+    if [ -n "$4" ] && [ ! -d "$4" ]; then return 0; fi
     fail_or_warn health --fault "health.unmounted|id=$1|path=$3" "storage $1 would write to the system disk: $3 is not mounted" '' "If this node should have that disk or pool, mount it. To have Proxmox VE deactivate the storage wherever it is missing: pvesm set $1 --is_mountpoint $3"
 }
 
@@ -1524,6 +1683,61 @@ read_job_options() {
 # get_job_option KEY: prints the value of an option in $job_options.
 get_job_option() {
     printf '%s\n' "$job_options" | sed -n "s/^[^ ]* $1 //p"
+}
+
+# ---------------------------------------------------------------------------
+# Jumbo frames between the members. If a switch drops them, pings and logins may work while every large transfer hangs.
+# CHAPTER jumbo-frames f13204d1fc6d7d784289822edebee30ef631d59cde7648eafcf4fe79261064c5
+
+# find_jumbo_networks: sets $jumbo_networks to ADDRESS/PREFIX=MTU for each address of this node with an MTU above 1500.
+# Without such an interface it starts no process.
+find_jumbo_networks() {
+    jumbo_networks=''
+    for interface_folder in /sys/class/net/*; do
+        if [ "${interface_folder##*/}" = lo ] || [ -e "$interface_folder/brport" ]; then continue; fi
+        read -r interface_mtu 2>/dev/null <"$interface_folder/mtu" || continue
+        if [ "$interface_mtu" -le 1500 ]; then continue; fi
+        jumbo_networks=$jumbo_networks$(ip -o address show dev "${interface_folder##*/}" scope global up 2>/dev/null |
+            awk -v mtu="$interface_mtu" '$3 ~ /^inet6?$/ { printf "%s=%s ", $4, mtu }')
+    done
+}
+
+# expect_jumbo_frames NAME=ADDRESS: tests each address that the member has in one of $jumbo_networks.
+expect_jumbo_frames() {
+    if [ -z "$jumbo_networks" ]; then return 0; fi
+    while read -r frame_address frame_size; do
+        if [ -n "$frame_size" ]; then expect_packet_size "${1%%=*}" "$frame_address" "$frame_size"; fi
+    done <<END
+$(list_common_mtus "$1")
+END
+}
+
+# list_common_mtus NAME=ADDRESS: prints "ADDRESS MTU" for each of those addresses, with the smaller MTU of both ends.
+list_common_mtus() {
+    # shellcheck disable=SC2016 # for the shell of the member
+    ssh_to "$1" "for network in $jumbo_networks; do"'
+        ip -o address show to "${network%=*}" up | while read -r _ name _ address _; do
+            echo "mtu ${address%/*} ${network#*=} $(cat "/sys/class/net/$name/mtu")"
+        done
+    done' 2>/dev/null | awk '$1 == "mtu" && NF == 4 && !seen[$2]++ { print $2, ($3 < $4 ? $3 : $4) + 0 }'
+}
+
+# expect_packet_size NAME ADDRESS BYTES: reports an address that answers small pings, but none of five with this size.
+expect_packet_size() {
+    answers_ping "$2" 100 1 || return 0
+    if answers_ping "$2" "$3" 5; then
+        same "$1 answers packets of $3 bytes at $2"
+    elif answers_ping "$2" 100 1; then
+        fail_or_warn health --fault "health.mtu|name=$1|address=$2|mtu=$3" "$1 answers small packets at $2, but none of $3 bytes" '' 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
+    fi
+}
+
+# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any other
+# traffic, the kernel splits it if the route has a smaller MTU.
+answers_ping() {
+    ping=ping ping_headers=28
+    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ping_headers=48 ;; esac
+    "$ping" -n -c 1 -w "$3" -s "$(($2 - ping_headers))" "$1" >/dev/null 2>&1
 }
 
 # ---------------------------------------------------------------------------
@@ -2517,16 +2731,17 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers 6e795bf2ed69a85e7fda7ebb91061b9a091ad183041d724069a1aa5d4e52d98d
+# CHAPTER peers cabb1d57ac001180ff09d3f18573758f9a94e90120b8978e2be1ba7f63b38e93
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network.
+# migration network. It also tests jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
+    find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
         if ! is_word "${other%%=*}" "$online_members"; then continue; fi
@@ -2535,6 +2750,7 @@ expect_logins() {
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
             "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
     if [ -z "$compared_peers" ]; then return 0; fi
@@ -2851,7 +3067,7 @@ list_root_login_blockers() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 0502fbfa431b2a6e921de7ae27e10584d46817d70dc3036c3fd14a1cc6dfbe37
+# CHAPTER storage-health 10f85744c3b745f774a824821dd070cf5b8554f76628633d7544911be47fa5f0
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -2890,24 +3106,37 @@ expect_backup_storages() {
 }
 
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
-# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# a guest that starts at boot uses it. See report_inactive_storage for the others.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
-        !index(described, " storage/" $1 " ") { print $1 }')
+        $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
-            note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
+            report_inactive_storage "$storage_id"
             continue
         fi
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
             help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
     done
+}
+
+# report_inactive_storage ID: reports a fault if it has disks of this node's guests. Otherwise it gets a note: it may be
+# a removable disk, or belong to other nodes.
+report_inactive_storage() {
+    disk_owners=$(list_attached_disks "$node" '*' |
+        awk -v storage="$1:" 'index($6, storage) == 1 && !seen[$2]++ { printf "%s ", $2 }')
+    if [ -z "$disk_owners" ]; then
+        note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
+    else
+        fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
+            'They cannot start. Repair the storage; for the cause, see: pvesm status'
+    fi
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
@@ -2938,7 +3167,7 @@ find_written_directory() {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
             content = "content" in option ? option["content"] : "images"
             if (content ~ /backup/) { type = "backup"; directory = "dump" }
-            else if (content ~ /images|rootdir/) type = directory = "images"
+            else if (content ~ /images|rootdir|vm-vol|vm-state|ct-vol/) type = directory = "images"
             else exit
             overrides = "," option["content-dirs"]
             if (match(overrides, "," type "=[^,]*")) directory = substr(overrides, RSTART + 8, RLENGTH - 8)
@@ -3111,6 +3340,31 @@ parse_guest_disks() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-list_attached_disks b9c09996aa3d40a9b4f94a0fa2b10ea08d06f61c3d42e300038179845802c9c1
+
+# list_attached_disks NODE|\* VMID|\*: prints "NODE VMID KEY SHARED REPLICATE SOURCE" for each disk that holds data of
+# these guests. SHARED and REPLICATE are the disk's options, as 1 or 0. It omits templates, snapshots, CD-ROMs,
+# cloud-init and unused disks, and the bind and device mounts of containers.
+list_attached_disks() {
+    # shellcheck disable=SC2086 # the arguments are patterns
+    print_guest_lines /etc/pve/nodes/$1/qemu-server/$2.conf /etc/pve/nodes/$1/lxc/$2.conf |
+        awk "$awk_properties$awk_guests"'
+            Section != "-" { next }
+            Key == "template" && is_true($0) { is_template[GuestId] = 1 }
+            !is_volume_key(Key) || Key ~ /^unused/ || get_property($0, "media") == "cdrom" { next }
+            { source = get_source($0) }
+            source !~ /[:\/]/ || source ~ /:iso\// || is_cloudinit(source) { next }
+            GuestType == "lxc" && source ~ /^\// { next }
+            {
+                is_shared = is_true(get_property($0, "shared"))
+                replicates = get_property($0, "replicate") == "" || is_true(get_property($0, "replicate"))
+                guest[++count] = GuestId
+                record[count] = GuestNode " " GuestId " " Key " " is_shared " " replicates " " source
+            }
+            END { for (number = 1; number <= count; number++) if (!is_template[guest[number]]) print record[number] }'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-awk_guests 80fb5c9999447ac51e1a40b2dbd4b78276652a1743e12fbb0c516fa2722ca47b
 
 # awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
@@ -3139,7 +3393,7 @@ awk_guests='
 '
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-awk_properties 0f10ddd9f7b3647bba8c8e90484da056a217052cdc287db89d04404aaa0bb7b5
+# CHAPTER shared-awk_properties e9d6cae1ebd258e1352037ad041582281e084e45798e4c9131ec7542f4c9dd2b
 
 # awk_properties: defines functions for values of the form "SOURCE,NAME=VALUE,...". The source is the property without
 # a name, at any position, or has the name of the default key (parse_property_string in PVE::JSONSchema).
@@ -3158,6 +3412,11 @@ awk_properties='
     }
     function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
     function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
 '
 
 # ---------------------------------------------------------------------------
@@ -3205,6 +3464,77 @@ read_ha_resources() {
                 print sids[number], (state ~ /^(enabled)?$/ ? "started" : state), (group == "" ? "-" : group)
             }
         }' /etc/pve/ha/resources.cfg
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-has_ha 346fd2a0d47ab4169964335842ae1b09587dc9ff90c9e317281624a58ecf78ac
+
+# has_ha: returns whether the cluster has HA resources.
+has_ha() {
+    [ -n "$(read_ha_resources)" ]
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_forbidden_nodes 206190c80e99c951f91372d64b5d0a3653b7a773c9f31614a663feb0a282bd88
+
+# list_forbidden_nodes VMID NODE...: prints those of the nodes on which HA must not run the guest. Proxmox VE 9 has
+# strict node affinity rules for that, earlier versions have restricted groups. A negative rule lists nodes to avoid.
+list_forbidden_nodes() {
+    restricted_guest=$1
+    shift
+    for ha_file in resources groups rules; do
+        read_sections "/etc/pve/ha/$ha_file.cfg"
+    done | awk -v id="$restricted_guest" -v candidates="$*" '
+        function is_forbidden(node,    rule, is_listed) {
+            for (rule in applies) {
+                if (strict[rule] != 1 || disabled[rule] == 1) continue
+                is_listed = nodes[rule] ~ "(^|,)" node "([:,]|$)"
+                if (affinity[rule] == "negative" ? is_listed : !is_listed) return 1
+            }
+            return 0
+        }
+        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
+        $2 == "node-affinity" && $3 == "resources" && $4 ~ "(^|[:,])" id "(,|$)" { applies[$2, $1] = 1 }
+        $3 == "nodes" { nodes[$2, $1] = $4 }
+        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
+        $3 == "disable" { disabled[$2, $1] = $4 }
+        $3 == "affinity" { affinity[$2, $1] = $4 }
+        END {
+            count = split(candidates, names, " ")
+            for (number = 1; number <= count; number++) if (is_forbidden(names[number])) print names[number]
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_ha_status 5f98dfd206bff384cd38f302c7ab000a24b4772b78bec3dff2bd06bb54e1fd6f
+
+# read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
+read_ha_status() {
+    read_json /etc/pve/ha/manager_status
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-get_ha_status bdf9ee655ad310b7a04485c19e10c42a698d0b3be81dcea3d8c72bdfe190484a
+
+# get_ha_status PATH: prints a value of the manager's status.
+get_ha_status() {
+    read_ha_status | select_value "$1"
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-read_ha_nodes a3a2c16b1c2e8639ef4abc56491c9fac93c5db320774b8915cc95c5103343600
+
+# read_ha_nodes: prints "NODE STATE" for each node that the manager knows, as in "pve1 maintenance".
+read_ha_nodes() {
+    read_ha_status | sed -n 's|^/node_status/||p'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-get_disarm_mode 50cf473d247fdd1d6e253b5e2731920025786eecdf0cbd59bd77c3c687ae20ff
+
+# get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
+get_disarm_mode() {
+    get_ha_status /disarm/mode
 }
 
 # ---------------------------------------------------------------------------
@@ -3292,12 +3622,28 @@ read_json() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-select_value dcd5056e0b8be93d4fd7319d3ff2ead5f911fc960487073087255844caf5ab53
+
+# select_value PATH: prints the values at this path, a basic regular expression, from the output of flatten_json.
+select_value() {
+    sed -n "s|^$1 ||p"
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_member_nodes ec048d83e2a1420564e28c1d974d2d20e68393ec5f76f3fef136a8d7c171d918
 
 # list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
 list_member_nodes() {
     read_members | awk -v wanted="${1:-}" '
         $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_up d580e283707c06bf9b7998089c21bb9dc379c5af7a0a577b140646d8914ab008
+
+# is_up NODE: returns whether this node sees that member online.
+is_up() {
+    read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $4 == 1 { found = 1 } END { exit !found }'
 }
 
 # ---------------------------------------------------------------------------
@@ -3383,11 +3729,39 @@ parse_storages() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-read_guest_storages ceafb58a2901bf6866d0191b1a22e1e4bd8e6b5b0868ab3883111ec4746ec271
+
+# read_guest_storages FILE...: prints the records of read_storages. For a storage of an unknown type that one of these
+# guest configurations names, it asks Proxmox VE whether it is shared. That takes a second.
+read_guest_storages() {
+    read_storages | while read -r listed_id listed_type listed_shared listed_rest; do
+        case $listed_shared:$listed_type in
+            1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
+            *)
+                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                    listed_shared=1
+                fi
+                ;;
+        esac
+        printf '%s\n' "$listed_id $listed_type $listed_shared $listed_rest"
+    done
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_shared_by_api d4b090259ee9d5b11f46dddd200cb2971b88c2813fc53bc6086ed9287048811c
+
+# is_shared_by_api ID: returns whether Proxmox VE calls the storage shared (read in PVE::API2::Storage::Config).
+is_shared_by_api() {
+    timeout 60 pvesh get "/storage/$1" --output-format json </dev/null 2>/dev/null |
+        flatten_json | grep -q -x -E -e '/shared (1|true)'
+}
+
+# ---------------------------------------------------------------------------
 # The runtime: the functions that the steps above call. It contains nothing specific to this node, and is identical in
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 82ba6e0d02507e14a55330c10a715186bd5aafea2ba01ac7445bb4d431729be0
+# RUNTIME 0.10.0 etcnet ddee138c4f36fec83651d89534692647b0af1a4dd28f57daba224b3f2ab0e1e8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12309,7 +12683,7 @@ need_release() {
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
-        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
+        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. A new node needs the same release as its cluster: install that on it, or upgrade the cluster before you describe the node (docs/update.md). If all nodes run this system, correct the target; to list them: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 

@@ -1551,12 +1551,14 @@ drop_noted_failures() {
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run.
-    job_failure='[[:blank:]]((backup|manager): backup[.]last_run|replication: replication[.]last_runs)[|]'
+    job_failure='[[:blank:]]((backup|manager): backup[.](last_run|stalled)|replication: replication[.]last_runs)[|]'
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
-    tolerated="$job_failure|$other_build|$old_zfs"
+    # Keeping the guests off would fix none of these, and one of the guests may serve the inactive storage.
+    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved)([|]|$)'
+    tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do
@@ -2942,6 +2944,11 @@ awk_properties='
     }
     function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
     function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
 '
 
 # print_guest_lines FILE...: prints the input of awk_guests for those of the files that exist. It fails if one of them
@@ -3375,7 +3382,7 @@ read_votes() {
 # (check_local_resources) and PVE::LXC::Migrate (prepare, phase1).
 list_migration_obstacles() {
     {
-        read_storages | sed 's/^/storage /'
+        read_guest_storages "$1" | sed 's/^/storage /'
         read_replication_jobs | sed 's/^/replication /'
         for mapping_kind in pci usb directory; do
             read_sections "/etc/pve/mapping/$mapping_kind.cfg" | sed "s/^/$mapping_kind /"
@@ -3413,11 +3420,6 @@ drop_lifted_obstacles() {
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }
     function report_offline(reason) { if (GuestType != "lxc") report("offline " reason) }
-    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
-    function is_cloudinit(volume) {
-        return GuestType != "lxc" && volume !~ /^\// &&
-            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
-    }
     function is_medium(volume) {
         return volume == "cdrom" || get_property($0, "media") == "cdrom" && volume !~ /^\// && !is_cloudinit(volume)
     }
@@ -3529,6 +3531,28 @@ parse_storages() {
                 print id, type[id], is_shared, (option[id, "disable"] != "1"), (nodes == "" ? "-" : nodes)
             }
         }'
+}
+
+# read_guest_storages FILE...: prints the records of read_storages. For a storage of an unknown type that one of these
+# guest configurations names, it asks Proxmox VE whether it is shared. That takes a second.
+read_guest_storages() {
+    read_storages | while read -r listed_id listed_type listed_shared listed_rest; do
+        case $listed_shared:$listed_type in
+            1:* | *:dir | *:btrfs | *:lvm | *:lvmthin | *:zfspool) ;;
+            *)
+                if grep -q -s -F -e "$listed_id:" /dev/null "$@" && is_shared_by_api "$listed_id"; then
+                    listed_shared=1
+                fi
+                ;;
+        esac
+        printf '%s\n' "$listed_id $listed_type $listed_shared $listed_rest"
+    done
+}
+
+# is_shared_by_api ID: returns whether Proxmox VE calls the storage shared (read in PVE::API2::Storage::Config).
+is_shared_by_api() {
+    timeout 60 pvesh get "/storage/$1" --output-format json </dev/null 2>/dev/null |
+        flatten_json | grep -q -x -E -e '/shared (1|true)'
 }
 
 # read_replication_jobs: prints "JOB VMID TARGET" for each replication job (PVE::ReplicationConfig).

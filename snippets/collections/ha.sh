@@ -31,3 +31,40 @@ expect_ha_resources() {
         fi
     done
 }
+
+# check_new_ha_guests VMID[/FORBIDDEN-NODES[/REPLICATION-TARGETS]]...: makes a plan warn if HA could not recover a guest
+# that is about to become a resource. The lists come from the description. The step "health" tests existing resources.
+check_new_ha_guests() {
+    if [ "$call $phase" != 'check want' ] || [ -z "$makes" ] || ! in_its_cluster ''; then return 0; fi
+    present_resources=$(read_ha_resources)
+    for ha_placement in "$@"; do
+        case $present_resources in *":${ha_placement%%/*} "*) continue ;; esac
+        for_each_line warn_of_stranded_disk "$(list_new_stranded_disks "$ha_placement")"
+    done
+}
+
+# list_new_stranded_disks PLACEMENT: prints the records of list_stranded_disks for an argument of check_new_ha_guests.
+list_new_stranded_disks() {
+    IFS=/ read -r placed_guest forbidden_nodes replica_nodes <<END
+$1
+END
+    permitted_nodes='' planned_jobs=''
+    for described_node in "$node" $other_nodes; do
+        described_node=${described_node%%=*}
+        case ,$forbidden_nodes, in *",$described_node,"*) continue ;; esac
+        permitted_nodes="$permitted_nodes $described_node"
+        case ,$replica_nodes, in *",$described_node,"*)
+            planned_jobs="$planned_jobs$placed_guest-$described_node local target $described_node$line_break"
+            ;;
+        esac
+    done
+    list_stranded_disks '*' "$placed_guest" "$placed_guest" "$permitted_nodes" "$planned_jobs"
+}
+
+# warn_of_stranded_disk "VMID KEY SOURCE"
+warn_of_stranded_disk() {
+    read -r stranded_guest stranded_key stranded_source <<END
+$1
+END
+    note_warning {{ m("health.ha_disk", guest=v("$stranded_guest"), key=v("$stranded_key"), volume=v("$stranded_source")) }}'. '{{ m("health.ha_disk_do") }}
+}

@@ -3,5 +3,8 @@ step_ha() {
 {% if ha_services %}
     expect_ha_services {{ ha_services }}
 {% endif %}
+{% for some in placements | default([]) | rows %}
+    check_new_ha_guests {{ some }}
+{% endfor %}
     expect_ha_resources
 }

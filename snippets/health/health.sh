@@ -12,7 +12,7 @@ expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
     used_disks=$(list_used_disks "$2")
-    while IFS='	' read -r used_kind used_name used_path missing_mount; do
+    while IFS='	' read -r used_kind used_name used_path missing_mount required_path; do
         case $used_kind in
             system) expect_system_space "$used_name" ;;
             root-pool) expect_used_zfs_pool "$used_name" && expect_boot_partitions "$used_name" ;;
@@ -21,7 +21,7 @@ expect_healthy_disks() {
             btrfs) expect_complete_btrfs "$used_name" ;;
             group) used_groups="$used_groups $used_name" ;;
             device) used_devices="$used_devices $used_name" ;;
-            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" ;;
+            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" "$required_path" ;;
         esac
     done <<END
 $used_disks
@@ -66,7 +66,21 @@ expect_used_zfs_pool() {
     if ! is_word "zfs/$1" "$described_pools"; then expect_healthy_zfs_pool "$1"; fi
     if [ -z "$zfs_status" ]; then return 0; fi
     expect_free_space "zfs/$1" "$zfs_capacity" {{ m("health.zfs_space_do", name=v("$1")) }} rounded-down
+    case $zfs_capacity in 9[5-9] | 100) ;; *) report_reserved_pool "$1" ;; esac
     used_devices="$used_devices $(query_zfs_status '' | cut -d ' ' -f 2)"
+}
+
+# report_reserved_pool NAME: reports a pool with less than 1 GiB and less than 1% available. Unlike zpool, zfs counts
+# the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
+report_reserved_pool() {
+    pool_bytes=$(query_disks zfs get -H -p -o value available,used "$1") || return 0
+    # Not every shell can calculate with these numbers.
+    if printf '%s\n' "$pool_bytes" | awk '
+        NR == 1 { available = $1 }
+        NR == 2 { is_full = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
+        END { exit !is_full }'; then
+        fail_or_warn health {{ fault("health.reserved", name=v("$1")) }} '' {{ m("health.reserved_do", name=v("$1")) }}
+    fi
 }
 
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
@@ -81,10 +95,11 @@ expect_used_thin_pool() {
     expect_free_space {{ m("health.thin_metadata", name=v("$1")) }} "$thin_metadata" {{ m("health.thin_metadata_do", name=v("$1")) }}
 }
 
-# report_unmounted_storage ID DIRECTORY MOUNT-POINT: reports a storage that lacks its disk. The mount table has resolved
-# paths, so it says nothing about a directory with a symbolic link in its path.
+# report_unmounted_storage ID DIRECTORY MOUNT-POINT REQUIRED-PATH: reports a storage that lacks its disk. The mount
+# table has resolved paths, so it says nothing about a directory with a symbolic link in its path.
 report_unmounted_storage() {
     if has_link_in_path "$2"; then return 0; fi
+    if [ -n "$4" ] && [ ! -d "$4" ]; then return 0; fi
     fail_or_warn health {{ fault("health.unmounted", id=v("$1"), path=v("$3")) }} '' {{ m("health.unmounted_do", id=v("$1"), path=v("$3")) }}
 }
 

@@ -3,4 +3,5 @@ step_health() {
     # The arguments are the pools that the step "disks" tests, and the mount points of pools that only other nodes have.
 {% endif %}
     expect_healthy_disks {{ own_pools | string }} {{ other_mount_points | string }}
+    expect_working_ha
 }

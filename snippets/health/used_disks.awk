@@ -4,10 +4,11 @@
 #   root-pool NAME, zfs NAME            a ZFS pool
 #   thin GROUP/NAME, group NAME         a thin pool, a volume group
 #   btrfs MOUNT-POINT, device PATH      a Btrfs file system; the device of any other file system
-#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there
+#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there.
+#                                       A further field has the path without which it stays inactive
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd's mount units, one on each line.
-# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, pool, vgname and thinpool.
+# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -110,6 +111,13 @@ function find_missing_mount(mount_points, directory, mount,    path, found) {
     return found
 }
 
+# Returns the storage's path unless Proxmox VE creates it (config_aware_base_mkdir in PVE::Storage::Plugin).
+function get_required_path(id,    creates) {
+    creates = Option[id, "create-base-path"]
+    if (creates == "") creates = Option[id, "mkdir"]
+    return tolower(creates) ~ /^(0|no|off|false)$/ ? Option[id, "path"] : ""
+}
+
 # Proxmox VE creates a missing directory, unless is_mountpoint is true or a path (activate_storage in
 # PVE::Storage::DirPlugin). If it is false, the storage is meant for nodes without the pool too.
 function print_directory(id, directory,    mount, guard, missing) {
@@ -119,7 +127,8 @@ function print_directory(id, directory,    mount, guard, missing) {
     if (!IsSystemDisk[Disk[mount]] || guard !~ /^(0|no|off|false)?$/) return
     missing = find_missing_mount(IsExpected, directory, mount)
     if (missing == "" && guard == "") missing = find_missing_mount(IsOtherPool, directory, mount)
-    if (missing != "" && !IsReported[id, missing]++) print "unmounted\t" id "\t" directory "\t" missing
+    if (missing == "" || IsReported[id, missing]++) return
+    print "unmounted\t" id "\t" directory "\t" missing "\t" get_required_path(id)
 }
 
 function print_storage(id, type,    path) {

@@ -49,10 +49,26 @@ list_backup_guests() {
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
     report_job_failure {{ fault("backup.last_run", id=v("$1"), name=v("$node"), guests=v("${backup_failure%%|*}"), not_in_id="guests") }} \
         "${backup_failure#*|}" {{ m("backup.last_run_do") }}
+}
+
+# report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
+# no further run, and sends no mail (starting_job in PVE::Jobs).
+report_stalled_backup() {
+    running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
+        { state[$1] = $2 }
+        END {
+            split(state["/upid"], fields, ":")
+            if (state["/state"] == "started") print substr(fields[5], 8) "/" state["/upid"]
+        }')
+    if [ -z "$running_log" ]; then return 0; fi
+    running_log=/var/log/pve/tasks/$running_log
+    if [ -z "$(find "$running_log" -prune -type f -mmin +2880 2>/dev/null)" ]; then return 0; fi
+    report_job_failure {{ fault("backup.stalled", id=v("$1"), name=v("$node")) }} "$running_log" {{ m("backup.stalled_do") }}
 }
 
 # print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in

@@ -4,12 +4,13 @@
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network.
+# migration network. It also tests jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
+    find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
         if ! is_word "${other%%=*}" "$online_members"; then continue; fi
@@ -17,6 +18,7 @@ expect_logins() {
         expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
             {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
     if [ -z "$compared_peers" ]; then return 0; fi

@@ -29,7 +29,7 @@ SOURCES = {
         r"\.cfg\b|/etc/pve/(ha|mapping)/",
         {
             FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
-                collections/sdn.pending.sh collections/sdn_changes.awk
+                collections/sdn.pending.sh collections/sdn_changes.awk health/ha-health.sh
                 collections/ha-guests.sh collections/replication-jobs.sh secrets/notification-secrets.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
@@ -91,7 +91,8 @@ SOURCES = {
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
         {
             FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh recovery/guests.sh {CHANGE}/migrate.sh
-                firewall/firewall.traffic.sh guests/references.sh guests/orphaned-guests.sh pvegen/probe/records.sh""",
+                firewall/firewall.traffic.sh guests/references.sh guests/orphaned-guests.sh pvegen/probe/records.sh
+                health/ha-health.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh jobs/backup-results.sh",
             "names a path of the API": "update/inspect/ha.sh",
             "reads the process IDs in /run/qemu-server": "recovery/single-node.sh",

@@ -58,6 +58,7 @@ PROGRAMS = {
     "firewall-loaded": ("firewall/loaded",),
     "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
     "sdn-changes": ("shared/object_names", "collections/sdn_changes"),
+    "disk-nodes": ("health/disk_nodes",),
     "used-disks": ("health/used_disks",),
     "zpool-vdevs": ("disks/vdevs",),
     "etcnet-merge": (*STATE, HEIRS, *ETCNET_MODEL, *(f"network/etcnet/{name}" for name in ETCNET_EDITS)),

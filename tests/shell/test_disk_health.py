@@ -40,6 +40,10 @@ def mock_zpool(health: str = "ONLINE", capacity: int = 9, vdev: str = "mirror-0"
     return mock_program("zpool", code)
 
 
+def mock_zfs(available: int, used: int) -> Files:
+    return mock_program("zfs", f"echo {available}; echo {used}")
+
+
 def mock_lvs(row: str) -> Files:
     return {STORAGES: "lvmthin: thin\n\tthinpool data\n\tvgname pve\n"} | mock_program("lvs", f"echo '  {row}'")
 
@@ -55,7 +59,7 @@ def describe_directory(*options: str, path: str = "/mnt/usb/backups") -> Files:
 
 def judge(folder: Path, files: Files, arguments: str = "'' ''", setup: str = "", awk: str = AWKS[0]) -> list[str]:
     """Return the ID of each failure of verify on pve1, and "note" or "warning" for each of those."""
-    write_files(folder, {MOUNTS: ROOT} | mock_df(40) | files)
+    write_files(folder, {MOUNTS: ROOT} | mock_df(40) | mock_zfs(2**40, 0) | files)
     for program in folder.glob("bin/*"):
         program.chmod(0o755)
     chapters = read_chapters("health", "pool-health")
@@ -102,6 +106,10 @@ POOLS = {
     ),
     "pool at the limit": (ZFS_ROOT | mock_zpool(capacity=94), []),
     "full pool": (ZFS_ROOT | mock_zpool(capacity=95), ["health.space|subject=zfs/rpool"]),
+    "reserved pool": (ZFS_ROOT | mock_zpool() | mock_zfs(2**30 - 1, 2**40), ["health.reserved|name=rpool"]),
+    "one GiB available": (ZFS_ROOT | mock_zpool() | mock_zfs(2**30, 2**40), []),
+    "one percent available": (ZFS_ROOT | mock_zpool() | mock_zfs(2**20, 99 * 2**20), []),
+    "full and reserved": (ZFS_ROOT | mock_zpool(capacity=97) | mock_zfs(0, 9), ["health.space|subject=zfs/rpool"]),
     "system disk at the limit": (mock_df(95), []),
     "full system disk": (mock_df(100), ["health.space|subject=the system's file system /"]),
     "thin pool at the limit": (mock_lvs(":95.00:9.60"), []),
@@ -151,6 +159,9 @@ DIRECTORIES = {
     "automount": (IN_FSTAB | describe_directory() | {MOUNTS: ROOT + format_mount("/mnt/usb", "a", "autofs")}, []),
     "removable disk": (IN_FSTAB | describe_directory("is_mountpoint /mnt/usb"), []),
     "is_mountpoint off": (IN_FSTAB | describe_directory("is_mountpoint 0"), UNMOUNTED),
+    "path is not created": (IN_FSTAB | describe_directory("create-base-path 0"), []),
+    "mkdir off": (IN_FSTAB | describe_directory("mkdir 0"), []),
+    "mkdir overridden": (IN_FSTAB | describe_directory("mkdir 0", "create-base-path 1"), UNMOUNTED),
     "disabled directory": (IN_FSTAB | describe_directory("disable"), []),
     "similar name": (IN_FSTAB | describe_directory(path="/mnt/usb2"), []),
     "enabled mount unit": ({"etc/systemd/system/a.target.wants/mnt-usb.mount": UNIT} | describe_directory(), UNMOUNTED),
@@ -192,6 +203,11 @@ def test_a_mount_point_behind_a_symbolic_link_is_not_judged(tmp_path: Path) -> N
     (tmp_path / "link").symlink_to("/mnt")
     files = {FSTAB: f"/dev/sdb1 {tmp_path}/link/usb ext4\n"} | describe_directory(path=f"{tmp_path}/link/usb")
     assert judge(tmp_path, files) == []
+
+
+def test_an_empty_mount_point_fails_although_the_path_is_never_created(tmp_path: Path) -> None:
+    files = {FSTAB: f"/dev/sdb1 {tmp_path} ext4\n"} | describe_directory("create-base-path 0", path=str(tmp_path))
+    assert judge(tmp_path, files) == [f"health.unmounted|id=usb|path={tmp_path}"]
 
 
 def test_a_described_pool_is_tested_only_for_its_free_space(tmp_path: Path) -> None:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import random
+import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -247,3 +249,14 @@ def test_replication_fails_on_the_node_of_its_guest_after_three_failures(
     state = {"100": {"local/pve2": {"fail_count": count, "error": "out of space"}}}
     write_files(tmp_path, {"pve-replication-state.json": json.dumps(state)})
     assert judge(tmp_path, f"node={node}; {REPLICATION}", options) == ["failed out of space"] * has_failed
+
+
+@pytest.mark.parametrize(("state", "hours", "failures"), [("started", 49, 1), ("started", 47, 0), ("stopped", 49, 0)])
+def test_a_run_whose_log_has_not_grown_for_two_days_fails(
+    tmp_path: Path, state: str, hours: int, failures: int
+) -> None:
+    task = Task(100, "")
+    write_history(tmp_path, {"state": state, "upid": task.upid}, [task])
+    written = time.time() - hours * 3600
+    os.utime(tmp_path / "4" / task.upid, (written, written))
+    assert [task.upid in line for line in judge(tmp_path, BACKUP, ["all 1", "storage pbs"])] == [True] * failures

@@ -54,7 +54,9 @@ def test_a_flat_expression_becomes_its_options_and_any_other_stays(awk: str, tmp
         ({"one-of": [SEVERITY]}, "", []),
     ],
 )
-def test_conditions_are_compared_with_an_expression_and_never_set(expression: Any, words: str, verdict: list[str]) -> None:
+def test_conditions_are_compared_with_an_expression_and_never_set(
+    expression: Any, words: str, verdict: list[str]
+) -> None:
     commands = f"""{read_chapters("matchers")}
         value_of() {{ value={shlex.quote(json.dumps(expression))}; }}
         want_after() {{ shift 4; echo "$*"; }}

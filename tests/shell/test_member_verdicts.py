@@ -20,6 +20,7 @@ SETUP = r"""
 line_break='
 ' call=verify phase=want log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0 state_dir=/state
 within() { shift; "$@"; }
+find_jumbo_networks() { jumbo_networks=''; }
 name_to_ssh() { ssh_options=''; }
 ssh_to() {
     echo "$2" >>"$T/logins"
@@ -211,3 +212,9 @@ def test_a_cluster_of_one_needs_quorum(member: Member) -> None:
     assert member.list_failures("expect_pmxcfs") == []
     member.write({"pve/.members": '{"nodename": "pve1", "version": 0}'})
     assert member.list_failures("expect_pmxcfs") == ["cluster.own_quorum"]
+
+
+def test_a_disarmed_ha_is_reported_once_for_the_cluster(member: Member) -> None:
+    member.write({"pve/ha/resources.cfg": "vm: 100\n", "pve/ha/manager_status": '{"disarm":{"mode":"freeze"}}'})
+    found = member.list_findings("job_warnings=''; subtest health; expect_working_ha")
+    assert found == [("shared", "health", "health.ha_disarmed")]

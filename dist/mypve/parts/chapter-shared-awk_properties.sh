@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-awk_properties 0f10ddd9f7b3647bba8c8e90484da056a217052cdc287db89d04404aaa0bb7b5
+# CHAPTER shared-awk_properties e9d6cae1ebd258e1352037ad041582281e084e45798e4c9131ec7542f4c9dd2b
 
 # awk_properties: defines functions for values of the form "SOURCE,NAME=VALUE,...". The source is the property without
 # a name, at any position, or has the name of the default key (parse_property_string in PVE::JSONSchema).
@@ -18,5 +18,10 @@ awk_properties='
     }
     function is_true(text) { return tolower(text) ~ /^(1|on|yes|true)$/ }
     function is_volume_key(key) { return key ~ /^((ide|sata|scsi|virtio|efidisk|tpmstate|unused|mp)[0-9]+|rootfs)$/ }
+    # The pattern is that of drive_is_cloudinit in PVE::QemuServer::Drive.
+    function is_cloudinit(volume) {
+        return GuestType != "lxc" && volume !~ /^\// &&
+            volume ~ /[:\/](vm-[0-9]+-)?cloudinit([.](raw|qcow|qcow2|qed|vmdk|cloop))?$/
+    }
 '
 

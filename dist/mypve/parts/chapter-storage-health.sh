@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 0502fbfa431b2a6e921de7ae27e10584d46817d70dc3036c3fd14a1cc6dfbe37
+# CHAPTER storage-health 10f85744c3b745f774a824821dd070cf5b8554f76628633d7544911be47fa5f0
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -39,24 +39,37 @@ expect_backup_storages() {
 }
 
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
-# a guest that starts at boot uses it, and otherwise a note: it may be a removable disk, or belong to other nodes.
+# a guest that starts at boot uses it. See report_inactive_storage for the others.
 report_other_storages() {
     if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
-        !index(described, " storage/" $1 " ") { print $1 }')
+        $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
     if [ "$#" -gt 0 ] && [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if ! has_storage_state "$storage_id" 'inactive|0'; then continue; fi
         storage_guests=$(list_boot_guests "$storage_id")
         if [ -z "$storage_guests" ]; then
-            note "also: ""storage $storage_id is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $storage_id --nodes NODE,NODE"
+            report_inactive_storage "$storage_id"
             continue
         fi
         checked_storages="${checked_storages:-} $storage_id"
         failed --fault "storage.active|id=$storage_id" "storage $storage_id is not active on this node" found "$(printf '%s\n' "$storages_now" | grep -w -F -e "$storage_id")" \
             help "These guests use the storage and would not start at the next boot: ${storage_guests% }. Repair the storage, or move their disks to another one."
     done
+}
+
+# report_inactive_storage ID: reports a fault if it has disks of this node's guests. Otherwise it gets a note: it may be
+# a removable disk, or belong to other nodes.
+report_inactive_storage() {
+    disk_owners=$(list_attached_disks "$node" '*' |
+        awk -v storage="$1:" 'index($6, storage) == 1 && !seen[$2]++ { printf "%s ", $2 }')
+    if [ -z "$disk_owners" ]; then
+        note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
+    else
+        fail_or_warn health --fault "health.inactive|id=$1" "storage $1 is inactive on this node, but has disks of these guests: ${disk_owners% }" '' \
+            'They cannot start. Repair the storage; for the cause, see: pvesm status'
+    fi
 }
 
 # storages_are_active ID...: returns whether they all are, and sets $storages_now. One pvesm call with a time limit
@@ -87,7 +100,7 @@ find_written_directory() {
             if (option["path"] == "" || !is_written && ("," option["options"] ",") ~ /,ro,/) exit
             content = "content" in option ? option["content"] : "images"
             if (content ~ /backup/) { type = "backup"; directory = "dump" }
-            else if (content ~ /images|rootdir/) type = directory = "images"
+            else if (content ~ /images|rootdir|vm-vol|vm-state|ct-vol/) type = directory = "images"
             else exit
             overrides = "," option["content-dirs"]
             if (match(overrides, "," type "=[^,]*")) directory = substr(overrides, RSTART + 8, RLENGTH - 8)

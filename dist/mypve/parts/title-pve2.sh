@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5a48b32192778d4f98b8a457abe7d7d92b4018fc970851b8e831d67014937538'
+digest='681535a243e2a4e90a606e100be052dace5d4ea51330528fe61b1455e54467f9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 235c4e2299e8018c38ba13a9babb34f331a217530d248380a11b5223239b1a53
+# CHAPTER backup-results 02574e2882cfd341c6b7c6abb00a5fc4613ff0a7d4f51a45d87ca3887f0ba61b
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -272,10 +272,26 @@ list_backup_guests() {
 # check_backup_job ID TARGET SELECTION GUEST...: reports the guests that the job has failed to save. The jobs of
 # vzdump.cron have no state, and so no result.
 check_backup_job() {
+    report_stalled_backup "$1"
     backup_failure=$(print_backup_failure "$@")
     if [ -z "$backup_failure" ]; then return 0; fi
     report_job_failure --fault "backup.last_run|id=$1|name=$node" "the last scheduled run of backup job $1 on $node has failed; guests without a backup since then: ${backup_failure%%|*}" \
         "${backup_failure#*|}" 'Fix the cause, then back up these guests to the job'\''s storage (Datacenter > Backup > Run now). To find the log: pvenode task list --typefilter vzdump'
+}
+
+# report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
+# no further run, and sends no mail (starting_job in PVE::Jobs).
+report_stalled_backup() {
+    running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
+        { state[$1] = $2 }
+        END {
+            split(state["/upid"], fields, ":")
+            if (state["/state"] == "started") print substr(fields[5], 8) "/" state["/upid"]
+        }')
+    if [ -z "$running_log" ]; then return 0; fi
+    running_log=/var/log/pve/tasks/$running_log
+    if [ -z "$(find "$running_log" -prune -type f -mmin +2880 2>/dev/null)" ]; then return 0; fi
+    report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 hangs on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
 }
 
 # print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in

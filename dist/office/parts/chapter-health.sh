@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 781e767a06efa9e977efca58dbde1ecc2f4035c78e4355a586e8c6ed73bba072
+# CHAPTER health 0ff41073a2641394c0dd39f78f2a236b2349c0f7505c738894579c4349e5ec9a
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -12,10 +12,11 @@ awk_used_disks='
 #   root-pool NAME, zfs NAME            a ZFS pool
 #   thin GROUP/NAME, group NAME         a thin pool, a volume group
 #   btrfs MOUNT-POINT, device PATH      a Btrfs file system; the device of any other file system
-#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there
+#   unmounted ID DIRECTORY MOUNT-POINT  the storage would write to the system disk, because nothing is mounted there.
+#                                       A further field has the path without which it stays inactive
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd'\''s mount units, one on each line.
-# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, pool, vgname and thinpool.
+# Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -118,6 +119,13 @@ function find_missing_mount(mount_points, directory, mount,    path, found) {
     return found
 }
 
+# Returns the storage'\''s path unless Proxmox VE creates it (config_aware_base_mkdir in PVE::Storage::Plugin).
+function get_required_path(id,    creates) {
+    creates = Option[id, "create-base-path"]
+    if (creates == "") creates = Option[id, "mkdir"]
+    return tolower(creates) ~ /^(0|no|off|false)$/ ? Option[id, "path"] : ""
+}
+
 # Proxmox VE creates a missing directory, unless is_mountpoint is true or a path (activate_storage in
 # PVE::Storage::DirPlugin). If it is false, the storage is meant for nodes without the pool too.
 function print_directory(id, directory,    mount, guard, missing) {
@@ -127,7 +135,8 @@ function print_directory(id, directory,    mount, guard, missing) {
     if (!IsSystemDisk[Disk[mount]] || guard !~ /^(0|no|off|false)?$/) return
     missing = find_missing_mount(IsExpected, directory, mount)
     if (missing == "" && guard == "") missing = find_missing_mount(IsOtherPool, directory, mount)
-    if (missing != "" && !IsReported[id, missing]++) print "unmounted\t" id "\t" directory "\t" missing
+    if (missing == "" || IsReported[id, missing]++) return
+    print "unmounted\t" id "\t" directory "\t" missing "\t" get_required_path(id)
 }
 
 function print_storage(id, type,    path) {
@@ -163,7 +172,7 @@ expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
     used_disks=$(list_used_disks "$2")
-    while IFS='	' read -r used_kind used_name used_path missing_mount; do
+    while IFS='	' read -r used_kind used_name used_path missing_mount required_path; do
         case $used_kind in
             system) expect_system_space "$used_name" ;;
             root-pool) expect_used_zfs_pool "$used_name" && expect_boot_partitions "$used_name" ;;
@@ -172,7 +181,7 @@ expect_healthy_disks() {
             btrfs) expect_complete_btrfs "$used_name" ;;
             group) used_groups="$used_groups $used_name" ;;
             device) used_devices="$used_devices $used_name" ;;
-            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" ;;
+            unmounted) report_unmounted_storage "$used_name" "$used_path" "$missing_mount" "$required_path" ;;
         esac
     done <<END
 $used_disks
@@ -217,7 +226,21 @@ expect_used_zfs_pool() {
     if ! is_word "zfs/$1" "$described_pools"; then expect_healthy_zfs_pool "$1"; fi
     if [ -z "$zfs_status" ]; then return 0; fi
     expect_free_space "zfs/$1" "$zfs_capacity" "Guests stop when the pool is full. See what uses the space: zfs list -r -o space $1" rounded-down
+    case $zfs_capacity in 9[5-9] | 100) ;; *) report_reserved_pool "$1" ;; esac
     used_devices="$used_devices $(query_zfs_status '' | cut -d ' ' -f 2)"
+}
+
+# report_reserved_pool NAME: reports a pool with less than 1 GiB and less than 1% available. Unlike zpool, zfs counts
+# the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
+report_reserved_pool() {
+    pool_bytes=$(query_disks zfs get -H -p -o value available,used "$1") || return 0
+    # Not every shell can calculate with these numbers.
+    if printf '%s\n' "$pool_bytes" | awk '
+        NR == 1 { available = $1 }
+        NR == 2 { is_full = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
+        END { exit !is_full }'; then
+        fail_or_warn health --fault "health.reserved|name=$1" "zfs/$1 has almost no space available, counting reservations" '' "Snapshots, replication and the writes of containers fail. Thick volumes reserve their full size. Free some space, or extend the pool. See: zfs list -r -o space $1"
+    fi
 }
 
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
@@ -232,10 +255,11 @@ expect_used_thin_pool() {
     expect_free_space "the metadata of lvmthin/$1" "$thin_metadata" "Full metadata can damage the pool. Extend it: lvextend --poolmetadatasize +1G $1"
 }
 
-# report_unmounted_storage ID DIRECTORY MOUNT-POINT: reports a storage that lacks its disk. The mount table has resolved
-# paths, so it says nothing about a directory with a symbolic link in its path.
+# report_unmounted_storage ID DIRECTORY MOUNT-POINT REQUIRED-PATH: reports a storage that lacks its disk. The mount
+# table has resolved paths, so it says nothing about a directory with a symbolic link in its path.
 report_unmounted_storage() {
     if has_link_in_path "$2"; then return 0; fi
+    if [ -n "$4" ] && [ ! -d "$4" ]; then return 0; fi
     fail_or_warn health --fault "health.unmounted|id=$1|path=$3" "storage $1 would write to the system disk: $3 is not mounted" '' "If this node should have that disk or pool, mount it. To have Proxmox VE deactivate the storage wherever it is missing: pvesm set $1 --is_mountpoint $3"
 }
 

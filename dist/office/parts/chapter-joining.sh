@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 964ac8c92198009fc3301f9ebfa9857b2a3390e9d19671020790457392c700fa
+# CHAPTER joining fdcd4e6483f9ddd32061e70e68990f01ec46b10be457bac5dddf3bb5bbc12c24
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -51,9 +51,10 @@ need_joinable() {
 # list_data_lost_by_join: prints the contents of /etc/pve that a join would discard: guests, storages, users and rules.
 list_data_lost_by_join() {
     cd /etc/pve 2>/dev/null || return 0
-    find . -type f -size +0 '(' \
+    # used-guest-ids also lists the numbers of destroyed guests (register_used_id in PVE::GuestID).
+    find . -type f -size +0 ! -path ./virtual-guest/used-guest-ids '(' \
         -path './nodes/*.conf' -o -path '*/virtual-guest/*' -o -path '*/acme/*' -o -path '*/ceph*' -o \
-        -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o \
+        -name config -o -name 'pveproxy-ssl.*' -o -name '*.fw' -o -name multipath-overrides.conf -o \
         -name '*.cfg' ! -name datacenter.cfg ! -name storage.cfg ! -name user.cfg ')' 2>/dev/null
     # A fresh installation has a keyboard layout, local storages, the root user and an empty backup schedule.
     grep -s -H -v -E -e '^(keyboard:|#|[[:blank:]]*$)' datacenter.cfg

@@ -1,15 +1,16 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers 6e795bf2ed69a85e7fda7ebb91061b9a091ad183041d724069a1aa5d4e52d98d
+# CHAPTER peers cabb1d57ac001180ff09d3f18573758f9a94e90120b8978e2be1ba7f63b38e93
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network.
+# migration network. It also tests jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
+    find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
         if ! is_word "${other%%=*}" "$online_members"; then continue; fi
@@ -18,6 +19,7 @@ expect_logins() {
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
             "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
     if [ -z "$compared_peers" ]; then return 0; fi

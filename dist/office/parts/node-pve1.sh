@@ -223,9 +223,11 @@ step_datacenter() {
     want_no_deleted_options
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described. It changes nothing.
+# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
+# guests. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
 }
 
 # Only apply --plan removes what has left the description, and only after all additions. It deletes no guest, volume,

@@ -7,7 +7,7 @@ need_release() {
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
-        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. Otherwise build the script for the system that this node runs; to list the targets: pvegen targets" \
+        "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. A new node needs the same release as its cluster: install that on it, or upgrade the cluster before you describe the node (docs/update.md). If all nodes run this system, correct the target; to list them: pvegen targets" \
         is_word "${pve_version%%.*}" "$release_fits"
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='638c5c1c57da13b9e98767a8e0361ac49b62950d8dd20f7422403275bc122f94'
+digest='d109c22daa24f0ce2b0fe70c8f8daf64b373bc82af115fd825d04aee4e9c7a5c'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

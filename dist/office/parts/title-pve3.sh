@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='704fb90286b490c785fd6cdceff6ae74c59fe511922c9a51f7a0762f83ab2d7d'
+digest='ba10080a9d48f8d701cfe8fc3cf900025edf75e41f75f6057afc4220a4b1a78c'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -23,7 +23,7 @@ from pvegen.pve.collections import (
 from pvegen.pve.text import encode_pve_text, escape_non_ascii
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.script import Step
-from pvegen.tables.collections.plan_ha import list_required_services
+from pvegen.tables.collections.plan_ha import list_placements, list_required_services
 from pvegen.targets import Target
 
 # The shell functions for objects that refer to guests. They take the arguments of `want_after`.
@@ -38,8 +38,11 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
         # The ACME plugins share their step with the accounts; see tables/acme/plan.py.
         kinds = list_object_kinds_with_prefix(name)
         if name != "acme" and any(list_described_objects(view.description, one.name) for one in kinds):
-            services = {"ha_services": list_required_services(view, node)} if name == "ha" else {}
-            yield Step(name, name, plan_object_group(name, view, target) | services)
+            values = plan_object_group(name, view, target)
+            if name == "ha":
+                values["ha_services"] = list_required_services(view, node)
+                values["placements"] = list(list_placements(view))
+            yield Step(name, name, values)
             if name == "sdn":
                 yield Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name})
 

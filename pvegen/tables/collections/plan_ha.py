@@ -1,8 +1,8 @@
-"""The nodes that need the HA services."""
+"""The nodes on which the described HA resources may run."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
@@ -15,6 +15,18 @@ def list_required_services(view: View, node: NodeView) -> list[str]:
     """Return the HA services if the node may have to run a described HA resource, and otherwise none."""
     resources = [one for one in list_described_objects(view.description, "ha.resource") if one.state != "ignored"]
     return list(SERVICES) if any(_may_node_run_ha_resource(view, node, resource) for resource in resources) else []
+
+
+def list_placements(view: View) -> Iterator[str]:
+    """Yield the arguments of the shell function `check_new_ha_guests`, for the resources that HA recovers."""
+    jobs = [job for job in list_described_objects(view.description, "replication") if not job.disable]
+    for resource in list_described_objects(view.description, "ha.resource"):
+        if resource.state in ("ignored", "disabled"):
+            continue
+        guest = resource.sid.partition(":")[2]
+        forbidden = [node.name for node in view.nodes if not _may_node_run_ha_resource(view, node, resource)]
+        targets = [job.target for job in jobs if job.id.startswith(f"{guest}-")]
+        yield f"{guest}/{','.join(forbidden)}/{','.join(targets)}".rstrip("/")
 
 
 def _may_node_run_ha_resource(view: View, node: NodeView, resource: Any) -> bool:

@@ -68,12 +68,14 @@ drop_noted_failures() {
 require_no_new_failures() {
     failures=$(list_verify_failures | drop_expected_failures)
     # A job can fail because the node was away, and recovers only at its next run.
-    job_failure='[[:blank:]]((backup|manager): backup[.]last_run|replication: replication[.]last_runs)[|]'
+    job_failure='[[:blank:]]((backup|manager): backup[.](last_run|stalled)|replication: replication[.]last_runs)[|]'
     # Another run, such as "pvegen secret" with an edited description, may have recorded its build in the meantime.
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
-    tolerated="$job_failure|$other_build|$old_zfs"
+    # Keeping the guests off would fix none of these, and one of the guests may serve the inactive storage.
+    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved)([|]|$)'
+    tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do

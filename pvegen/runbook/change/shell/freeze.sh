@@ -20,6 +20,8 @@ list_blockers_freeze() {
         echo "On all nodes: systemctl stop pve-ha-lrm; then on all: systemctl stop pve-ha-crm. Guests keep running."
 }
 do_freeze() {
+    # For a day, this marker keeps verify from reporting the disarmed HA.
+    echo change.sh >/etc/pve/pvegen-ha-suspended
     run ha-manager crm-command disarm-ha freeze
     wait_for 180 is_ha_suspended
 }

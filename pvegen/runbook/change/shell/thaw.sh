@@ -11,4 +11,5 @@ list_blockers_thaw() {
 do_thaw() {
     run ha-manager crm-command arm-ha
     wait_for 180 is_done_thaw
+    rm -f /etc/pve/pvegen-ha-suspended
 }

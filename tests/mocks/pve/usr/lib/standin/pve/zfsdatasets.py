@@ -15,7 +15,7 @@ _INHERITED = {
     "xattr": "on", "acltype": "off",
 }  # fmt: skip
 _NOT_INHERITED = {"quota": "0", "refquota": "0", "canmount": "on", "encryption": "off"}
-_READ_ONLY = {"type": "filesystem", "mounted": "yes"}
+_READ_ONLY = {"type": "filesystem", "mounted": "yes", "available": str(10 << 30), "used": "0"}
 _ALIASES = {"posixacl": "posix", "sa": "on", "none": "0"}
 
 
