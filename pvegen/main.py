@@ -22,6 +22,8 @@ COMMANDS = {
     "status": ("status", "Show the result of each node's latest scheduled check."),
     "log": ("log", "Show who has applied which changes, and when."),
     "update": ("update", "Install updates and reboot, one node at a time."),
+    "stop": ("stop", "Power off one node for a repair, or the whole cluster."),
+    "start": ("start", "Bring the guests back after a stop and power-on."),
     "secret": ("secret", "Set a password, key or certificate, or create a token."),
     "check": ("check", "Report all errors and warnings in descriptions."),
     "build": ("build", "Compile descriptions to DIR/<cluster>/<node>.sh."),
@@ -45,7 +47,7 @@ COMMANDS = {
 
 EVERYDAY_COMMANDS = (
     *("init", "import", "check", "diff", "build", "plan", "apply", "verify"),
-    *("pull", "status", "log", "update", "secret", "bundle", "explain"),
+    *("pull", "status", "log", "update", "stop", "start", "secret", "bundle", "explain"),
 )
 """The commands that `pvegen --help` lists, in the order in which a new user meets them."""
 

@@ -12,6 +12,10 @@
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
 #   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
+#   sh update.sh stop --node NAME  migrates or shuts down the guests of this node, NAME, and powers it off
+#   sh update.sh stop --all        shuts down all guests, and powers all nodes off
+#   sh update.sh start             after power-on, brings the guests back; it also cancels an unfinished stop
+#   sh update.sh start --force     the same, but finishes despite missing nodes, or guests that do not start
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
@@ -46,6 +50,7 @@ upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused
 unit=pvegen-update log=/var/log/pvegen-update.log
 # This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
 installation_failed=/run/pvegen-update.failed
+stop_unit=pvegen-stop stop_log=/var/log/pvegen-stop.log stop_unfinished=/run/pvegen-stop.unfinished
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions
@@ -57,6 +62,12 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/change/upgrade.sh' %}
 
 {% include 'update/change/guests.sh' %}
+
+{% include 'update/change/order.sh' %}
+
+{% include 'update/change/stop.sh' %}
+
+{% include 'update/change/start.sh' %}
 
 {% include 'update/change/ha.sh' %}
 
@@ -81,6 +92,10 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/inspect/notes.sh' %}
 
 {% include 'update/inspect/guests.sh' %}
+
+{% include 'update/inspect/order.sh' %}
+
+{% include 'update/inspect/power.sh' %}
 
 {% include 'update/inspect/plan.sh' %}
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='681535a243e2a4e90a606e100be052dace5d4ea51330528fe61b1455e54467f9'
+digest='c385eb1db27f8b1ea71a1b8b685d744ae4cf7fc54d308c2674004b67117814d9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4042,7 +4042,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet ddee138c4f36fec83651d89534692647b0af1a4dd28f57daba224b3f2ab0e1e8
+# RUNTIME 0.10.0 etcnet 584323b02ae47f80d0ee8869ed740062b1de0ad1e269cb1d0bf1edd262a9f7a9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12961,6 +12961,7 @@ need_release() {
     read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    report_planned_stops
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
@@ -13062,6 +13063,20 @@ package_older() {
     ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
 }
 
+# --- A planned stop of one node or of the cluster
+
+# report_planned_stops: fails only verify, because apply must still be able to revoke access.
+report_planned_stops() {
+    [ "$phase" = need ] && [ "$call" = verify ] || return 0
+    for planned_stop in $(list_stops); do
+        if [ "$planned_stop" = all_nodes ]; then
+            need_failed --fault 'stop.cluster' 'a planned stop of the cluster is in progress, so guests and HA may be off' 'After power-on, end it with: sh update.sh start'
+        else
+            need_failed --fault "stop.node|name=$planned_stop" "a planned stop of $planned_stop is in progress" 'After power-on, end it with: sh update.sh start'
+        fi
+    done
+}
+
 # need_time_zone ZONE: requires that the time zone is installed.
 need_time_zone() {
     need --fault "time.zone_known|zone=$1" "time zone $1 is not installed" \
@@ -13124,7 +13139,7 @@ END
 # marker alone proves nothing, because the last node may have been reinstalled, removed or upgraded manually.
 is_upgrade_under_way() {
     [ -e /etc/pve/pvegen-upgrade ] || return 1
-    if [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]; then return 0; fi
+    if [ -n "$(find /etc/pve/pvegen-update -type f ! -name '*.stop' 2>/dev/null)" ]; then return 0; fi
     if ! has_answer majors; then
         member_majors=$(list_member_majors | sort -u)
         remember_answer majors
@@ -14296,6 +14311,13 @@ print_section() {
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"
+}
+
+# list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.
+list_stops() {
+    for stop_file in /etc/pve/pvegen-update/*.stop; do
+        if [ -e "$stop_file" ]; then basename "$stop_file" .stop; fi
+    done
 }
 
 # awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:

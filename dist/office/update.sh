@@ -9,6 +9,10 @@
 #   sh update.sh back        checks the node and returns its guests; it also cancels an unfinished update
 #   sh update.sh back off    the same, but stopped guests stay off
 #   sh update.sh back force  the same, but despite an unhealthy Ceph, new verify failures or failed migrations
+#   sh update.sh stop --node NAME  migrates or shuts down the guests of this node, NAME, and powers it off
+#   sh update.sh stop --all        shuts down all guests, and powers all nodes off
+#   sh update.sh start             after power-on, brings the guests back; it also cancels an unfinished stop
+#   sh update.sh start --force     the same, but finishes despite missing nodes, or guests that do not start
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
@@ -38,6 +42,7 @@ upgrade_started=$staged_sources/begun.save upgrade_paused=$staged_sources/paused
 unit=pvegen-update log=/var/log/pvegen-update.log
 # This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
 installation_failed=/run/pvegen-update.failed
+stop_unit=pvegen-stop stop_log=/var/log/pvegen-stop.log stop_unfinished=/run/pvegen-stop.unfinished
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions
@@ -57,8 +62,7 @@ run_guests() {
     space_problem=$(describe_kernel_space_problem)
     [ -z "$space_problem" ] || refuse "$space_problem"
     failures=$(list_earlier_failures)
-    wait_for 60 'all nodes to report their memory' has_memory_reports ||
-        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
+    require_memory_reports
     plan=$(plan_guests)
     warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
     confirm_plan "$plan" "$warnings"
@@ -121,15 +125,21 @@ run_reboot() {
     [ -z "$boot_problem" ] ||
         fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
     if has_ha && would_lose_quorum; then
-        suspend_ha
+        suspend_ha || fail 'Could not stop the HA services.' '' \
+            "To start them again and cancel the update: $(format_command back)"
     fi
-    if has_ceph && ! has_noout_flag; then
-        add_notes changed noout
-        run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
-    fi
+    set_noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
     run systemctl reboot || exit 1
     say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
+}
+
+# set_noout: a flag that the administrator has set is not noted, and so is kept.
+set_noout() {
+    if has_ceph && ! has_noout_flag; then
+        add_notes changed noout
+        run call_ceph osd set noout
+    fi
 }
 
 # run_back: reverts what "guests" and "reboot" changed, and releases the update lock.
@@ -196,7 +206,7 @@ run_exclusively() {
         say "process $$, \"sh update.sh $action\", started at $(date '+%F %T')" >"$holder"
         # A guest that is started here would inherit the descriptor, and hold the lock for as long as it runs.
         "$1" 9>&-
-    elif is_installing; then
+    elif is_installing && [ "$action" != stop ] && [ "$action" != start ]; then
         # The holder may have lost its login.
         follow_log
     else
@@ -277,33 +287,40 @@ apply_step() {
     fi
 }
 
-# evacuate_guests PLAN: carries out the result of plan_guests.
+# evacuate_guests PLAN: carries out the result of plan_guests, and fails if a guest still runs on this node.
 evacuate_guests() {
-    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
-    carry_out_plan "$1" ha-shutdown
-    if [ -z "$off" ] && can_use_maintenance; then
-        # There is no wait in between: HA would return a guest whose rule prefers this node.
-        carry_out_plan "$1" ha-request
-        enter_maintenance
-    fi
-    wait_for_ha
-    carry_out_plan "$1" migrate
-    carry_out_plan "$1" shutdown
+    move_guests_away "$1"
     remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
     [ -z "$remaining" ] || fail "These guests have not left this node: $remaining" \
         "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
         "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
 }
 
-# carry_out_plan PLAN METHOD: handles the guests for which the plan has this method.
+# move_guests_away PLAN: migrations come first where possible, because they may need a guest that is shut down.
+move_guests_away() {
+    carry_out_plan "$1" migrate
+    staying_guests=$(say "$1" | awk '$3 ~ /shutdown$/' | filter_guests is_local_guest)
+    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop before it.
+    if say "$1" | grep -q '^[a-z]* [0-9]* ha-shutdown '; then
+        have_guests_left "$1" migrate && shut_down_in_order "$staying_guests" || return 1
+        staying_guests=''
+    fi
+    if [ -z "$off" ] && can_use_maintenance; then
+        # There is no wait in between: HA would return a guest whose rule prefers this node.
+        carry_out_plan "$1" ha-request
+        enter_maintenance
+    fi
+    wait_for_ha
+    have_guests_left "$1" 'migrate|ha-migrate|ha-request' && shut_down_in_order "$staying_guests"
+}
+
+# carry_out_plan PLAN migrate|ha-request: migrates the guests for which the plan has this method.
 carry_out_plan() {
-    say "$1" | while read -r tool id method targets _; do
-        [ "$method" = "$2" ] || continue
+    say "$1" | awk -v method="$2" '$3 == method' | sort_for_shutdown | while read -r tool id method targets _; do
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
-            ha-request) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
-            *) shut_down_guest "$tool" "$id" ;;
-        esac || continue # evacuate_guests reports what is left
+            *) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
+        esac || continue # the caller reports what is left
     done || exit 1
 }
 
@@ -332,7 +349,9 @@ migrate_guest() {
 
 # request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
 request_migration() {
-    if [ "$2" = pct ]; then
+    if [ "$2" = pct ] && [ "$(get_shutdown_timeout pct "$3")" != 180 ]; then
+        run on_node "$1" pct migrate "$3" "$4" --restart --timeout "$(get_shutdown_timeout pct "$3")"
+    elif [ "$2" = pct ]; then
         run on_node "$1" pct migrate "$3" "$4" --restart
     elif can_migrate_conntrack "$1" && can_migrate_conntrack "$4"; then
         run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks --with-conntrack-state
@@ -343,54 +362,46 @@ request_migration() {
 
 # shut_down_guest TOOL ID: for an HA guest this queues a request, and sets its requested state to "stopped".
 shut_down_guest() {
+    guest_node=$(find_guest_node "$2")
     # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
     if is_guest_paused "$1" "$2"; then
-        run qm resume "$2"
+        run on_node "$guest_node" qm resume "$2"
     fi
-    if is_ha_guest "$2" && is_in_maintenance; then
+    if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
         # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
         run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
     else
-        run "$1" shutdown "$2" --timeout 180
+        run on_node "$guest_node" "$1" shutdown "$2" --timeout "$(get_shutdown_timeout "$1" "$2")"
     fi
 }
 
-# start_guest TOOL ID: starts a guest of this node if it is stopped, except with "back off".
-start_guest() {
-    if [ -n "$off" ] || is_guest_running "$here" "$1" "$2"; then
-        return 0
-    elif ! is_ha_guest "$2" || [ "$(get_requested_ha_state "$2")" = stopped ]; then
-        run "$1" start "$2"
-    fi
-}
-
-# start_local_guests: starts the guests that have not left. HA guests must wait for the end of maintenance mode.
+# start_local_guests: starts the guests that have not left, as far as the maintenance mode allows.
 start_local_guests() {
-    list_noted_guests | while read -r tool id; do
-        if [ "$(find_guest_node "$id")" = "$here" ] && ! { is_ha_guest "$id" && is_in_maintenance; }; then
-            start_guest "$tool" "$id"
-        fi
-    done
+    start_in_order "$(list_early_guests)"
 }
 
-# return_guests: brings back every guest that was running here, and fails if one is not back, or not running.
-return_guests() {
+# bring_guests_back: starts or migrates every guest that was running here. A migration may need a guest that has stayed.
+bring_guests_back() {
     [ -n "$(list_noted_guests)" ] || return 0
     wait_for_ha
-    list_noted_guests | while read -r returning_tool returning_id; do
+    start_in_order "$(list_noted_guests | filter_guests is_local_guest)"
+    list_noted_guests | sort_for_start | while read -r returning_tool returning_id; do
         returning_from=$(find_guest_node "$returning_id")
         if [ "$returning_from" != "$here" ] && is_node_online "$returning_from"; then
             migrate_guest "$returning_from" "$returning_tool" "$returning_id" "$here"
-        fi
-        if [ "$(find_guest_node "$returning_id")" = "$here" ]; then
-            start_guest "$returning_tool" "$returning_id" || continue # reported below
+            start_in_order "$(say "$returning_tool $returning_id" | filter_guests is_local_guest)" || continue
         fi
     done || exit 1
-    if [ -z "$off" ] && ! have_ha_guests_started; then
+    if [ -z "$off" ] && ! have_ha_guests_started "$(list_noted_guests)"; then
         wait_for_ha
-        wait_for 600 'HA to start its guests' have_ha_guests_started
+        wait_for_ha_start "$(list_noted_guests)"
     fi
     report_guests_elsewhere
+}
+
+# return_guests: brings the guests back, and fails if one is not back, or not running.
+return_guests() {
+    bring_guests_back
     unreturned=$(list_unreturned_guests | format_guests)
     if [ -n "$unreturned" ] && [ -z "$force" ]; then
         fail "These guests could not be migrated back: $unreturned" \
@@ -402,6 +413,406 @@ return_guests() {
         fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \
             "To leave them stopped: $(format_command 'back off')"
     fi
+}
+
+# shut_down_in_order GUESTS: shuts down one group after the other, on any node. It fails if a guest keeps running, and
+# then leaves the remaining groups alone, because that guest may need them.
+shut_down_in_order() {
+    stopping_guests=$(say "$1" | add_startup_order)
+    for stopping_order in $(list_orders "$stopping_guests" | sort -rn); do
+        stopping_group=$(select_group "$stopping_guests" "$stopping_order")
+        say_as progress "Shutting down $(say "$stopping_group" | format_guests) ..."
+        say "$stopping_group" | shut_down_together
+        if [ -n "$(say "$stopping_group" | filter_guests is_managed_by_ha)" ]; then
+            wait_for_ha
+        fi
+        still_running=$(say "$stopping_group" | filter_guests may_be_running | format_guests)
+        if [ -n "$still_running" ]; then
+            say "These guests have not shut down, so those with a lower startup order keep running: $still_running"
+            return 1
+        fi
+    done
+}
+
+# shut_down_together <GUESTS: eight at a time, because sshd drops logins if ten are pending (MaxStartups).
+shut_down_together() (
+    job_count=0
+    while read -r tool id; do
+        # Each job prints its output in one piece.
+        say "$(shut_down_guest "$tool" "$id" 2>&1)" &
+        job_count=$((job_count + 1))
+        [ "$((job_count % 8))" -ne 0 ] || wait
+    done
+    wait
+)
+
+# start_in_order GUESTS: starts those that are stopped, on any node, except with "back off". It ignores failures.
+start_in_order() {
+    [ -z "$off" ] || return 0
+    starting_guests=$(say "$1" | filter_guests needs_start | add_startup_order)
+    for starting_order in $(list_orders "$starting_guests"); do
+        start_group "$(select_group "$starting_guests" "$starting_order")"
+    done
+}
+
+# start_group GUESTS: starts each guest when its storages are ready, which another one may provide. After five minutes
+# without a start the others are tried anyway, so that Proxmox VE names the fault.
+start_group() (
+    waiting_guests=$1
+    while [ -n "$waiting_guests" ]; do
+        wait_for 300 "the storages of $(say "$waiting_guests" | format_guests)" find_ready_guests "$waiting_guests" ||
+            ready_guests=$waiting_guests
+        say "$ready_guests" | while read -r tool id; do
+            start_guest "$tool" "$id" </dev/null
+        done
+        waiting_guests=$(say "$waiting_guests" | grep -v -x -F -e "$ready_guests")
+    done
+    wait_for_ha_start "$1"
+)
+
+# find_ready_guests GUESTS: sets $ready_guests to those whose storages are ready, and fails if there are none.
+find_ready_guests() {
+    ready_guests=$(say "$1" | filter_guests are_storages_ready | grep .)
+}
+
+# start_guest TOOL ID: starts a stopped guest, and waits for its startup delay.
+start_guest() {
+    if ! is_ha_guest "$2" || [ "$(get_requested_ha_state "$2")" = stopped ]; then
+        run on_node "$(find_guest_node "$2")" "$1" start "$2" || return 1
+    fi
+    startup_delay=$(get_startup_setting "$1" "$2" up 0)
+    if [ "$startup_delay" != 0 ]; then
+        wait_for_ha_start "$1 $2"
+        say_as progress "Waiting $startup_delay seconds, the startup delay of $(format_guest "$1" "$2") ..."
+        sleep "$startup_delay"
+    fi
+}
+
+run_stop() {
+    require_no_update
+    if [ -n "$stop_node" ]; then
+        stop_this_node
+    else
+        stop_cluster
+    fi
+}
+
+# take_stop_lock NODES: begins or continues the notes of a stop. They are those of take_update_lock, and:
+#   node NAME    "start" waits for this node
+#   osd ID       "start" has to unset the noout flag of this OSD
+#   released     all guests were off and all watchdogs released, so the rest needs no quorum
+take_stop_lock() {
+    mkdir -p "$lock_dir" 2>/dev/null || refuse '/etc/pve is not writable. See: pvecm status'
+    if ! has_note 'format 2'; then
+        add_notes format 2
+        if [ -n "$(list_updating_nodes)" ] || [ "$(get_stopped_node | wc -l)" -gt 1 ]; then
+            rm "$lock"
+            refuse 'an update or another stop has begun in the meantime.'
+        fi
+    fi
+    add_notes node "$1"
+}
+
+# fail_to_stop CAUSE
+fail_to_stop() {
+    repeat_command='sh update.sh stop --all'
+    [ -z "$stop_node" ] || repeat_command="sh update.sh stop --node $stop_node"
+    fail "$1" "Fix that, then run: $repeat_command" 'To cancel the stop: sh update.sh start'
+}
+
+# require_stopped_guests ANSWERS: a node that powers off would force its guests off.
+require_stopped_guests() {
+    unknown_states=$(say "$1" | select_value obstacle)
+    [ -z "$unknown_states" ] || fail_to_stop "$unknown_states"
+    running_names=$(say "$1" | select_value guest | format_guests)
+    [ -z "$running_names" ] || fail_to_stop "No node was powered off, because these guests are running: $running_names"
+}
+
+wait_for_watchdogs() {
+    wait_for 300 'all nodes to release their watchdogs' are_watchdogs_released ||
+        fail_to_stop 'No node was powered off, because a watchdog is still active. See: ha-manager status'
+}
+
+# power_off_this_node: reports success first, because the shutdown may end this script at once.
+power_off_this_node() {
+    say_as routine "Powering off $here."
+    print_marker 'done' stop
+    run systemctl poweroff || fail_to_stop "$here could not be powered off."
+}
+
+# --- One node
+
+stop_this_node() {
+    [ "$stop_node" = "$here" ] || refuse "this node is $here. Run this command on $stop_node."
+    lock=$lock_dir/$here.stop
+    [ "$(list_stops)" = "$here" ] || require_no_stop
+    is_quorate || refuse 'the cluster has no quorum. See: pvecm status'
+    assessment=$(answer_assessment)
+    require_no_obstacles "$assessment"
+    require_ceph_ok_to_stop
+    stop_plan=''
+    if ! is_ha_suspended; then
+        require_working_ha
+        require_memory_reports
+        stop_plan=$(plan_guests)
+    elif [ -n "$(list_running_guests)" ]; then
+        refuse 'guests have started since HA was suspended. Run first: sh update.sh start'
+    fi
+    confirm_node_stop "$stop_plan" "$assessment"
+    take_stop_lock "$here"
+    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    # A card that is added or removed can change the names of the others.
+    pin_nic_names
+    add_link_files_to_initramfs
+    is_ha_suspended || move_guests_away "$stop_plan"
+    require_stopped_guests "$(answer_running)"
+    report_noted_guests get_evacuated_state
+    # The migrations may have taken hours.
+    ceph_refusal=$(require_ceph_ok_to_stop 2>&1) || fail_to_stop "${ceph_refusal##*Nothing was changed: }"
+    set_noout_of_node
+    prevent_fencing
+    power_off_this_node
+}
+
+# set_noout_of_node: the global flag would also keep Ceph from repairing the failures of other nodes.
+set_noout_of_node() {
+    has_ceph || return 0
+    unflagged_osds=$(list_host_osds "$here" | grep -v -x -F -e "$(list_noout_osds)") || return 0
+    add_notes osd "$unflagged_osds"
+    # shellcheck disable=SC2086 # one argument for each OSD
+    run call_ceph osd set-group noout $unflagged_osds || fail_to_stop 'Could not set the noout flag. See: ceph -s'
+}
+
+prevent_fencing() {
+    if would_lose_quorum && { has_ha || ! are_watchdogs_released; }; then
+        suspend_ha || fail_to_stop 'Could not stop the HA services.'
+        wait_for_watchdogs
+    elif is_ha_active && ! is_in_maintenance; then
+        # HA would recover even the stopped guests, unless they are frozen (shutdown_request in PVE::HA::LRM).
+        add_notes changed ha-services
+        run systemctl stop pve-ha-lrm || fail_to_stop 'Could not stop pve-ha-lrm.'
+    fi
+}
+
+# --- The whole cluster
+
+# stop_cluster: asks, and leaves the work to a systemd unit, because a guest may be the router of this login.
+stop_cluster() {
+    lock=$lock_dir/all_nodes.stop
+    if ! systemctl is-active -q "$stop_unit"; then
+        is_quorate || has_note released || refuse 'the cluster has no quorum. See: pvecm status'
+        require_no_shutdown
+        assessment=$(ask_nodes assessment)
+        require_no_obstacles "$assessment"
+        confirm_cluster_stop "$assessment"
+        require_no_shutdown
+        if is_quorate; then
+            take_stop_lock "$(list_nodes online)"
+        fi
+        : >"$stop_log"
+        : >"$stop_unfinished"
+        run systemd-run -q --collect --unit="$stop_unit" --setenv=PVEGEN_MARKERS="${PVEGEN_MARKERS:-}" \
+            /bin/sh "$(realpath "$0")" shutdown || exit 1
+    fi
+    print_marker 'done' detach
+    say_as routine "Ctrl+C ends only this output. To interrupt the stop: systemctl stop $stop_unit"
+    follow_unit "$stop_unit" "$stop_log"
+    [ ! -e "$stop_unfinished" ] || fail "The stop is unfinished. Its log on $here: $stop_log"
+}
+
+# shut_down_cluster: runs in the unit. Every step can be repeated.
+shut_down_cluster() {
+    lock=$lock_dir/all_nodes.stop
+    [ -e "$lock" ] && [ -e "$stop_unfinished" ] || refuse 'run this instead: sh update.sh stop --all'
+    exec >>"$stop_log" 2>&1
+    if is_quorate; then
+        shut_down_all_guests
+        set_noout_of_cluster
+    fi
+    if is_clustered && ! is_ha_disarmed; then
+        stop_ha_services || fail_to_stop 'Could not stop the HA services.'
+    fi
+    ! is_clustered || wait_for_watchdogs
+    require_stopped_guests "$(ask_nodes running)"
+    unmount_cephfs
+    add_notes '' released
+    other_nodes=$(list_nodes online | grep -v -x -F -e "$here")
+    monitor_nodes=$(has_ceph && list_ceph_monitors | cut -d ' ' -f 1)
+    power_off_nodes "$(say "$other_nodes" | grep -v -x -F -e "$monitor_nodes")"
+    power_off_nodes "$(say "$other_nodes" | grep -x -F -e "$monitor_nodes")"
+    rm "$stop_unfinished"
+    (power_off_this_node) || : >"$stop_unfinished"
+}
+
+shut_down_all_guests() {
+    # In this mode HA guests count as ordinary ones (vm_is_ha_managed in PVE::HA::Config), so none is forced off.
+    if has_ha && can_disarm_ha && ! has_note 'changed ha-services'; then
+        disarm_ha ignore
+    fi
+    cluster_guests=$(ask_nodes running)
+    # The order is not safe without the guests of every node.
+    require_stopped_guests "$(say "$cluster_guests" | grep '^obstacle ')"
+    cluster_guests=$(say "$cluster_guests" | select_value guest)
+    add_notes '' "$cluster_guests"
+    shut_down_in_order "$cluster_guests" || fail_to_stop 'No node was powered off.'
+    print_marker 'done' guests
+}
+
+set_noout_of_cluster() {
+    has_ceph || return 0
+    # Without an answer, it is unknown whether the flag is the administrator's.
+    if ! list_osd_map >/dev/null || ! set_noout; then
+        say 'Warning: could not set the noout flag. Ceph may move data if some nodes return late.'
+    fi
+}
+
+# unmount_cephfs: that would hang once the monitors are off. pvestatd would mount it again.
+unmount_cephfs() {
+    has_ceph && read_storages | grep -q '^[^ ]* cephfs ' || return 0
+    add_notes changed pvestatd
+    for mounting_node in $(list_nodes online); do
+        run on_node "$mounting_node" systemctl stop pvestatd
+        run on_node "$mounting_node" timeout -k 5 60 umount -a -t ceph,fuse.ceph-fuse ||
+            say "Warning: CephFS is still mounted on $mounting_node, which delays its shutdown."
+    done
+}
+
+# power_off_nodes NODES: returns when they have left the cluster. A shutdown may end the login that has requested it.
+power_off_nodes() {
+    for leaving_node in $1; do
+        run on_node "$leaving_node" systemctl poweroff
+    done
+    wait_for 900 "$(say "$1" | join_lines ', ') to shut down" are_nodes_offline "$1" ||
+        fail_to_stop "These nodes are still running: $(list_nodes online | join_lines ', ')"
+}
+
+# run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
+run_start() {
+    # Without quorum, this node's copy of the notes may be outdated.
+    wait_for 900 quorum is_quorate ||
+        fail "The cluster has no quorum. Offline nodes: $(list_offline_nodes)" \
+            'Power them on, then run: sh update.sh start'
+    require_no_shutdown
+    stopped_node=$(get_stopped_node)
+    if [ -e "$lock_dir/all_nodes.stop" ]; then
+        start_cluster
+        if [ -n "$stopped_node" ] && ! is_node_online "$stopped_node"; then
+            say "$stopped_node was stopped separately. When it is on again, run: sh update.sh start"
+            return 0
+        fi
+    elif [ -z "$stopped_node" ]; then
+        say 'No stop is in progress.'
+    fi
+    [ -z "$stopped_node" ] || start_node "$stopped_node"
+    verify_started_nodes
+}
+
+# run_resume: does this node's part of a "start" on another node.
+run_resume() {
+    [ -e "$lock_dir/$here.stop" ] || refuse 'this node was not stopped.'
+    start_node "$here"
+}
+
+start_cluster() {
+    lock=$lock_dir/all_nodes.stop
+    wait_for_noted_nodes
+    if has_note 'changed pvestatd'; then
+        run_on_all_nodes systemctl start pvestatd
+    fi
+    start_ha_services
+    # HA is still disarmed. It would start all of its guests at once, and fence a node that is late.
+    start_in_order "$(list_noted_guests)"
+    report_noted_guests query_guest_state
+    require_noted_nodes
+    restore_ha_states
+    resume_ha
+    finish_start ''
+}
+
+# restore_ha_states: a shutdown through HA has set the state "stopped", which the guests of a lost node still have.
+restore_ha_states() (
+    list_noted_guests | filter_guests is_on_offline_node | while read -r tool id; do
+        if is_ha_guest "$id" && [ "$(get_requested_ha_state "$id")" = stopped ]; then
+            run ha-manager set "$(format_ha_id "$tool" "$id")" --state started
+        fi
+    done
+)
+
+# start_node NODE: the node itself brings its guests back.
+start_node() {
+    lock=$lock_dir/$1.stop
+    wait_for_noted_nodes
+    require_noted_nodes
+    if [ "$1" = "$here" ]; then
+        resume_ha
+        wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended
+        start_local_guests
+        restore_failback
+        leave_maintenance
+        bring_guests_back
+        report_noted_guests query_guest_state
+        finish_start "$(list_unreturned_guests | format_guests)"
+    elif is_node_online "$1"; then
+        on_node "$1" env PVEGEN_MARKERS="${PVEGEN_MARKERS:+yes}" sh -s resume ${force:+force} <"$0" || exit 1
+    else
+        resume_ha
+        restore_failback
+        if has_note 'changed maintenance' && list_nodes | grep -q -x -F -e "$1"; then
+            run ha-manager crm-command node-maintenance disable "$1" || exit 1
+        fi
+        finish_start ''
+    fi
+}
+
+wait_for_noted_nodes() {
+    if [ -z "$force" ] && ! have_nodes_returned; then
+        say "Still offline: $(list_missing_nodes)." \
+            'If a node will not return, press Ctrl+C and run: sh update.sh start --force'
+        wait_for 900 'the nodes, for up to 15 minutes' have_nodes_returned
+    fi
+    wait_for 900 'the nodes to finish booting' have_nodes_booted ||
+        say 'Warning: a node is still booting, or does not answer by SSH. See there: systemctl list-jobs'
+}
+
+require_noted_nodes() {
+    if [ -z "$force" ] && ! have_nodes_returned; then
+        fail "These nodes are still offline, so HA and Ceph stay as \"stop\" has left them: $(list_missing_nodes)" \
+            'Power them on, then run: sh update.sh start' 'To finish without them: sh update.sh start --force'
+    fi
+}
+
+# finish_start UNRETURNED: deletes the notes, unless something is left to do.
+finish_start() {
+    if has_note 'changed disarm'; then
+        wait_for 300 'HA to be armed' is_ha_armed || fail_on_silent_ha
+    fi
+    unfinished=''
+    clear_noout || unfinished='The noout flag of Ceph could not be unset. See: ceph -s'
+    unfinished=$({
+        say "$unfinished" "${1:+These guests could not be migrated back: $1}"
+        list_stopped_guests | format_guests | sed 's/^/These guests are not running: /'
+    } | grep .)
+    if [ -n "$unfinished" ] && [ -z "$force" ]; then
+        fail "$unfinished" 'Fix that, then run: sh update.sh start' 'To finish anyway: sh update.sh start --force'
+    fi
+    [ -z "$unfinished" ] || say "$unfinished"
+    run rm "$lock" || exit 1
+    rmdir "$lock_dir" 2>/dev/null # unless it has the notes of another stop
+    print_marker 'done' start
+}
+
+# clear_noout: unsets the flags that "stop" has set. Ceph would at once mark an OSD out that is still starting.
+clear_noout() {
+    has_note 'changed noout' || [ -n "$(list_notes osd)" ] || return 0
+    [ -n "$force" ] || wait_for 120 'Ceph to recover' is_ceph_healthy
+    if has_note 'changed noout'; then
+        run call_ceph osd unset noout
+        return
+    fi
+    flagged_osds=$(list_noout_osds) || return 1
+    flagged_osds=$(say "$flagged_osds" | grep -x -F -e "$(list_notes osd)") || return 0
+    # shellcheck disable=SC2086 # one argument for each OSD
+    run call_ceph osd unset-group noout $flagged_osds
 }
 
 # enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
@@ -442,27 +853,37 @@ restore_failback() {
 
 # suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
 suspend_ha() {
-    if [ -z "$(get_disarm_mode)" ] && can_disarm_ha; then
+    if [ -n "$(get_disarm_mode)" ] || { has_ha && can_disarm_ha; }; then
+        disarm_ha freeze
+    else
+        stop_ha_services
+    fi
+}
+
+# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode.
+disarm_ha() {
+    if [ -z "$(get_disarm_mode)" ]; then
         add_notes changed disarm
-        run ha-manager crm-command disarm-ha freeze || exit 1
-    elif [ -z "$(get_disarm_mode)" ]; then
-        add_notes changed ha-services
-        # The LRMs need a running CRM to freeze their guests.
-        if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
-            fail 'Could not stop the HA services.' '' \
-                "To start them again and cancel the update: $(format_command back)"
-        fi
-        return 0
+        run ha-manager crm-command disarm-ha "$1" || exit 1
     fi
     wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
 }
 
+stop_ha_services() {
+    add_notes changed ha-services
+    # The LRMs need a running CRM to freeze their guests.
+    run_on_all_nodes systemctl stop pve-ha-lrm && run_on_all_nodes systemctl stop pve-ha-crm
+}
+
+start_ha_services() {
+    if has_note 'changed ha-services' || { has_ha && has_changed ha-services; }; then
+        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm
+    fi
+}
+
 # resume_ha: reverts suspend_ha.
 resume_ha() {
-    has_ha || return 0
-    if has_changed ha-services; then
-        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm || exit 1
-    fi
+    start_ha_services || exit 1
     if has_note 'changed disarm'; then
         run ha-manager crm-command arm-ha || exit 1
     fi
@@ -721,7 +1142,7 @@ join_lines() {
 #   failed                       that command has failed, so its last lines are shown too
 #   guest STATE NODE NAME        where a guest is, or how it would leave
 #   package NAME                 the update changes this package
-#   done ACTION                  the action has succeeded
+#   done ACTION                  the action has succeeded; "detach" means that a stop no longer needs the login
 print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
@@ -754,14 +1175,19 @@ read_uptime() {
 
 # follow_log: shows the output of the installation until it ends.
 follow_log() {
-    process=$(systemctl show -p MainPID --value "$unit")
     print_marker begin
-    if [ "${process:-0}" -gt 0 ]; then
-        tail -n +1 -f --pid="$process" "$log"
-    else
-        cat "$log"
-    fi | hide_credentials
+    follow_unit "$unit" "$log" | hide_credentials
     print_marker end
+}
+
+# follow_unit UNIT LOG: prints the log until the unit ends.
+follow_unit() {
+    process=$(systemctl show -p MainPID --value "$1")
+    if [ "${process:-0}" -gt 0 ]; then
+        tail -n +1 -f --pid="$process" "$2"
+    else
+        cat "$2"
+    fi
 }
 
 is_clustered() {
@@ -956,9 +1382,12 @@ list_running_guests() {
     done
 }
 
-# format_config_path TOOL ID: prints the configuration file of a guest of this node.
+# format_config_path TOOL ID [NODE]: prints the configuration file of a guest, by default on this node.
 format_config_path() {
-    case $1 in qm) say "/etc/pve/nodes/$here/qemu-server/$2.conf" ;; *) say "/etc/pve/nodes/$here/lxc/$2.conf" ;; esac
+    case $1 in
+        qm) say "/etc/pve/nodes/${3:-$here}/qemu-server/$2.conf" ;;
+        *) say "/etc/pve/nodes/${3:-$here}/lxc/$2.conf" ;;
+    esac
 }
 
 # get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".
@@ -971,9 +1400,10 @@ is_guest_running() {
     is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
 }
 
-# is_guest_paused TOOL ID: for a guest of this node. The states are those of vm_is_paused in PVE::QemuServer.
+# is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.
 is_guest_paused() {
-    [ "$1" = qm ] && case $(get_guest_status "$here" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
+    [ "$1" = qm ] || return 1
+    case $(get_guest_status "$(find_guest_node "$2")" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
 }
 
 # list_stopped_guests: prints "TOOL ID" for each noted guest that still exists and is not running on any node.
@@ -1024,6 +1454,314 @@ format_guests() {
     while read -r tool id; do
         format_guest "$tool" "$id"
     done | join_lines ', '
+}
+
+# Guests start in ascending order of their option "startup", and those without an order last. They stop in reverse
+# (get_start_stop_list in PVE::API2::Nodes). A group is the guests with the same order.
+
+# get_startup_setting TOOL ID order|up|down DEFAULT: follows pve_parse_startup_order in PVE::JSONSchema.
+get_startup_setting() {
+    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" startup | tr , '\n' |
+        sed -n -e 's/^[0-9]/order=&/' -e "s/^$3=0*\([0-9][0-9]*\)\$/\1/p" | tail -n 1 | grep . || say "$4"
+}
+
+# get_shutdown_timeout TOOL ID: a short "down" is meant to force the guest off early, which this script never does.
+get_shutdown_timeout() {
+    say 180 "$(get_startup_setting "$1" "$2" down 0)" | sort -n | tail -n 1
+}
+
+# add_startup_order <GUESTS: puts the order before each line that starts with "TOOL ID", and sorts the lines by it.
+add_startup_order() (
+    last_order=9223372036854775807
+    while read -r tool id details; do
+        [ -z "$id" ] || say "$(get_startup_setting "$tool" "$id" order "$last_order") $tool $id${details:+ $details}"
+    done | sort -k 1,1n -k 3,3n
+)
+
+sort_for_start() {
+    add_startup_order | cut -d ' ' -f 2-
+}
+
+sort_for_shutdown() {
+    add_startup_order | sort -k 1,1rn -k 3,3n | cut -d ' ' -f 2-
+}
+
+# list_orders ORDERED: prints each order in the output of add_startup_order once.
+list_orders() {
+    say "$1" | cut -d ' ' -f 1 | uniq
+}
+
+# select_group ORDERED ORDER: prints "TOOL ID" for each guest of that group.
+select_group() {
+    say "$1" | sed -n "s/^$2 //p"
+}
+
+# filter_guests FUNCTION <GUESTS: prints "TOOL ID" for each guest for which "FUNCTION TOOL ID" succeeds.
+filter_guests() {
+    while read -r filtered_tool filtered_id _; do
+        if [ -n "$filtered_id" ] && "$1" "$filtered_tool" "$filtered_id" </dev/null; then
+            say "$filtered_tool $filtered_id"
+        fi
+    done
+}
+
+is_local_guest() {
+    [ "$(find_guest_node "$2")" = "$here" ]
+}
+
+is_managed_by_ha() {
+    is_ha_guest "$2"
+}
+
+is_on_offline_node() {
+    list_member_nodes offline | grep -q -x -F -e "$(find_guest_node "$2")"
+}
+
+# may_be_running TOOL ID: a guest whose state is unknown counts as running.
+may_be_running() {
+    [ "$(query_guest_state "$(find_guest_node "$2")" "$1" "$2")" != stopped ]
+}
+
+needs_start() {
+    is_node_online "$(find_guest_node "$2")" && ! is_guest_running "$(find_guest_node "$2")" "$1" "$2"
+}
+
+# list_early_guests: prints the noted guests of this node that can start during the maintenance mode. HA guests cannot,
+# and neither can the groups after theirs.
+list_early_guests() (
+    postponed_order=''
+    list_noted_guests | filter_guests is_local_guest | add_startup_order | while read -r order tool id; do
+        if [ "${postponed_order:-$order}" != "$order" ]; then
+            continue
+        elif is_ha_guest "$id" && is_in_maintenance; then
+            postponed_order=$order
+        else
+            say "$tool $id"
+        fi
+    done
+)
+
+# list_guest_storages TOOL ID: prints the storages that the guest needs in order to start.
+list_guest_storages() {
+    print_guest_lines "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" | parse_guest_disks | awk '
+        $4 == "-" && $5 !~ /^(unused|hostpci|usb|lxc)/ && $6 ~ /^[A-Za-z][A-Za-z0-9_.-]*:/ {
+            sub(/:.*/, "", $6)
+            if (!seen[$6]++) print $6
+        }'
+}
+
+# are_storages_ready TOOL ID: whether the guest's node can list its volumes. That also mounts a storage. "pvesm status"
+# would report a Ceph pool as active as soon as the monitors answer, even without OSDs.
+are_storages_ready() {
+    for guest_storage in $(list_guest_storages "$1" "$2"); do
+        on_node "$(find_guest_node "$2")" timeout -k 5 30 pvesm list "$guest_storage" --vmid "$2" >/dev/null 2>&1 ||
+            return 1
+    done
+}
+
+# "stop" keeps its notes in the folder of the update lock until "start" has finished: in NODE.stop, or in
+# all_nodes.stop. No node has such a name, so an older update.sh takes the file for another node's lock, and refuses.
+
+# get_stopped_node: prints the node that "stop --node" has taken out of service, if there is one.
+get_stopped_node() {
+    list_stops | grep -v -x all_nodes
+}
+
+require_no_stop() {
+    [ -z "$(list_stops)" ] || refuse 'a planned stop is in progress. To end it: sh update.sh start'
+}
+
+# require_no_update: the notes of an update could not be carried out after a stop has moved its guests.
+require_no_update() {
+    updating_node=$(list_updating_nodes)
+    [ -z "$updating_node" ] ||
+        refuse "$updating_node is being updated. To finish or cancel that, run there: sh update.sh"
+}
+
+list_updating_nodes() {
+    find "$lock_dir" -type f ! -name '*.stop' 2>/dev/null | sed 's/.*\///'
+}
+
+# require_no_shutdown: refuses while any node carries out "stop --all".
+require_no_shutdown() {
+    for driving_node in $(list_nodes online); do
+        if on_node "$driving_node" systemctl is-active -q "$stop_unit" </dev/null 2>/dev/null; then
+            refuse "$driving_node is stopping the cluster. To interrupt that, run there: systemctl stop $stop_unit"
+        fi
+    done
+}
+
+# ask_nodes assessment|running|failures: prints the answers of all online nodes, by sending this script to them.
+# Their lines are "guest TOOL ID", "warning TEXT", "obstacle TEXT" and "failure TEXT".
+ask_nodes() {
+    for asked_node in $(list_nodes online || say "$here"); do
+        if [ "$asked_node" = "$here" ]; then
+            "answer_$1"
+        elif ! on_node "$asked_node" sh -s "$1" <"$0"; then
+            say "obstacle $asked_node is online, but does not answer by SSH."
+        fi
+    done
+}
+
+answer_running() {
+    list_running_guests | awk -v here="$here" '
+        $2 == "?" { print "obstacle \"" $1 " list\" fails on " here "."; next }
+        { print "guest", $1, $2 }'
+}
+
+answer_failures() {
+    list_verify_failures | cut -f 1 | sed "s/^/failure $here: /"
+}
+
+# answer_assessment: prints this node's running guests, and the reasons not to power it off.
+answer_assessment() (
+    running_answer=$(answer_running)
+    say "$running_answer"
+    list_boot_warnings | sed "s/^Warning: /warning Warning: $here: /"
+    {
+        say "$running_answer" | select_value guest | list_shutdown_obstacles
+        ! is_installing || say 'packages are being installed.'
+        # Without quorum, the task that starts the guests at boot never ends.
+        if is_quorate; then
+            active_tasks=$(list_running_tasks) || say "\"pvesh get /nodes/$here/tasks\" fails."
+            [ -z "$active_tasks" ] || say "wait until these tasks have ended: $active_tasks"
+        fi
+    } | sed "s/^/obstacle $here: /"
+)
+
+# list_shutdown_obstacles <GUESTS: prints why guests of this node would ignore a shutdown request.
+list_shutdown_obstacles() (
+    while read -r tool id; do
+        if [ -n "$(get_guest_option "$(format_config_path "$tool" "$id")" lock)" ]; then
+            say "$(format_guest "$tool" "$id") is locked. If no task uses it, run: $tool unlock $id"
+        elif is_ha_guest "$id" && ! is_ha_active; then
+            say "HA is disarmed or stopped, so it cannot stop $(format_guest "$tool" "$id"). See: ha-manager status"
+        fi
+    done
+)
+
+# list_boot_warnings: prints why this node may not come back as it is.
+list_boot_warnings() {
+    describe_boot_problem "$(get_next_kernel)" | sed 's/^/Warning: /'
+    if is_partly_installed || has_outdated_boot_files; then
+        say 'Warning: an update of its packages or boot files is unfinished, so it may not boot.'
+    fi
+    list_pending_nic_renames | sed 's/^/Warning: /'
+    list_pending_network_changes
+}
+
+# require_no_obstacles ANSWERS
+require_no_obstacles() {
+    stop_obstacles=$(say "$1" | select_value obstacle)
+    [ -z "$stop_obstacles" ] || refuse "$stop_obstacles"
+}
+
+# print_stop_warnings ANSWERS
+print_stop_warnings() {
+    say "$1" | select_value warning
+    list_offline_nodes | sed 's/^/Warning: these nodes are offline: /'
+    if is_quorate; then
+        describe_ceph_problem | sed 's/.*/Warning: &. See: ceph -s/'
+    fi
+}
+
+# warn_of_forced_stop <GUESTS: see shutdown in PVE::HA::Resources::PVEVM and PVECT.
+warn_of_forced_stop() {
+    filter_guests is_managed_by_ha | format_guests |
+        sed 's/^/HA forces these guests off if they do not shut down in time: /'
+}
+
+print_start_command() {
+    say "After power-on, run on the console of $here: sh $(realpath "$0") start"
+}
+
+# confirm_node_stop PLAN ANSWERS
+confirm_node_stop() {
+    say "$1" | sort_for_shutdown | while read -r tool id _ _ text; do
+        say "$(format_guest "$tool" "$id"): $text"
+    done
+    require_checked_plan "$1"
+    say "$1" | grep -e '^pct ' -e ' ha-shutdown ' | warn_of_forced_stop
+    list_guest_configs "$here" | sed 's|.*/||; s/[.]conf$//' | grep -v -x -F -e "$(say "$1" | cut -d ' ' -f 2)" |
+        join_lines ', ' | sed "s/^/Stopped guests and templates stay on $here: /"
+    if would_lose_quorum; then
+        say "Without $here the cluster has no quorum: guests keep running, but none can start or migrate."
+        ! has_ha || say 'HA is suspended until "start", so that no node is fenced.'
+    fi
+    print_stop_warnings "$2"
+    print_start_command
+    confirm "$here will be powered off."
+}
+
+# confirm_cluster_stop ANSWERS
+confirm_cluster_stop() {
+    planned_guests=$(say "$1" | select_value guest | add_startup_order)
+    [ -z "$planned_guests" ] || say 'The guests are shut down in this order:'
+    for planned_order in $(list_orders "$planned_guests" | sort -rn); do
+        say "  $(select_group "$planned_guests" "$planned_order" | format_guests)"
+    done
+    print_stop_warnings "$1"
+    ! has_ceph || say 'Ceph gets the flag noout. Stop any Ceph clients outside this cluster first.'
+    print_start_command
+    if has_ha && can_disarm_ha; then
+        say 'HA is disarmed, and HA guests stay off until then, unless they have the option onboot.'
+    elif has_ha; then
+        say 'HA guests stay off until then.'
+        say "$1" | select_value guest | warn_of_forced_stop
+    fi
+    confirm "These nodes will be powered off, even if this login is lost: $(list_nodes online | join_lines ', ')."
+}
+
+# are_watchdogs_released: watchdog-mux keeps this directory while it has a client (WD_ACTIVE_MARKER in watchdog-mux.c).
+are_watchdogs_released() {
+    for watched_node in $(list_nodes online); do
+        on_node "$watched_node" test ! -e /run/watchdog-mux.active </dev/null || return 1
+    done
+}
+
+# are_nodes_offline NODES
+are_nodes_offline() {
+    ! list_nodes online | grep -q -x -F -e "$1"
+}
+
+# list_missing_nodes: prints the nodes that "stop" has noted, and that are members but offline.
+list_missing_nodes() {
+    list_member_nodes offline | grep -x -F -e "$(list_notes node)" | sort | join_lines ', '
+}
+
+have_nodes_returned() {
+    [ -z "$(list_missing_nodes)" ]
+}
+
+# have_nodes_booted: whether all online nodes have started their services, and the guests with the option onboot.
+have_nodes_booted() {
+    for booting_node in $(list_nodes online); do
+        case $(on_node "$booting_node" systemctl is-system-running </dev/null 2>/dev/null) in
+            running | degraded) ;;
+            *) return 1 ;;
+        esac
+    done
+}
+
+is_ha_armed() {
+    [ -z "$(get_disarm_mode)" ] && read_ha_status >/dev/null
+}
+
+# is_ha_suspended: whether an interrupted "stop" has got that far. HA then neither moves nor stops a guest.
+is_ha_suspended() {
+    if has_note 'changed disarm'; then
+        ! is_ha_armed
+    else
+        has_note 'changed ha-services' && ! is_ha_active
+    fi
+}
+
+# verify_started_nodes: for the console. `pvegen start` verifies the nodes itself.
+verify_started_nodes() {
+    [ -z "${PVEGEN_MARKERS:-}" ] || return 0
+    start_failures=$(ask_nodes failures | sed -n -e 's/^failure /  /p' -e 's/^obstacle /  /p')
+    [ -z "$start_failures" ] || fail "$(say 'The start has finished, but these checks fail:' "$start_failures")"
+    say 'The start has finished.'
 }
 
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
@@ -1178,7 +1916,24 @@ list_free_memory() {
 
 # has_memory_reports: for some seconds after a boot or a corosync restart, a node's status is "unknown".
 has_memory_reports() {
-    [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -eq "$(list_other_nodes | wc -l)" ]
+    [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -ge "$(list_nodes online | grep -c -v -x -F -e "$here")" ]
+}
+
+require_memory_reports() {
+    wait_for 60 'all nodes to report their memory' has_memory_reports ||
+        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
+}
+
+# have_guests_left PLAN METHOD|METHOD...: whether no guest with one of these methods still runs on this node.
+have_guests_left() {
+    [ -z "$(say "$1" | grep -E "^[a-z]+ [0-9]+ ($2) " | filter_guests is_local_guest | filter_guests may_be_running)" ]
+}
+
+# require_checked_plan PLAN
+require_checked_plan() {
+    if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
+        refuse 'some guests cannot be checked. See the errors above.'
+    fi
 }
 
 # confirm_plan PLAN WARNINGS: shows both, and asks once if this script has to stop a guest, or a warning is new.
@@ -1197,9 +1952,8 @@ confirm_plan() {
             esac
         done
     fi
-    if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
-        refuse 'some guests cannot be checked. See the errors above.'
-    elif say "$1" | grep -q -E '^[a-z]+ [0-9]+ (ha-)?shutdown |^pct [0-9]+ migrate '; then
+    require_checked_plan "$1"
+    if say "$1" | grep -q -E '^[a-z]+ [0-9]+ (ha-)?shutdown |^pct [0-9]+ migrate '; then
         [ -z "$2" ] || say "$2"
         confirm 'Some guests will be stopped.'
     else
@@ -1224,7 +1978,12 @@ is_online_for_ha() {
 
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
 is_ha_active() {
-    has_ha && systemctl is-active -q pve-ha-lrm && { [ -z "$(get_disarm_mode)" ] || has_note 'changed disarm'; }
+    has_ha && systemctl is-active -q pve-ha-lrm || return 1
+    case $(get_disarm_mode) in
+        '') true ;;
+        freeze) has_note 'changed disarm' ;;
+        *) false ;;
+    esac
 }
 
 # can_use_maintenance: the mode exists from Proxmox VE 7.4 on. Without it, HA guests are migrated one by one.
@@ -1378,10 +2137,15 @@ list_busy_ha_guests() {
     list_ha_transitions | awk '{ print $1 " (" $2 ")" }' | join_lines ', '
 }
 
-# have_ha_guests_started: whether no noted guest is stopped that HA is still going to start or recover.
+# wait_for_ha_start GUESTS
+wait_for_ha_start() {
+    wait_for 600 'HA to start its guests' have_ha_guests_started "$1"
+}
+
+# have_ha_guests_started GUESTS: whether none is stopped that HA is still going to start or recover.
 have_ha_guests_started() {
     is_ha_active || return 0
-    list_noted_guests | while read -r tool id; do
+    say "$1" | while read -r tool id; do
         if is_ha_guest "$id" && [ "$(get_requested_ha_state "$id")" = started ] &&
             [ "$(get_ha_status "/service_status/$(format_ha_id "$tool" "$id")/state")" != error ]; then
             is_guest_running "$(find_guest_node "$id")" "$tool" "$id" || exit 1
@@ -1455,7 +2219,12 @@ require_healthy_ceph() {
 require_ceph_can_spare_node() {
     has_ceph || return 0
     require_healthy_ceph
-    [ -n "$(list_other_nodes)" ] || return 0
+    require_ceph_ok_to_stop
+}
+
+# require_ceph_ok_to_stop: asks Ceph about each daemon of this node. A degraded Ceph can pass.
+require_ceph_ok_to_stop() {
+    has_ceph && [ -n "$(list_other_nodes)" ] || return 0
     # The command fails for a node that has never had an OSD.
     osds=$(list_host_osds "$here")
     # shellcheck disable=SC2086 # one argument for each OSD
@@ -2427,7 +3196,7 @@ report_preview() {
         print_marker package "$previewed_package"
     done
     # Without the other nodes' figures, the plan would shut every guest down.
-    has_memory_reports || return 1
+    are_all_nodes_online && has_memory_reports || return 1
     plan_guests | while read -r tool id method _; do
         case $tool:$method in
             *:unknown) fate=unchecked ;;
@@ -2474,24 +3243,43 @@ report_guest_locations() (
     report_noted_guests query_guest_state
 )
 
-# read_arguments ARGUMENT...: sets $action, $off, $force and $source_dir.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir and $stop_node.
 read_arguments() {
-    action=status off='' force='' source_dir=''
-    for argument; do
-        case $argument in
-            /*) source_dir=$argument ;;
+    action=status off='' force='' source_dir='' stop_node='' scope_count=0
+    while [ $# -gt 0 ]; do
+        case $1 in
+            /*) source_dir=$1 ;;
             off) off=yes ;;
-            force) force=yes ;;
-            # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
-            guests | packages | reboot | back | due | major | install) action=$argument ;;
+            force | --force) force=yes ;;
+            --all) scope_count=$((scope_count + 1)) ;;
+            --node)
+                [ -n "${2:-}" ] || exit_with_usage '--node needs the name of this node.'
+                stop_node=$2 scope_count=$((scope_count + 1))
+                shift
+                ;;
+            guests | packages | reboot | back | stop | start) action=$1 ;;
+            # The script itself calls these on the other nodes, and the last two in its systemd units.
+            due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
             # These are for `pvegen update`.
-            preview | locate) action=$argument ;;
-            *) exit_with_usage "Unknown argument: $argument" ;;
+            preview | locate) action=$1 ;;
+            *) exit_with_usage "Unknown argument: $1" ;;
         esac
+        shift
     done
-    if [ -n "$force" ] && [ "$action" != back ]; then
-        exit_with_usage 'Only "back" accepts "force".'
-    fi
+    case $action:$scope_count in
+        stop:1) ;;
+        stop:*) exit_with_usage "\"stop\" needs either --node $here or --all." ;;
+        *:0) ;;
+        *) exit_with_usage 'Only "stop" accepts --node and --all.' ;;
+    esac
+    case $action in
+        back | start | resume) ;;
+        *) [ -z "$force" ] || exit_with_usage 'Only "back" and "start" accept "force".' ;;
+    esac
+    case $action in
+        stop | start) [ -z "$off" ] || exit_with_usage 'Only "guests" and "back" accept "off".' ;;
+        *) ;;
+    esac
 }
 
 exit_with_usage() {
@@ -2537,6 +3325,11 @@ require_due_action() {
     esac
 }
 
+require_pve_cluster() {
+    wait_for 60 'pve-cluster to start' list_nodes ||
+        refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
+}
+
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
@@ -2550,12 +3343,19 @@ main() {
         major) get_major_version; exit ;;
         preview) report_preview; exit ;;
         locate) report_guest_locations; exit ;;
+        assessment | running | failures) "answer_$action"; exit ;;
+        shutdown) shut_down_cluster; exit ;;
+        stop | start | resume)
+            require_pve_cluster
+            run_exclusively "run_$action"
+            exit
+            ;;
         *) ;;
     esac
     read_package_state
     if [ "$kind" != repair ]; then
-        wait_for 60 'pve-cluster to start' list_nodes ||
-            refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
+        require_pve_cluster
+        require_no_stop
     fi
     [ "$action" = due ] || remove_stale_marker
     case $action in
@@ -2813,6 +3613,13 @@ list_host_osds() {
     ask_ceph osd ls-tree "$1"
 }
 
+# list_noout_osds: prints the ID of each OSD that has a noout flag of its own (OSDMap::dump_osd).
+list_noout_osds() {
+    query_ceph osd dump | awk "$awk_ceph_json"'
+        Path[2] == "osds" && Path[4] == "osd" { id = Value }
+        Path[2] == "osds" && Path[4] == "state" && Value == "noout" { print id }'
+}
+
 # list_ceph_daemons: prints "mon|mgr|mds|osd HOST ID" for each daemon, with the host that ran it last
 # (OSDMonitor::print_nodes, MDSMonitor::print_nodes). An OSD that has never started is missing.
 list_ceph_daemons() {
@@ -2902,6 +3709,31 @@ load_corosync_conf() {
     : "$corosync_cluster" "$corosync_qdevice"
 }
 
+# parse_guest_disks <LINES: prints "NODE TYPE VMID SECTION KEY SOURCE" for each disk, mount point, unused volume,
+# snippet and passed-through device; see awk_guests. SOURCE may contain spaces. It is STORAGE:VOLUME or a path, but
+# hostpciN and usbN have an address or mapping=NAME, and lxc.cgroup*.devices.allow has MAJOR:MINOR.
+parse_guest_disks() {
+    awk "$awk_properties$awk_guests"'
+        function print_record(source) {
+            if (source !~ /^(none|cdrom|spice)?$/) print GuestNode, GuestType, GuestId, Section, Key, source
+        }
+        function print_each(list, separator,    count, items, item) {
+            count = split(list, items, separator)
+            for (item = 1; item <= count; item++) print_record(items[item])
+        }
+        is_volume_key(Key) || Key ~ /^((dev|usb)[0-9]+|vmstate)$/ { print_record(get_source($0)) }
+        Key ~ /^hostpci[0-9]+$/ { print_each(get_source($0), ";") }
+        Key == "hookscript" { print_record($0) }
+        Key == "cicustom" { gsub(/(^|,)[a-z]+=/, ","); print_each($0, ",") }
+        Key == "fleecing-images" { print_each($0, ",") }
+        Key == "lxc.mount.entry" && /^\// { print_record($1) }
+        Key ~ /^lxc[.]cgroup2?[.]devices[.]allow$/ && $1 == "b" { print_record($2) }
+        Key == "args" {
+            for (text = $0; match(text, /\/dev\/[^ \t,"\047]+/); text = substr(text, RSTART + RLENGTH))
+                print_record(substr(text, RSTART, RLENGTH))
+        }'
+}
+
 # awk_guests: reads lines of the form PATH:TEXT, as from grep -H. It sets GuestNode, GuestType (qemu-server or lxc),
 # GuestId, Section and Key for the rules that follow it, leaves the value in $0, and skips all other lines. Section is
 # "-" for the current configuration, else the name in brackets: a snapshot, PENDING and so on (parse_vm_config in
@@ -2965,6 +3797,11 @@ print_guest_lines() {
 # get_guest_option FILE KEY: prints the value of an option in the guest's current configuration, or nothing.
 get_guest_option() {
     print_guest_lines "$1" | awk -v key="$2" "$awk_guests"'Section == "-" && Key == key'
+}
+
+# list_guest_configs NODE: prints the configuration files of the node's guests.
+list_guest_configs() {
+    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
 }
 
 # find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
@@ -3505,6 +4342,13 @@ awk_sections='
 read_sections() {
     [ -r "$1" ] || return 0
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.
+list_stops() {
+    for stop_file in /etc/pve/pvegen-update/*.stop; do
+        if [ -e "$stop_file" ]; then basename "$stop_file" .stop; fi
+    done
 }
 
 # read_storages: prints the records of parse_storages for this cluster.

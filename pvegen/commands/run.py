@@ -26,6 +26,7 @@ from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options, list_login_options
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
+from pvegen.remote.power import is_stop_in_progress, power_message
 from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh
@@ -256,6 +257,11 @@ def run_on_nodes(
             print(session.manual_steps, "", sep="\n")
         outcome = describe_success(
             session, call, apply.format_options(only), format_options(connection), is_partial=is_partial
+        )
+    # The latest receipts may be older than the stop.
+    if call == "status" and is_stop_in_progress([node for node in chosen if node.name not in session.unreachable]):
+        outcome = Outcome(
+            f"{outcome.text}\n{advice.convert(power_message('in_progress'))}".strip(), errors.EXIT_FAILURE
         )
     if call in ("apply", "verify", "status"):
         outdated = list_outdated_nodes(cluster, names, receipt_folder) if call == "apply" else []

@@ -21,6 +21,7 @@ OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:copy|rollback|watch)\b")
+_POWER_ACTION = re.compile(r"\bsh update\.sh (?=(?:stop|start)\b)")
 _DIFF_LINE = re.compile(r"(?:# )? {8,}[-+]")
 
 
@@ -60,6 +61,7 @@ class Advice:
         if _DIFF_LINE.match(text):
             return text
         text = _ACTION.sub(self._convert_action, convert_secret_commands(text))
+        text = _POWER_ACTION.sub("pvegen ", text)
         text = _NODE_ONLY_ACTION.sub(self._prefix_with_ssh, text)
         return self.COMMAND.sub(self._complete_command, text)
 

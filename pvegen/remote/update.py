@@ -39,15 +39,25 @@ def prepare_update(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
 
     `arguments` are passed to each run of update.sh, such as the folder of an update medium.
     """
+    run = create_update_run(cluster, arguments)
+    log_in_to_nodes(cluster.nodes)
+    upload_scripts(cluster.nodes, run)
+    return run
+
+
+def create_update_run(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
+    """Read update.sh. Raises UserError if the build has none."""
     script = cluster.folder / UPDATE
     if not script.is_file():
         raise run_error("no_update", cluster=cluster.name)
-    run = UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments)
-    log_in_to_nodes(cluster.nodes)
-    for node in cluster.nodes:
+    return UpdateRun(f"update-{os.urandom(8).hex()}", script.read_bytes(), arguments)
+
+
+def upload_scripts(nodes: Sequence[Node], run: UpdateRun) -> None:
+    """Copy update.sh and its own script to each node."""
+    for node in nodes:
         node.upload(SCRIPT_PATH, run.script)
         node.upload_script()
-    return run
 
 
 def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinter) -> int:
@@ -63,7 +73,7 @@ def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinte
             survey = _query_update_status(nodes, run)
             printer.add_survey(survey.lines)
             if survey.status != _PENDING:
-                return _translate_update_exit_status(survey.status)
+                return translate_update_exit_status(survey.status)
             step = survey.next_step
         if step is None:
             return errors.EXIT_CHANGES
@@ -77,11 +87,11 @@ def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinte
         outcome = _run_update_action(nodes_by_name[step.node], run, step, printer)
         if outcome.status != 0:
             printer.report_failure(step)
-            return _translate_update_exit_status(outcome.status)
+            return translate_update_exit_status(outcome.status)
         step = outcome.next_step
 
 
-def _translate_update_exit_status(status: int) -> int:
+def translate_update_exit_status(status: int) -> int:
     """Translate an exit status of update.sh into the exit status of `pvegen update`."""
     return {0: 0, _PENDING: errors.EXIT_CHANGES, _REFUSED: errors.EXIT_CHANGES}.get(status, errors.EXIT_FAILURE)
 

@@ -51,6 +51,10 @@ class UpdatePrinter:
         """Report that the update ends, because an action has failed or was refused."""
         print_wrapped(run_message("update_stops", node=step.node, call=step.action))
 
+    def report_interruption(self, node: str) -> None:
+        """Report that pvegen ends the script after Ctrl+C."""
+        self.print_message(run_message("update_interrupted", node=node), sys.stderr)
+
     def report_loop(self, step: Step) -> None:
         """Report that the update ends, because the next action has already been tried without effect."""
         print_wrapped(run_message("update_loops", node=step.node, call=step.action))

@@ -5,12 +5,11 @@ from __future__ import annotations
 import contextlib
 import os
 import subprocess
-import sys
 from collections.abc import Iterator, Sequence
 from typing import IO, NamedTuple
 
 from pvegen.compose.update import UPDATE
-from pvegen.remote import run_error, run_message
+from pvegen.remote import run_error
 from pvegen.remote.nodes import Node, format_checksums
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.update_printer import UpdatePrinter
@@ -81,7 +80,7 @@ def run_update_script(node: Node, run: UpdateRun, action: str, printer: UpdatePr
         return Outcome(process.wait(), parse_next_step("\n".join(lines)), ssh_error, asked, lines)
     except KeyboardInterrupt:
         if printer:
-            printer.print_message(run_message("update_interrupted", node=node.name), sys.stderr)
+            printer.report_interruption(node.name)
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.communicate(timeout=_STOP_TIMEOUT)  # closes standard input
         raise

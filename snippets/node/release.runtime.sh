@@ -4,6 +4,7 @@ need_release() {
     read_pve_version
     # shellcheck disable=SC2254 # match as a pattern
     case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    report_planned_stops
     if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need {{ check("need.release", file=v("$1"), wanted=v("$2"), series=v("${3:--}"), found=v("$release"), version=v("${pve_version:--}")) }} {{ m("need.release_do", target=v("$target")) }} \

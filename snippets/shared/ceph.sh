@@ -127,6 +127,13 @@ list_host_osds() {
     ask_ceph osd ls-tree "$1"
 }
 
+# list_noout_osds: prints the ID of each OSD that has a noout flag of its own (OSDMap::dump_osd).
+list_noout_osds() {
+    query_ceph osd dump | awk "$awk_ceph_json"'
+        Path[2] == "osds" && Path[4] == "osd" { id = Value }
+        Path[2] == "osds" && Path[4] == "state" && Value == "noout" { print id }'
+}
+
 # list_erasure_coding: prints "profile NAME K M CLASS FAILURE-DOMAIN" for each erasure code profile, and
 # "pool K M PLUGIN overwrites|- NAME" for each erasure-coded pool (OSDMap::dump; type 3 is pg_pool_t::TYPE_ERASURE).
 list_erasure_coding() {

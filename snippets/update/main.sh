@@ -1,21 +1,40 @@
-# read_arguments ARGUMENT...: sets $action, $off, $force and $source_dir.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir and $stop_node.
 read_arguments() {
-    action=status off='' force='' source_dir=''
-    for argument; do
-        case $argument in
-            /*) source_dir=$argument ;;
+    action=status off='' force='' source_dir='' stop_node='' scope_count=0
+    while [ $# -gt 0 ]; do
+        case $1 in
+            /*) source_dir=$1 ;;
             off) off=yes ;;
-            force) force=yes ;;
-            # The script itself calls "due" and "major" on the other nodes, and "install" in its systemd unit.
-            guests | packages | reboot | back | due | major | install) action=$argument ;;
+            force | --force) force=yes ;;
+            --all) scope_count=$((scope_count + 1)) ;;
+            --node)
+                [ -n "${2:-}" ] || exit_with_usage '--node needs the name of this node.'
+                stop_node=$2 scope_count=$((scope_count + 1))
+                shift
+                ;;
+            guests | packages | reboot | back | stop | start) action=$1 ;;
+            # The script itself calls these on the other nodes, and the last two in its systemd units.
+            due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
             # These are for `pvegen update`.
-            preview | locate) action=$argument ;;
-            *) exit_with_usage "Unknown argument: $argument" ;;
+            preview | locate) action=$1 ;;
+            *) exit_with_usage "Unknown argument: $1" ;;
         esac
+        shift
     done
-    if [ -n "$force" ] && [ "$action" != back ]; then
-        exit_with_usage 'Only "back" accepts "force".'
-    fi
+    case $action:$scope_count in
+        stop:1) ;;
+        stop:*) exit_with_usage "\"stop\" needs either --node $here or --all." ;;
+        *:0) ;;
+        *) exit_with_usage 'Only "stop" accepts --node and --all.' ;;
+    esac
+    case $action in
+        back | start | resume) ;;
+        *) [ -z "$force" ] || exit_with_usage 'Only "back" and "start" accept "force".' ;;
+    esac
+    case $action in
+        stop | start) [ -z "$off" ] || exit_with_usage 'Only "guests" and "back" accept "off".' ;;
+        *) ;;
+    esac
 }
 
 exit_with_usage() {
@@ -61,6 +80,11 @@ require_due_action() {
     esac
 }
 
+require_pve_cluster() {
+    wait_for 60 'pve-cluster to start' list_nodes ||
+        refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
+}
+
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
@@ -74,12 +98,19 @@ main() {
         major) get_major_version; exit ;;
         preview) report_preview; exit ;;
         locate) report_guest_locations; exit ;;
+        assessment | running | failures) "answer_$action"; exit ;;
+        shutdown) shut_down_cluster; exit ;;
+        stop | start | resume)
+            require_pve_cluster
+            run_exclusively "run_$action"
+            exit
+            ;;
         *) ;;
     esac
     read_package_state
     if [ "$kind" != repair ]; then
-        wait_for 60 'pve-cluster to start' list_nodes ||
-            refuse 'pve-cluster is not running. See: systemctl status pve-cluster'
+        require_pve_cluster
+        require_no_stop
     fi
     [ "$action" = due ] || remove_stale_marker
     case $action in

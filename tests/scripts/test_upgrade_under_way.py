@@ -1,4 +1,4 @@
-"""The node script during and after a major upgrade, and HA rules that have to wait."""
+"""The node script during and after a major upgrade or a planned stop, and HA rules that have to wait."""
 
 from __future__ import annotations
 
@@ -53,6 +53,15 @@ def test_cluster_objects_are_left_alone_during_an_upgrade(cluster: Nodes) -> Non
         assert (run_scheduled_check(box).status, fetch_subjects(box)) == (0, [])
         assert "role/Monitoring # TODO by hand" in cluster.apply("pve1").expect(0).stdout
         assert cluster.call("pve1", "check", "--only", "access").expect(2).changes == 1
+
+
+def test_a_planned_stop_fails_verify_but_apply_still_revokes_a_privilege(cluster: Nodes) -> None:
+    box, folder = cluster["pve1"], "/etc/pve/pvegen-update"
+    with inject_drift(box, f"mkdir {folder}; touch {folder}/pve2.stop", f"rm -r {folder}"):
+        box.run(ROLE_DRIFT[0]).check()
+        cluster.apply("pve1").expect(0)
+        assert "Sys.Audit" not in box.read("/etc/pve/user.cfg")
+        assert "# id: stop.node|name=pve2" in cluster.call("pve1", "verify").expect(1).stdout
 
 
 def test_a_node_with_the_other_release_names_the_upgrade(cluster: Nodes) -> None:

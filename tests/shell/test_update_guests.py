@@ -258,8 +258,10 @@ def test_connection_tracking_is_migrated_where_both_nodes_support_it(node: Scrip
 
 
 def test_a_failed_shutdown_does_not_keep_the_other_guests_running(node: ScriptedNode) -> None:
+    node.add_guest(100)
+    node.add_guest(101)
     node.mock("qm", "exit 1")
-    assert node.call("carry_out_plan", "qm 100 shutdown\nqm 101 shutdown", "shutdown").returncode == 0
+    assert node.call("shut_down_in_order", "qm 100\nqm 101").returncode == 1
     assert len(node.list_calls("qm shutdown")) == 2
 
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ab7f556d5cd7aaf26a5de364f17c3a350fc6536f54a5e313777be3b2c66df669'
+digest='ad8c96ec96d8a801dbe1f1c6473ee9d3d343ebf8273ad2e32fe5c47516667554'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

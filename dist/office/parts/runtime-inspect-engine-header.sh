@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 ifupdown2 08cd3517d4087d2ae359009e4b7943a0b56ebc19930d7a53639a039fcddd766b
+# RUNTIME 0.10.0 ifupdown2 776c356aa02ec36907ea788120fb1ad6491af39e0209cbad25a46474d0fe176c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4e709b08a3d42c676b7c827ce99d5df8089021e1f1aa42cd16b7158bdb3d1d0d'
+digest='5e3a94a9ef9e2ccedd98f29654d3ada89265dc5472daa80cec160372444d8f21'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

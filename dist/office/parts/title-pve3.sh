@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ba10080a9d48f8d701cfe8fc3cf900025edf75e41f75f6057afc4220a4b1a78c'
+digest='80d85742792ca5786a01f8ba63b63edfd17cf8de70461cf8a3c22728780f295f'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

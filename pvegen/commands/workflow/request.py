@@ -73,7 +73,7 @@ class WorkflowAdvice(Advice):
     """Advises the commands that start from the description, in place of the actions of `pvegen run`."""
 
     COMMAND = re.compile(
-        r"\bpvegen (?:run |(?!check))(?P<action>check|plan|apply|verify|pull|status|update|secret)(?![\w-])"
+        r"\bpvegen (?:run |(?!check))(?P<action>check|plan|apply|verify|pull|status|update|stop|start|secret)(?![\w-])"
     )
 
     request: Request = Request()

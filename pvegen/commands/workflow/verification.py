@@ -20,6 +20,7 @@ from pvegen.node_output.receipts.text_report import (
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.outcome import Outcome, add_deleted_access
+from pvegen.remote.power import power_message
 from pvegen.remote.receipt_files import list_outdated_nodes
 from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
 from pvegen.support.wrapping import print_wrapped
@@ -36,7 +37,10 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     summary = summarize_receipts(list(receipts.values()), deployment.build) if receipts else None
     if summary:
         _print_cluster_findings(deployment, summary)
-    if summary is None or unverified:
+    if any(map(tasks.is_waiting_for_start, receipts.values())):
+        text = deployment.advice.convert(power_message("in_progress"))
+        outcome = Outcome(text, errors.EXIT_FAILURE if unverified else errors.EXIT_CHANGES)
+    elif summary is None or unverified:
         text = workflow_message("failed_verify", nodes=", ".join(unverified))
         advice = workflow_message("next_verify", command=deployment.request.format_command("verify"))
         outcome = Outcome(f"{text} {advice}", errors.EXIT_FAILURE)

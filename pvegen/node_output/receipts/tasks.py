@@ -7,6 +7,7 @@ from pvegen.node_output.receipts.parser import Receipt
 # Keys of script messages. Receipts from before 0.5.0 have no IDs, and get the general advice.
 PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
+PLANNED_STOP = ("stop.node", "stop.cluster")
 OLDER_SCRIPT = "need.newest"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
@@ -21,6 +22,11 @@ ROOT_KEY = "root-key/"
 def is_waiting_for_upgrade(receipt: Receipt) -> bool:
     """Return whether the script refused because an upgrade has left the node on another release."""
     return OTHER_RELEASE in map(receipt.message_ids.get, receipt.failures)
+
+
+def is_waiting_for_start(receipt: Receipt) -> bool:
+    """Return whether verify has found a planned stop that `start` has not ended."""
+    return any(receipt.message_ids.get(text) in PLANNED_STOP for text in receipt.failures)
 
 
 def would_revert_changes(receipt: Receipt) -> bool:

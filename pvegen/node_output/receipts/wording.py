@@ -23,6 +23,8 @@ def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Coll
                     yield Remark("next_reboot", {"node": name})
         elif receipt is None or remark.code not in ("next_apply", "next_mend", "next_unsound"):
             yield remark
+        elif tasks.is_waiting_for_start(receipt):
+            yield Remark("next_start", {"node": node})
         elif tasks.is_waiting_for_upgrade(receipt):
             yield Remark("next_upgrade", {"node": node})
         elif tasks.needs_only_reboot(receipt):

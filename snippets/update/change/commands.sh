@@ -13,8 +13,7 @@ run_guests() {
     space_problem=$(describe_kernel_space_problem)
     [ -z "$space_problem" ] || refuse "$space_problem"
     failures=$(list_earlier_failures)
-    wait_for 60 'all nodes to report their memory' has_memory_reports ||
-        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
+    require_memory_reports
     plan=$(plan_guests)
     warnings=$(list_failure_warnings "$failures" && list_pending_network_changes)
     confirm_plan "$plan" "$warnings"
@@ -84,15 +83,21 @@ run_reboot() {
     [ -z "$boot_problem" ] ||
         fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
     if has_ha && would_lose_quorum; then
-        suspend_ha
+        suspend_ha || fail 'Could not stop the HA services.' '' \
+            "To start them again and cancel the update: $(format_command back)"
     fi
-    if has_ceph && ! has_noout_flag; then
-        add_notes changed noout
-        run call_ceph osd set noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
-    fi
+    set_noout || fail 'Could not set the noout flag of Ceph. See: ceph -s'
     run systemctl reboot || exit 1
     say_as routine "When this node is up again, run here: $(format_command back)"
     exit 0
+}
+
+# set_noout: a flag that the administrator has set is not noted, and so is kept.
+set_noout() {
+    if has_ceph && ! has_noout_flag; then
+        add_notes changed noout
+        run call_ceph osd set noout
+    fi
 }
 
 # run_back: reverts what "guests" and "reboot" changed, and releases the update lock.

@@ -1,30 +1,37 @@
-# evacuate_guests PLAN: carries out the result of plan_guests.
+# evacuate_guests PLAN: carries out the result of plan_guests, and fails if a guest still runs on this node.
 evacuate_guests() {
-    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop first.
-    carry_out_plan "$1" ha-shutdown
-    if [ -z "$off" ] && can_use_maintenance; then
-        # There is no wait in between: HA would return a guest whose rule prefers this node.
-        carry_out_plan "$1" ha-request
-        enter_maintenance
-    fi
-    wait_for_ha
-    carry_out_plan "$1" migrate
-    carry_out_plan "$1" shutdown
+    move_guests_away "$1"
     remaining=$(list_running_guests | cut -d ' ' -f 1,2 | format_guests)
     [ -z "$remaining" ] || fail "These guests have not left this node: $remaining" \
         "See the errors above or in the task log. Migrate or stop them, then run: $(format_command guests)" \
         "To shut them down: $(format_command 'guests off')" "To cancel the update: $(format_command back)"
 }
 
-# carry_out_plan PLAN METHOD: handles the guests for which the plan has this method.
+# move_guests_away PLAN: migrations come first where possible, because they may need a guest that is shut down.
+move_guests_away() {
+    carry_out_plan "$1" migrate
+    staying_guests=$(say "$1" | awk '$3 ~ /shutdown$/' | filter_guests is_local_guest)
+    # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop before it.
+    if say "$1" | grep -q '^[a-z]* [0-9]* ha-shutdown '; then
+        have_guests_left "$1" migrate && shut_down_in_order "$staying_guests" || return 1
+        staying_guests=''
+    fi
+    if [ -z "$off" ] && can_use_maintenance; then
+        # There is no wait in between: HA would return a guest whose rule prefers this node.
+        carry_out_plan "$1" ha-request
+        enter_maintenance
+    fi
+    wait_for_ha
+    have_guests_left "$1" 'migrate|ha-migrate|ha-request' && shut_down_in_order "$staying_guests"
+}
+
+# carry_out_plan PLAN migrate|ha-request: migrates the guests for which the plan has this method.
 carry_out_plan() {
-    say "$1" | while read -r tool id method targets _; do
-        [ "$method" = "$2" ] || continue
+    say "$1" | awk -v method="$2" '$3 == method' | sort_for_shutdown | while read -r tool id method targets _; do
         case $method in
             migrate) migrate_to_first_target "$tool" "$id" "$targets" ;;
-            ha-request) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
-            *) shut_down_guest "$tool" "$id" ;;
-        esac || continue # evacuate_guests reports what is left
+            *) request_ha_migration "$tool" "$id" "${targets%%,*}" ;;
+        esac || continue # the caller reports what is left
     done || exit 1
 }
 
@@ -53,7 +60,9 @@ migrate_guest() {
 
 # request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
 request_migration() {
-    if [ "$2" = pct ]; then
+    if [ "$2" = pct ] && [ "$(get_shutdown_timeout pct "$3")" != 180 ]; then
+        run on_node "$1" pct migrate "$3" "$4" --restart --timeout "$(get_shutdown_timeout pct "$3")"
+    elif [ "$2" = pct ]; then
         run on_node "$1" pct migrate "$3" "$4" --restart
     elif can_migrate_conntrack "$1" && can_migrate_conntrack "$4"; then
         run on_node "$1" qm migrate "$3" "$4" --online --with-local-disks --with-conntrack-state
@@ -64,54 +73,46 @@ request_migration() {
 
 # shut_down_guest TOOL ID: for an HA guest this queues a request, and sets its requested state to "stopped".
 shut_down_guest() {
+    guest_node=$(find_guest_node "$2")
     # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
     if is_guest_paused "$1" "$2"; then
-        run qm resume "$2"
+        run on_node "$guest_node" qm resume "$2"
     fi
-    if is_ha_guest "$2" && is_in_maintenance; then
+    if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
         # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
         run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
     else
-        run "$1" shutdown "$2" --timeout 180
+        run on_node "$guest_node" "$1" shutdown "$2" --timeout "$(get_shutdown_timeout "$1" "$2")"
     fi
 }
 
-# start_guest TOOL ID: starts a guest of this node if it is stopped, except with "back off".
-start_guest() {
-    if [ -n "$off" ] || is_guest_running "$here" "$1" "$2"; then
-        return 0
-    elif ! is_ha_guest "$2" || [ "$(get_requested_ha_state "$2")" = stopped ]; then
-        run "$1" start "$2"
-    fi
-}
-
-# start_local_guests: starts the guests that have not left. HA guests must wait for the end of maintenance mode.
+# start_local_guests: starts the guests that have not left, as far as the maintenance mode allows.
 start_local_guests() {
-    list_noted_guests | while read -r tool id; do
-        if [ "$(find_guest_node "$id")" = "$here" ] && ! { is_ha_guest "$id" && is_in_maintenance; }; then
-            start_guest "$tool" "$id"
-        fi
-    done
+    start_in_order "$(list_early_guests)"
 }
 
-# return_guests: brings back every guest that was running here, and fails if one is not back, or not running.
-return_guests() {
+# bring_guests_back: starts or migrates every guest that was running here. A migration may need a guest that has stayed.
+bring_guests_back() {
     [ -n "$(list_noted_guests)" ] || return 0
     wait_for_ha
-    list_noted_guests | while read -r returning_tool returning_id; do
+    start_in_order "$(list_noted_guests | filter_guests is_local_guest)"
+    list_noted_guests | sort_for_start | while read -r returning_tool returning_id; do
         returning_from=$(find_guest_node "$returning_id")
         if [ "$returning_from" != "$here" ] && is_node_online "$returning_from"; then
             migrate_guest "$returning_from" "$returning_tool" "$returning_id" "$here"
-        fi
-        if [ "$(find_guest_node "$returning_id")" = "$here" ]; then
-            start_guest "$returning_tool" "$returning_id" || continue # reported below
+            start_in_order "$(say "$returning_tool $returning_id" | filter_guests is_local_guest)" || continue
         fi
     done || exit 1
-    if [ -z "$off" ] && ! have_ha_guests_started; then
+    if [ -z "$off" ] && ! have_ha_guests_started "$(list_noted_guests)"; then
         wait_for_ha
-        wait_for 600 'HA to start its guests' have_ha_guests_started
+        wait_for_ha_start "$(list_noted_guests)"
     fi
     report_guests_elsewhere
+}
+
+# return_guests: brings the guests back, and fails if one is not back, or not running.
+return_guests() {
+    bring_guests_back
     unreturned=$(list_unreturned_guests | format_guests)
     if [ -n "$unreturned" ] && [ -z "$force" ]; then
         fail "These guests could not be migrated back: $unreturned" \

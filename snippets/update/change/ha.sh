@@ -36,27 +36,37 @@ restore_failback() {
 
 # suspend_ha: keeps the watchdog from resetting the other nodes when they lose quorum (lost_agent_lock in PVE::HA::LRM).
 suspend_ha() {
-    if [ -z "$(get_disarm_mode)" ] && can_disarm_ha; then
+    if [ -n "$(get_disarm_mode)" ] || { has_ha && can_disarm_ha; }; then
+        disarm_ha freeze
+    else
+        stop_ha_services
+    fi
+}
+
+# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode.
+disarm_ha() {
+    if [ -z "$(get_disarm_mode)" ]; then
         add_notes changed disarm
-        run ha-manager crm-command disarm-ha freeze || exit 1
-    elif [ -z "$(get_disarm_mode)" ]; then
-        add_notes changed ha-services
-        # The LRMs need a running CRM to freeze their guests.
-        if ! run_on_all_nodes systemctl stop pve-ha-lrm || ! run_on_all_nodes systemctl stop pve-ha-crm; then
-            fail 'Could not stop the HA services.' '' \
-                "To start them again and cancel the update: $(format_command back)"
-        fi
-        return 0
+        run ha-manager crm-command disarm-ha "$1" || exit 1
     fi
     wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
 }
 
+stop_ha_services() {
+    add_notes changed ha-services
+    # The LRMs need a running CRM to freeze their guests.
+    run_on_all_nodes systemctl stop pve-ha-lrm && run_on_all_nodes systemctl stop pve-ha-crm
+}
+
+start_ha_services() {
+    if has_note 'changed ha-services' || { has_ha && has_changed ha-services; }; then
+        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm
+    fi
+}
+
 # resume_ha: reverts suspend_ha.
 resume_ha() {
-    has_ha || return 0
-    if has_changed ha-services; then
-        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm || exit 1
-    fi
+    start_ha_services || exit 1
     if has_note 'changed disarm'; then
         run ha-manager crm-command arm-ha || exit 1
     fi

@@ -6,7 +6,7 @@ run_exclusively() {
         say "process $$, \"sh update.sh $action\", started at $(date '+%F %T')" >"$holder"
         # A guest that is started here would inherit the descriptor, and hold the lock for as long as it runs.
         "$1" 9>&-
-    elif is_installing; then
+    elif is_installing && [ "$action" != stop ] && [ "$action" != start ]; then
         # The holder may have lost its login.
         follow_log
     else

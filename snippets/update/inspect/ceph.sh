@@ -64,7 +64,12 @@ require_healthy_ceph() {
 require_ceph_can_spare_node() {
     has_ceph || return 0
     require_healthy_ceph
-    [ -n "$(list_other_nodes)" ] || return 0
+    require_ceph_ok_to_stop
+}
+
+# require_ceph_ok_to_stop: asks Ceph about each daemon of this node. A degraded Ceph can pass.
+require_ceph_ok_to_stop() {
+    has_ceph && [ -n "$(list_other_nodes)" ] || return 0
     # The command fails for a node that has never had an OSD.
     osds=$(list_host_osds "$here")
     # shellcheck disable=SC2086 # one argument for each OSD

@@ -47,7 +47,7 @@ join_lines() {
 #   failed                       that command has failed, so its last lines are shown too
 #   guest STATE NODE NAME        where a guest is, or how it would leave
 #   package NAME                 the update changes this package
-#   done ACTION                  the action has succeeded
+#   done ACTION                  the action has succeeded; "detach" means that a stop no longer needs the login
 print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
@@ -80,12 +80,17 @@ read_uptime() {
 
 # follow_log: shows the output of the installation until it ends.
 follow_log() {
-    process=$(systemctl show -p MainPID --value "$unit")
     print_marker begin
-    if [ "${process:-0}" -gt 0 ]; then
-        tail -n +1 -f --pid="$process" "$log"
-    else
-        cat "$log"
-    fi | hide_credentials
+    follow_unit "$unit" "$log" | hide_credentials
     print_marker end
+}
+
+# follow_unit UNIT LOG: prints the log until the unit ends.
+follow_unit() {
+    process=$(systemctl show -p MainPID --value "$1")
+    if [ "${process:-0}" -gt 0 ]; then
+        tail -n +1 -f --pid="$process" "$2"
+    else
+        cat "$2"
+    fi
 }

@@ -13,9 +13,12 @@ list_running_guests() {
     done
 }
 
-# format_config_path TOOL ID: prints the configuration file of a guest of this node.
+# format_config_path TOOL ID [NODE]: prints the configuration file of a guest, by default on this node.
 format_config_path() {
-    case $1 in qm) say "/etc/pve/nodes/$here/qemu-server/$2.conf" ;; *) say "/etc/pve/nodes/$here/lxc/$2.conf" ;; esac
+    case $1 in
+        qm) say "/etc/pve/nodes/${3:-$here}/qemu-server/$2.conf" ;;
+        *) say "/etc/pve/nodes/${3:-$here}/lxc/$2.conf" ;;
+    esac
 }
 
 # get_guest_status NODE TOOL ID: prints "stopped", "running", or a state of QEMU such as "paused".
@@ -28,9 +31,10 @@ is_guest_running() {
     is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
 }
 
-# is_guest_paused TOOL ID: for a guest of this node. The states are those of vm_is_paused in PVE::QemuServer.
+# is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.
 is_guest_paused() {
-    [ "$1" = qm ] && case $(get_guest_status "$here" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
+    [ "$1" = qm ] || return 1
+    case $(get_guest_status "$(find_guest_node "$2")" "$@") in paused | prelaunch | suspended) true ;; *) false ;; esac
 }
 
 # list_stopped_guests: prints "TOOL ID" for each noted guest that still exists and is not running on any node.

@@ -15,7 +15,12 @@ is_online_for_ha() {
 
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
 is_ha_active() {
-    has_ha && systemctl is-active -q pve-ha-lrm && { [ -z "$(get_disarm_mode)" ] || has_note 'changed disarm'; }
+    has_ha && systemctl is-active -q pve-ha-lrm || return 1
+    case $(get_disarm_mode) in
+        '') true ;;
+        freeze) has_note 'changed disarm' ;;
+        *) false ;;
+    esac
 }
 
 # can_use_maintenance: the mode exists from Proxmox VE 7.4 on. Without it, HA guests are migrated one by one.
@@ -169,10 +174,15 @@ list_busy_ha_guests() {
     list_ha_transitions | awk '{ print $1 " (" $2 ")" }' | join_lines ', '
 }
 
-# have_ha_guests_started: whether no noted guest is stopped that HA is still going to start or recover.
+# wait_for_ha_start GUESTS
+wait_for_ha_start() {
+    wait_for 600 'HA to start its guests' have_ha_guests_started "$1"
+}
+
+# have_ha_guests_started GUESTS: whether none is stopped that HA is still going to start or recover.
 have_ha_guests_started() {
     is_ha_active || return 0
-    list_noted_guests | while read -r tool id; do
+    say "$1" | while read -r tool id; do
         if is_ha_guest "$id" && [ "$(get_requested_ha_state "$id")" = started ] &&
             [ "$(get_ha_status "/service_status/$(format_ha_id "$tool" "$id")/state")" != error ]; then
             is_guest_running "$(find_guest_node "$id")" "$tool" "$id" || exit 1

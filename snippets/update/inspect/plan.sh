@@ -110,7 +110,24 @@ list_free_memory() {
 
 # has_memory_reports: for some seconds after a boot or a corosync restart, a node's status is "unknown".
 has_memory_reports() {
-    [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -eq "$(list_other_nodes | wc -l)" ]
+    [ -n "$off" ] || [ "$(list_free_memory | wc -l)" -ge "$(list_nodes online | grep -c -v -x -F -e "$here")" ]
+}
+
+require_memory_reports() {
+    wait_for 60 'all nodes to report their memory' has_memory_reports ||
+        refuse 'not all nodes report their memory. On each node, see: systemctl status pvestatd'
+}
+
+# have_guests_left PLAN METHOD|METHOD...: whether no guest with one of these methods still runs on this node.
+have_guests_left() {
+    [ -z "$(say "$1" | grep -E "^[a-z]+ [0-9]+ ($2) " | filter_guests is_local_guest | filter_guests may_be_running)" ]
+}
+
+# require_checked_plan PLAN
+require_checked_plan() {
+    if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
+        refuse 'some guests cannot be checked. See the errors above.'
+    fi
 }
 
 # confirm_plan PLAN WARNINGS: shows both, and asks once if this script has to stop a guest, or a warning is new.
@@ -129,9 +146,8 @@ confirm_plan() {
             esac
         done
     fi
-    if say "$1" | grep -q -E '^[a-z]+ [^ ]+ unknown '; then
-        refuse 'some guests cannot be checked. See the errors above.'
-    elif say "$1" | grep -q -E '^[a-z]+ [0-9]+ (ha-)?shutdown |^pct [0-9]+ migrate '; then
+    require_checked_plan "$1"
+    if say "$1" | grep -q -E '^[a-z]+ [0-9]+ (ha-)?shutdown |^pct [0-9]+ migrate '; then
         [ -z "$2" ] || say "$2"
         confirm 'Some guests will be stopped.'
     else

@@ -6,7 +6,7 @@ report_preview() {
         print_marker package "$previewed_package"
     done
     # Without the other nodes' figures, the plan would shut every guest down.
-    has_memory_reports || return 1
+    are_all_nodes_online && has_memory_reports || return 1
     plan_guests | while read -r tool id method _; do
         case $tool:$method in
             *:unknown) fate=unchecked ;;

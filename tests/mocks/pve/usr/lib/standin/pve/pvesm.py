@@ -35,7 +35,7 @@ SECRETS = frozenset({"password"})
 
 def main(words: list[str]) -> None:
     """Runs one pvesm command."""
-    calls = {"add": _add, "set": _set, "remove": _remove, "status": _status}
+    calls = {"add": _add, "set": _set, "remove": _remove, "status": _status, "list": _list}
     if not words or words[0] not in calls:
         die(f"ERROR: unknown command\n{USAGE}\n")
     calls[words[0]](words[1:])
@@ -190,6 +190,15 @@ def _activate(name: str, section: sections.Section, failed: str) -> None:
 
 def _uses_real_mount(section: sections.Section) -> bool:
     return section[""] == "nfs" and nfs.real()
+
+
+def _list(words: list[str]) -> None:
+    """Activates the storage, like PVE::Storage::volume_list. The mock has no volumes to list."""
+    (name,), _ = command.options(words, {"vmid"}, USAGE)
+    if name not in _read_storages():
+        die(f"storage '{name}' does not exist\n")
+    _activate(name, _read_storages()[name], "")
+    say("Volid Format  Type      Size VMID")
 
 
 def _status(words: list[str]) -> None:

@@ -1,0 +1,156 @@
+"""Planned stops of one node and of the whole cluster, on real Proxmox VE with HA and ordered guests."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+from itertools import pairwise
+from pathlib import Path
+
+import pytest
+from helpers.terminal import Terminal
+from scripts.workstation import SSHWorkstation
+
+from . import states
+from .ceph import describe_ceph, start_ceph_cluster
+from .cluster import Lab
+from .conftest import MakeLab
+from .descriptions import description
+from .guest_support import add_to_ha, guest, read_manager_status, running
+from .update_ha_support import MEMORY
+from .updating import carry, offer_packages, update
+
+pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target("pve-9")]
+PLACES = {"pve1": ["100"], "pve2": ["101", "102"], "pve3": ["103"]}
+START_ORDER = ["103", "101", "100", "102"]
+
+
+def add_guests(nodes: Lab) -> None:
+    guest(nodes, "pve1", 100, "startup: order=3\n", memory=MEMORY)
+    guest(nodes, "pve2", 101, "startup: order=2\n", memory=MEMORY)
+    guest(nodes, "pve2", 102, memory=MEMORY)
+    guest(nodes, "pve3", 103, "startup: order=1,up=5\n", memory=MEMORY)
+    nodes["pve1"].run("ha-manager add vm:101").check()
+    nodes["pve1"].run("ha-manager rules add node-affinity home --resources vm:101 --nodes pve2").check()
+    add_to_ha(nodes, "vm:103")
+    carry(nodes)
+
+
+def run_at_console(nodes: Lab, name: str, words: str) -> str:
+    done = update(nodes, name, *words.split(), timeout=1800)
+    print(f"{name}: update.sh {words}: {done.status}\n{done.stdout}{done.stderr}")
+    return done.stdout + done.stderr
+
+
+def stop_at_console(nodes: Lab, name: str, scope: str) -> None:
+    assert f"Powering off {name}." in run_at_console(nodes, name, f"stop {scope}")
+    for node in nodes.node.values() if scope == "--all" else [nodes[name]]:
+        node.until_down()
+
+
+def assert_task_order(nodes: Lab, kind: str, order: list[str]) -> None:
+    """Each guest's last task of this kind has ended before that of the next guest began."""
+    command = f"stat -c %Y:%n /var/log/pve/tasks/*/*:{kind}:*"
+    tasks = sorted(line.split(":") for node in nodes.node.values() for line in node.run(command).stdout.split())
+    ends = {task[7]: int(task[0]) for task in tasks}
+    starts = {task[7]: int(task[5], 16) for task in tasks}
+    assert all(ends[first] <= starts[second] for first, second in pairwise(order)), tasks
+
+
+def assert_restored(nodes: Lab) -> None:
+    status = read_manager_status(nodes["pve1"])
+    assert running(nodes) == PLACES and not nodes["pve1"].exists("/etc/pve/pvegen-update")
+    assert "disarm" not in status and set(status["node_status"].values()) == {"online"}
+    for node in nodes.node.values():
+        journal = node.run("journalctl -q -t pve-ha-crm -t pve-ha-lrm -t watchdog-mux").check().stdout
+        assert journal and not any(word in journal for word in ("'fence'", "lost_agent_lock", "expired")), journal
+
+
+def assert_restarted_in_order(nodes: Lab) -> None:
+    assert_restored(nodes)
+    assert_task_order(nodes, "qmshutdown", START_ORDER[::-1])
+    assert_task_order(nodes, "qmstart", START_ORDER)
+
+
+def test_the_workstation_stops_and_starts_a_node_and_then_the_cluster(lab: MakeLab, tmp_path: Path) -> None:
+    nodes = lab(description("pve-9", 3), states.formed_by_pvecm)
+    nodes.until_whole()
+    workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
+
+    def run(command: str, status: int) -> str:
+        words = workstation.words(*command.split(), "--no-lint")
+        with Terminal(words, tmp_path, workstation.env, timeout=900) as terminal:
+            if command.startswith("stop"):
+                terminal.answer("Type yes", "yes\n")
+            found = terminal.finish()
+        print(f"pvegen {command}: {found}", *terminal.lines, sep="\n")
+        assert found == status
+        return " ".join(terminal.lines)
+
+    run("apply --yes", 0)
+    add_guests(nodes)
+    run("stop --node pve2", 0)
+    nodes["pve2"].until_down()
+    assert sorted(running(nodes)["pve1"] + running(nodes)["pve3"]) == sorted(START_ORDER)
+    assert "planned stop is in progress" in run("status", 1)
+    assert "planned stop of pve2" in run("verify --node pve1", 4)
+    nodes["pve2"].start(wait=False)
+    run("start", 0)
+    assert_restored(nodes)
+    run("stop --all", 0)
+    for node in nodes.node.values():
+        node.until_down()
+    for node in nodes.node.values():
+        node.start(wait=False)
+    run("start", 0)
+    assert_restarted_in_order(nodes)
+
+
+def test_a_cluster_with_ceph_starts_although_a_node_is_minutes_late() -> None:
+    with start_ceph_cluster(describe_ceph()) as nodes, ThreadPoolExecutor() as pool:
+        add_guests(nodes)
+        nodes.wait_until_healthy()
+        nodes["pve1"].run("rados -p guests put sample /etc/hostname").check()
+        stop_at_console(nodes, "pve1", "--all")
+        for name in ("pve1", "pve2"):
+            nodes[name].start(wait=False)
+        for name in ("pve1", "pve2"):
+            nodes[name].until_up()
+        started = pool.submit(run_at_console, nodes, "pve2", "start")
+        assert "flags noout" in nodes.ceph("osd", "dump")
+        # An armed HA would fence the late node within three minutes of its own clock.
+        booted = int(nodes["pve1"].run("date +%s").stdout)
+        nodes.until(lambda: read_manager_status(nodes["pve1"]).get("timestamp", 0) > booted + 190, "HA has run", 400)
+        assert running(nodes) == {"pve1": [], "pve2": []}
+        nodes["pve3"].start(wait=False)
+        assert "The start has finished" in started.result()
+        assert_restarted_in_order(nodes)
+        nodes.wait_until_healthy()
+        assert "noout" not in nodes.ceph("osd", "dump")
+        assert nodes["pve1"].run("rados -p guests get sample -").stdout == nodes["pve1"].read("/etc/hostname")
+        # A node with a dead OSD is stopped, and never returns.
+        nodes.stop_daemon("osd", "pve3")
+        stop_at_console(nodes, "pve3", "--node pve3")
+        assert [line.split()[0] for line in nodes.ceph("osd", "dump").splitlines() if "noout" in line] == ["osd.2"]
+        assert "The start has finished" in run_at_console(nodes, "pve1", "start --force")
+        assert "noout" not in nodes.ceph("osd", "dump")
+
+
+def test_a_preferring_guest_migrates_for_an_update_and_the_cluster_stops_without_disarming(lab: MakeLab) -> None:
+    nodes = lab(description("pve-9", 3), states.formed_by_pvecm)
+    nodes.until_whole()
+    add_guests(nodes)
+    for name, node in nodes.node.items():
+        offer_packages(node)
+        node.run(f"rm -f /root/{name}.sh; touch /run/reboot-required").check()
+    assert "VM 101: live migration" in run_at_console(nodes, "pve2", "guests")
+    assert sorted(running(nodes)["pve1"] + running(nodes)["pve3"]) == sorted(START_ORDER)
+    run_at_console(nodes, "pve2", "back")
+    assert_restored(nodes)
+    # The script takes the path for releases that lack this command.
+    nodes["pve1"].run("sed -i 's/output_contains disarm-ha/false/' /root/update.sh").check()
+    stop_at_console(nodes, "pve1", "--all")
+    for node in nodes.node.values():
+        node.start(wait=False)
+    nodes["pve3"].until_up()
+    assert "The start has finished" in run_at_console(nodes, "pve3", "start")
+    assert_restarted_in_order(nodes)

@@ -1,0 +1,173 @@
+"""The order in which update.sh stops and starts guests, and its commands `stop` and `start`."""
+
+from __future__ import annotations
+
+import json
+import random
+
+import pytest
+from helpers.update_support import LOCK, Result, ScriptedNode
+
+pytestmark = pytest.mark.not_quick
+NODE_NOTES, CLUSTER_NOTES = f"{LOCK}.stop", "etc/pve/pvegen-update/all_nodes.stop"
+STOPPED = "format 2\nnode pve1\nnode pve2\nnode pve3\n"
+DEVICE = "usb0: host=1-2\n"
+
+
+@pytest.fixture
+def node(node: ScriptedNode) -> ScriptedNode:
+    """The other nodes have no guests, and go offline when they are powered off."""
+    node.set_version("9.0.3")
+    node.mock("systemctl", 'case $1 in is-active) [ "$3" = pve-ha-lrm ] ;; is-system-running) echo running ;; esac')
+    node.mock(
+        "ssh",
+        f"""case $* in
+            *is-active*) exit 3 ;;
+            *is-system-running) echo running ;;
+            *poweroff) sed -i -E 's/1(, "ip": "10.0.0.[23])/0\\1/g' {node.root}/etc/pve/.members ;;
+        esac""",
+    )
+    node.mock("systemd-run", ":")
+    return node
+
+
+def break_command(node: ScriptedNode, program: str, pattern: str) -> None:
+    first, record, rest = (node.bin / program).read_text().split("\n", 2)
+    (node.bin / program).write_text(f"{first}\n{record}\ncase $* in {pattern}) exit 1 ;; esac\n{rest}")
+
+
+def stop_cluster(node: ScriptedNode) -> Result:
+    """Confirm the stop, and then do the work of its systemd unit."""
+    asked = node.call("main", "stop", "--all", answer="yes\n")
+    assert node.list_calls("^systemd-run .* shutdown$"), asked
+    return node.call("main", "shutdown")
+
+
+def add_ceph(node: ScriptedNode, *flagged: int) -> None:
+    """pve1 has the OSDs 0 and 1. Ceph does not report its health."""
+    node.write("etc/pve/ceph.conf", "[global]\nmon_host = 10.0.0.2\n")
+    osds = [{"osd": number, "state": ["exists", *["noout"] * (number in flagged)]} for number in range(3)]
+    node.mock("ceph", f"case $* in *ls-tree*) seq 0 1 ;; *'osd dump --f'*) echo '{json.dumps({'osds': osds})}' ;; esac")
+
+
+def test_guests_are_sorted_like_proxmox_ve_does(node: ScriptedNode) -> None:
+    chance, orders = random.Random(1), {}
+    for number in range(990, 1010):
+        order = chance.choice([None, 0, 2, 10])
+        parts = ["up=7", "down=1"] + [f"{chance.choice(['', 'order=', 'order=0'])}{order}"] * (order is not None)
+        chance.shuffle(parts)
+        node.add_guest(number, node="pve2", config=f"startup: {','.join(parts)}\n[old]\nstartup: order=1\n")
+        orders[f"qm {number}"] = 99 if order is None else order
+    assert node.call("sort_for_start", answer="\n".join([*orders, ""])).stdout.splitlines() == sorted(
+        orders, key=orders.__getitem__
+    )
+
+
+def test_one_order_covers_vms_containers_and_ha_guests(node: ScriptedNode) -> None:
+    node.add_guest(100, config="startup: order=1,up=40,down=600\n")
+    node.add_guest(101, tool="pct", config="startup: 2,down=5\n")
+    node.add_guest(102)
+    node.set_ha("vm: 100\n\tstate stopped\n")
+    node.write(LOCK, "format 2\nqm 102\npct 101\nqm 100\n")
+    assert node.run('off=yes; evacuate_guests "$(plan_guests)"; off=; return_guests').returncode == 0
+    assert node.list_calls(r"(shutdown|start) 10.*|sleep 40") == [
+        *("shutdown 102 --timeout 180", "shutdown 101 --timeout 180", "shutdown 100 --timeout 600"),
+        *("start 100", "sleep 40", "start 101", "start 102"),
+    ]
+
+
+def test_later_groups_wait_for_an_ha_guest_during_the_maintenance_mode(node: ScriptedNode) -> None:
+    for number, order in ((100, 1), (101, 2), (102, 2), (103, 3)):
+        node.add_guest(number, config=f"startup: {order}\n")
+    node.set_ha("vm: 101\n", node_status={"pve1": "maintenance"})
+    node.write(LOCK, "qm 100\nqm 101\nqm 102\nqm 103\n")
+    assert node.call("list_early_guests").stdout == "qm 100\nqm 102\n"
+
+
+@pytest.mark.parametrize("words", ["stop", "stop --node", "stop --all --node pve1", "start --all", "stop --all force"])
+def test_stop_needs_exactly_one_scope(node: ScriptedNode, words: str) -> None:
+    assert node.call("main", *words.split(), answer="yes\n").returncode == 64
+
+
+def test_a_node_is_stopped_despite_a_degraded_ceph_and_only_its_own_flags_change(node: ScriptedNode) -> None:
+    node.add_guest(100, config=DEVICE)
+    add_ceph(node, 0)
+    assert node.call("main", "stop", "--node", "pve1").returncode == 78 and not (node.root / NODE_NOTES).exists()
+    done = node.call("main", "stop", "--node", "pve1", answer="yes\n")
+    assert done.returncode == 0 and "Warning: Ceph" in done.stdout
+    for action in ("guests", "back"):
+        assert "planned stop" in node.call("main", action).stderr
+    add_ceph(node, 0, 1, 2)
+    assert node.call("main", "start").returncode == 0 and not (node.root / NODE_NOTES).parent.exists()
+    assert node.list_calls("(shutdown|start) 100|osd (un)?set.*|poweroff") == [
+        *("shutdown 100", "osd set-group noout 1", "poweroff", "start 100", "osd unset-group noout 1")
+    ]
+
+
+def test_a_node_that_ceph_needs_is_not_stopped(node: ScriptedNode) -> None:
+    add_ceph(node)
+    break_command(node, "ceph", "*ok-to-stop*")
+    assert node.call("main", "stop", "--node", "pve1", answer="yes\n").returncode == 78
+
+
+def test_a_failed_migration_keeps_the_node_and_its_file_server_on(node: ScriptedNode) -> None:
+    node.add_guest(100, config=f"{DEVICE}startup: 1\n")
+    node.add_guest(101)
+    assert node.call("main", "stop", "--node", "pve1", answer="yes\n").returncode == 1
+    assert node.list_calls("qm migrate 101|shutdown|poweroff") == ["qm migrate 101"]
+
+
+def test_ha_is_suspended_before_the_others_lose_quorum(node: ScriptedNode) -> None:
+    node.set_members(pve1=1, pve2=1, pve3=0)
+    node.set_memory(pve2=10)
+    node.mock("corosync-quorumtool", "printf '%s\\n' 'Total votes: 2' 'Quorum: 2' '1 1 10.0.0.1 (local)'")
+    node.set_ha("vm: 7\n", node_status={"pve1": "maintenance"})
+    assert "no quorum" in node.call("main", "stop", "--node", "pve1", answer="yes\n").stdout
+    assert node.list_calls("(?<=stop pve-ha-).*|poweroff") == ["lrm", "lrm", "crm", "crm", "poweroff"]
+
+
+def test_a_guest_that_ignores_the_shutdown_keeps_its_file_server_and_all_nodes_on(node: ScriptedNode) -> None:
+    node.add_guest(100, config="startup: 1\n")
+    node.add_guest(101)
+    break_command(node, "qm", "'shutdown 101'*")
+    assert stop_cluster(node).returncode == 1
+    assert node.list_calls(r"qm (shutdown|stop) \d+|poweroff") == ["qm shutdown 101"]
+
+
+def test_no_node_powers_off_while_another_has_its_watchdog(node: ScriptedNode) -> None:
+    break_command(node, "ssh", "*10.0.0.3*watchdog-mux.active")
+    assert stop_cluster(node).returncode == 1 and node.list_calls("poweroff") == []
+
+
+def test_a_stop_needs_quorum_only_until_the_watchdogs_are_released(node: ScriptedNode) -> None:
+    node.set_members(quorate=0, pve1=1, pve2=0, pve3=0)
+    assert node.call("main", "stop", "--all", answer="yes\n").returncode == 78
+    node.set_members(pve1=1, pve2=1, pve3=1)
+    stop_cluster(node)
+    assert node.list_calls(r"^\w+(?= .*poweroff)") == ["ssh", "ssh", "systemctl"]
+    notes = (node.root / CLUSTER_NOTES).read_text()
+    node.set_members(quorate=0, pve1=1, pve2=0, pve3=0)
+    stop_cluster(node)
+    assert len(node.list_calls("^systemctl poweroff")) == 2 and (node.root / CLUSTER_NOTES).read_text() == notes
+
+
+def test_a_guest_waits_only_for_its_own_storage_and_a_failure_keeps_no_other_off(node: ScriptedNode) -> None:
+    configs = ["startup: 1\nscsi0: dead:a", "scsi0: nas:a", "unused0: nas:b\n[old]\nscsi0: nas:c"]
+    for number, config in enumerate(configs, 100):
+        node.add_guest(number, config=f"{config}\n", status="stopped")
+    node.add_guest(103)
+    node.mock("pvesm", f"[ $2 = nas ] && grep -q running {node.root}/guests/pve1/qm/102")
+    break_command(node, "qm", "'start 100'")
+    notes = node.write(CLUSTER_NOTES, f"{STOPPED}qm 100\nqm 101\nqm 102\nqm 103\nqm 104\n")
+    assert "not running: VM 100\n" in node.call("main", "start").stderr and notes.exists()
+    assert node.list_calls("(?<=qm start ).*") == ["100", "102", "101"]
+    assert node.call("main", "start", "--force").returncode == 0 and not notes.exists()
+
+
+def test_start_finishes_without_a_lost_node_only_on_request(node: ScriptedNode) -> None:
+    node.set_members(pve1=1, pve2=1, pve3=0)
+    add_ceph(node, 2)
+    notes = node.write("etc/pve/pvegen-update/pve3.stop", "format 2\nnode pve3\nosd 2\nchanged maintenance\n")
+    assert node.call("main", "start").returncode == 1 and node.list_calls("unset|disable") == []
+    assert node.call("main", "start", "--force").returncode == 0 and not notes.exists()
+    assert node.list_calls("(unset|disable).*") == ["disable pve3", "unset-group noout 2"]
