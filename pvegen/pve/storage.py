@@ -151,9 +151,7 @@ _TYPES: dict[str, StorageType] = {
 DOWNLOADS_SINCE = "7.0"
 TYPES = {
     name: kind._replace(
-        takes=kind.takes
-        | list_keys_of_type("storage", name)
-        | ({"download": DOWNLOADS_SINCE} if "iso" in kind.can else {}),
+        takes=kind.takes | list_keys_of_type("storage", name) | ({"download": kind.since} if "iso" in kind.can else {}),
         fixed=(*kind.fixed, *list_fixed_keys("storage", name)),
     )
     for name, kind in _TYPES.items()
@@ -238,6 +236,16 @@ def get_content_min_version(storage: Any, content: str) -> str:
     return kind.since if content in kind.content else CONTENT.get(content, kind.since)
 
 
+def get_download_min_version(download: Any) -> str:
+    """Return the first Proxmox VE version that supports a [[storage.download]]."""
+    name = download.identify()
+    # A copy needs no API, and every version lists these files (template_list in PVE::Storage).
+    if (download.url or "").startswith("file:") and name.endswith((".iso", ".tar.gz", ".tar.xz")):
+        return "4.0"
+    kind = find_download_kind(name)
+    return kind.since if kind else DOWNLOADS_SINCE
+
+
 def get_storage_setting_min_version(storage: Any, name: str) -> str:
     """Return the first Proxmox VE version that supports a storage's setting with its given value."""
     kind, value = TYPES[storage.type], getattr(storage, name)
@@ -245,8 +253,7 @@ def get_storage_setting_min_version(storage: Any, name: str) -> str:
     if name == "content":
         versions += [get_content_min_version(storage, word) for word in value]
     elif name == "download":
-        found = (find_download_kind(one.identify()) for one in value)
-        versions += [one.since for one in found if one]
+        versions += map(get_download_min_version, value)
     elif name == "smbversion":
         versions.append(SMB_VERSIONS.get(value, "4.0"))
     elif name == "is_mountpoint" and isinstance(value, str):

@@ -17,3 +17,18 @@ change_packages() {
     run apt-get setsid env DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none \
         NEEDRESTART_MODE=l apt-get "$@" || stop {{ m("packages.apt_failed") }} {{ m("packages.apt_failed_do") }} "$run_output"
 }
+
+# disable_undescribed_sources "DESCRIBED...": disables the other entries in the temporary copies of the source files,
+# and prints their files and servers.
+disable_undescribed_sources() {
+    name_separator=''
+    for copied_source in "$apt_dir/etc/sources.list" "$apt_dir/etc/sources.list.d/"*; do
+        if [ ! -f "$copied_source" ] || is_word "/etc/apt/${copied_source#"$apt_dir/etc/"}" "$1"; then continue; fi
+        other_entries=$(read_apt_sources "$copied_source" "$copied_source" | select_undescribed_sources "$1")
+        if [ -z "$other_entries" ]; then continue; fi
+        limited_source=$(disable_apt_sources "$copied_source" "$other_entries" "$copied_source") || return 1
+        printf '%s\n' "$limited_source" >"$copied_source" || return 1
+        printf '%s (%s)' "$name_separator${copied_source##*/}" "$(printf '%s\n' "$other_entries" | name_source_servers)"
+        name_separator=', '
+    done
+}

@@ -6,7 +6,8 @@
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_unsafe_packages={{ awk("packages/unsafe") }}
 
-# want_packages "INSTALL..." "REMOVE...": ensures that the first packages are installed, and that the others are not.
+# want_packages "INSTALL..." "REMOVE..." ["SOURCE..."]: ensures that the first packages are installed, and that the
+# others are not. SOURCE is the URI or the file of a described repository.
 want_packages() {
     # shellcheck disable=SC2086 # split into words
     undo_install $1 $2
@@ -17,9 +18,10 @@ want_packages() {
         # apply simulates again, because the node may have changed since its requirements were tested.
         need_idle_package_manager || return 0
         open_apt_lists
-        need_safe_package_changes
+        need_safe_package_changes "${3:-}"
     fi
     if [ "$phase" = want ]; then
+        if [ -n "${skipped_sources:-}" ]; then note_warning {{ m("packages.skipped", names=v("$skipped_sources")) }}; fi
         differs {{ m("packages.all") }} "$(describe_pending_packages)" "$(format_package_changes)" \
             change_packages "$missing_packages" "$unwanted_packages"
     fi
@@ -117,20 +119,18 @@ has_unfinished_dpkg_run() {
     [ -n "$actual$(find /var/lib/dpkg/updates -name '[0-9]*')" ]
 }
 
-# need_safe_package_changes: sets $package_changes to the simulated changes, and requires that they are safe.
+# need_safe_package_changes "SOURCE...": sets $package_changes to the simulated changes, which must be safe.
 need_safe_package_changes() {
     package_changes=''
     # A removal needs no repository.
-    if [ -z "$missing_packages" ]; then limit_apt_sources ''; fi
+    if [ -z "$missing_packages" ]; then
+        limit_apt_sources ''
+    elif ! read_package_lists "$1"; then
+        return 0
+    fi
     # shellcheck disable=SC2046 # one argument for each package
-    set -- $(print_apt_arguments "$missing_packages" "$unwanted_packages")
-    if [ -n "$missing_packages" ] && ! update_apt_lists; then
-        if "${subscription_requester:-false}" "$actual"; then return 0; fi
-        lists_advice={{ m("packages.no_lists_do") }}
-        if is_word bridge "$step_names"; then lists_advice="$lists_advice "{{ m("packages.no_network", again=v("$again")) }}; fi
-        reject_packages {{ fault("packages.no_lists") }} "$lists_advice" "$actual"
-    elif ! simulate_apt install "$@"; then
-        reject_packages {{ fault("packages.impossible") }} {{ m("packages.impossible_do") }} "$actual"
+    if ! simulate_apt install $(print_apt_arguments "$missing_packages" "$unwanted_packages"); then
+        reject_impossible_packages
     else
         package_changes=$(printf '%s\n' "$apt_output" | parse_apt_simulation)
         need_exact_package_names && need_no_unsafe_change

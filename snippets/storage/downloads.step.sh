@@ -1,5 +1,6 @@
 step_downloads() {
     # Runs "pvesh create .../download-url", and removes the partial files of killed downloads, NAME.tmp_dwnl.*.
+    # A file:/// URL is copied instead.
     # The checksums are recorded in /etc/pve/local/pvegen-downloads.
 {% for storage in storages %}
     set_maker {{ storage.maker }}

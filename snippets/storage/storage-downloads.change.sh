@@ -2,22 +2,53 @@
 
 # complete_download: downloads the file if it is missing, and verifies it. It reports a failure itself.
 complete_download() {
-    # A killed download leaves its partial file, which Proxmox VE neither lists nor removes.
+    remove_partial_downloads
+    if [ "$download_stamp" != missing ]; then
+        verify_download
+    elif is_local_url "$download_url"; then
+        copy_download
+    else
+        fetch_download && verify_download
+    fi || differs_how=''
+}
+
+# remove_partial_downloads: removes what a killed download or copy has left. Proxmox VE neither lists nor removes it.
+remove_partial_downloads() {
     query_storage 30 find "${download_path%/*}/" -maxdepth 1 -type f -name "$download_name.tmp_dwnl.*" -delete
-    if [ "$download_stamp" = missing ] && ! fetch_download; then
-        differs_how=''
-    elif ! verify_download; then
-        differs_how=''
+}
+
+# copy_download: copies the file from its medium, and records it. Returns whether that has worked.
+copy_download() {
+    if ! has_local_source "$download_url"; then
+        failed {{ fault("download.no_source", url=v("$download_url")) }} help {{ m("download.no_source_do") }}
+        return 1
     fi
+    require_download_room || return 1
+    if ! place_verified_copy "$download_path.tmp_dwnl.$$"; then
+        remove_partial_downloads
+        failed {{ fault("download.not_copied", volume=v("$thing")) }} found "$run_output" help {{ m("download.not_copied_do") }}
+        return 1
+    fi
+    look_at_download
+    record_download "$download_checksum"
+}
+
+# place_verified_copy TEMPORARY-PATH: copies the file there within four hours, and renames it if the copy has the
+# described checksum. Otherwise it fails, with the reason in $run_output.
+place_verified_copy() {
+    announce_progress {{ m("download.copying", volume=v("$thing")) }}
+    run "$thing" mkdir -p "${1%/*}" || return 1
+    run "$thing" timeout --foreground -k 10 14400 \
+        dd if="$(print_local_path "$download_url")" of="$1" bs=1M conv=excl,fsync status=none || return 1
+    run "$thing" timeout --foreground -k 10 3600 sha256sum "$1" || return 1
+    [ "${run_output%% *}" = "$download_checksum" ] || return 1
+    # A file that has turned up meanwhile stays. Most versions of mv then succeed without doing anything.
+    run "$thing" mv -n -T "$1" "$download_path" && [ ! -e "$1" ]
 }
 
 # fetch_download: downloads the file within four hours, and returns whether it is there now.
 fetch_download() {
-    missing_room=$(print_missing_room)
-    if [ -n "$missing_room" ]; then
-        failed {{ fault("download.no_room", volume=v("$thing")) }} found "$missing_room" help {{ m("download.no_room_do") }}
-        return 1
-    fi
+    require_download_room || return 1
     with_download_command run "$thing" timeout --foreground -k 10 14400
     look_at_download
     if [ "${download_stamp:-missing}" != missing ]; then return 0; fi
@@ -25,20 +56,26 @@ fetch_download() {
     return 1
 }
 
-# print_missing_room: prints a finding unless the file leaves the 32 MiB that a run needs, or the web server does not
-# name the size (query_url_metadata in PVE::API2::Nodes).
+# require_download_room: reports a storage that is too small for the file, and then fails.
+require_download_room() {
+    missing_room=$(print_missing_room)
+    if [ -z "$missing_room" ]; then return 0; fi
+    failed {{ fault("download.no_room", volume=v("$thing")) }} found "$missing_room" help {{ m("download.no_room_do") }}
+    return 1
+}
+
+# print_missing_room: prints a finding unless the file fits, or the web server does not name the size
+# (query_url_metadata in PVE::API2::Nodes).
 print_missing_room() {
-    download_size=$(timeout --foreground 60 pvesh get "/nodes/$node/query-url-metadata" --url "$download_url" \
-        --output-format json </dev/null 2>/dev/null | flatten_json | select_value /size)
+    if is_local_url "$download_url"; then
+        download_size=$(print_local_size "$download_url")
+    else
+        download_size=$(timeout --foreground 60 pvesh get "/nodes/$node/query-url-metadata" --url "$download_url" \
+            --output-format json </dev/null 2>/dev/null | flatten_json | select_value /size)
+    fi
     download_room=$(query_storage 30 stat -f -c '%a %S' "$download_root")
     if [ -z "$download_size" ] || [ -z "$download_room" ]; then return 0; fi
-    # Some shells compute with 32 bits.
-    awk -v size="$download_size" -v room="$download_room" -v text={{ m("download.room") }} 'BEGIN {
-        split(room, blocks, " ")
-        needed = size / 1048576 + 32
-        free = blocks[1] * blocks[2] / 1048576
-        if (free < needed) printf text, needed, free
-    }'
+    print_space_shortage "$download_size" 1 "$download_room"
 }
 
 # verify_download: records the file's checksum, and returns whether it is the described one.

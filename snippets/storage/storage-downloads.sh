@@ -34,6 +34,10 @@ want_download() {
 # report_pending_download: handles a file that is missing, or whose checksum is not recorded.
 report_pending_download() {
     if [ "${download_stamp:-missing}" = missing ]; then
+        # This is no requirement, because an earlier step may mount the source.
+        if [ "$call" = check ] && is_local_url "$download_url" && ! has_local_source "$download_url"; then
+            note_warning {{ m("download.no_source", url=v("$download_url")) }}'. '{{ m("download.no_source_do") }}
+        fi
         differs {{ fault("download.missing", volume=v("$thing")) }} \
             "$thing" {{ m("download.fetch", url=v("$download_url")) }} '' complete_download
     else
@@ -57,8 +61,15 @@ report_other_download() {
 
 # describe_complete_download: describes the change, for a plan. A planned download also covers a file that turns up.
 describe_complete_download() {
-    printf 'command pvesh\n'
-    if [ "${download_stamp:-missing}" = missing ]; then with_download_command print_plan_command run; fi
+    if is_local_url "$download_url"; then
+        printf 'command copy_download\n'
+        if [ "${download_stamp:-missing}" = missing ]; then
+            print_plan_command call copy_download "$download_url" "$thing"
+        fi
+    else
+        printf 'command pvesh\n'
+        if [ "${download_stamp:-missing}" = missing ]; then with_download_command print_plan_command run; fi
+    fi
     print_plan_command call verify_download "$thing" "$download_checksum"
 }
 

@@ -57,6 +57,16 @@ def test_the_portal_of_zfs_over_iscsi_has_no_port(portal: str, is_valid: bool) -
     assert all(one.is_warning for one in loaded.diagnostics) == is_valid
 
 
+@pytest.mark.parametrize(
+    ("url", "codes"),
+    [("file:///media/a.iso", []), ("file:///media/a.img", ["PVE606"]), ("file://media/a.iso", ["PVE588"])],
+)
+def test_a_copy_from_a_medium_needs_only_a_version_that_lists_the_file(url: str, codes: list[str]) -> None:
+    tables = STORAGE + DOWNLOAD.replace("https://example.org/a.iso", url)
+    loaded = load_description_text("cluster.toml", describe(tables, "alt-p8"))
+    assert [one.code for one in loaded.diagnostics if not one.is_warning] == codes
+
+
 @pytest.mark.parametrize(("target", "codes"), [("pve-6", ["PVE606"]), ("pve-7", [])])
 def test_downloads_need_proxmox_ve_7(target: str, codes: list[str]) -> None:
     loaded = load_description_text("cluster.toml", describe(STORAGE + DOWNLOAD, target))

@@ -143,6 +143,18 @@ def test_files_are_downloaded_once_as_planned_and_not_read_again(nodes: Lab) -> 
     assert run(nodes, f"cat /root/requests; stat -c %x {ISO_DIRECTORY}/a.iso").startswith("2020-01-01")
 
 
+def test_files_are_copied_from_a_medium_that_is_not_needed_afterwards(nodes: Lab) -> None:
+    names = ["copy.iso", "copy.tar.zst"]
+    for name in names:
+        nodes["pve1"].put(f"/media/{name}", (name * SIZE)[:SIZE])
+    install(nodes, LOCAL + "".join(map(format_download, names)).replace("http://127.0.0.1:8080", "file:///media"))
+    make_plan(nodes["pve1"])
+    apply_plan(nodes["pve1"]).expect(0)
+    listed = run(nodes, f"rm /media/copy.*; pvesm list local; stat -c %A {ISO_DIRECTORY}/copy.iso")
+    assert all(text in listed for text in ("local:iso/copy.iso", "local:vztmpl/copy.tar.zst", "-rw-r--r--"))
+    call(nodes, 0, "verify", "--only", "downloads")
+
+
 def test_another_file_stays_and_no_failure_stops_the_other_downloads(nodes: Lab) -> None:
     run(nodes, f"cd {ISO_DIRECTORY}; echo other >mine.iso; touch -d 2021-01-01 a.iso")
     failing = format_download("absent.iso") + format_download("huge.iso") + format_download("bad.iso", "good")

@@ -72,3 +72,22 @@ def test_a_download_is_planned_guarded_and_undone_like_any_other_content() -> No
         install(box)
         run(box, "apply", "--take-back").expect(0)
         assert box.read(PATH) == "original"
+
+
+def test_a_file_is_copied_from_a_medium_that_is_not_needed_afterwards() -> None:
+    source = "/media/my stick/agent"
+    with Sandbox("pve-9:iso-lvm", "pve1") as box:
+        checksum = hashlib.sha256(b"agent").hexdigest()
+        install(box, format_file(PATH, url="file:///media/my%20stick/agent", sha256=checksum))
+        assert list_faults(run(box, "apply").expect(78)) == ["download.no_source"]
+        box.put(source, "")
+        box.run(["truncate", "-s", "8T", source]).check()
+        assert list_faults(run(box, "check").expect(78)) == ["files.no_room"]
+        box.put(source, "damaged")
+        assert "has another checksum" in run(box, "apply").expect(1).stdout and not box.exists(PATH)
+        box.put(source, "agent")
+        run(box, "plan", "/root/plan").expect(2)
+        run(box, "apply", "--plan", "/root/plan").expect(0)
+        box.run(["rm", source]).check()
+        run(box, "check").expect(0)
+        assert box.read(PATH) == "agent"

@@ -58,7 +58,7 @@ def build_repository(folder: Path) -> bytes:
         "agent", "1", files={"/etc/agent.conf": "new\n"}, kept=["/etc/agent.conf"], depends="editor",
         fields=["Recommends: extra"],
     )  # fmt: skip
-    return packages.mirror({"old": old, "trixie": new, "vendor": [agent]})
+    return packages.mirror({"old": old, "trixie": new, "vendor": [agent, build("sensor", "1")]})
 
 
 @pytest.fixture(scope="module")
@@ -160,13 +160,42 @@ def test_one_plan_adds_a_repository_and_installs_from_it(node: Node) -> None:
     drift = support.run(box, "verify", "--only", "install").expect(1)
     assert drift.failure_ids == ["packages.missing|name=agent", "packages.unwanted|name=os-prober"]
     assert support.run(box, "check", "--only", "install").expect(78).failure_ids == ["packages.no_lists"]
-    box.run("mv /media/away /media/repo && dpkg -i /media/repo/pool/vendor/*.deb").check()
+    box.run("mv /media/away /media/repo && dpkg -i /media/repo/pool/vendor/agent*.deb").check()
 
     # The table is deleted from the description.
     undone = node.run("", "apply", "--from", "manager").expect(0)
     assert not any(map(box.exists, VENDOR_FILES)) and node.is_installed("agent")
     assert "apt-get remove agent" in undone.stdout
     box.run(["rm", former]).check()  # restored, because the script had not written it
+
+
+def test_unreachable_undescribed_sources_are_skipped_and_left_unchanged(node: Node) -> None:
+    box, lines = node.box, f'install = ["sensor"]\n{VENDOR}'
+    # Nothing listens on this port.
+    online = {
+        "/etc/apt/sources.list.d/a.list": "deb http://anna:swordfish@127.0.0.1:9/debian trixie main\n",
+        "/etc/apt/sources.list.d/b.sources": "Types: deb\nURIs: http://127.0.0.2:9/pve\nSuites: a\nComponents: b\n",
+        "/etc/apt/apt.conf.d/no-retries": 'Acquire::Retries "0";\n',
+    }
+    for path, text in online.items():
+        box.put(path, text)
+    try:
+        node.run(lines, "plan", "/root/plan", "--from", "repositories").expect(2)
+        [warning] = re.findall(r"(?m)^warning install: .*", box.read("/root/plan"))
+        assert warning.endswith("Skipped: a.list (127.0.0.1), b.sources (127.0.0.2)")
+        support.apply(box, "--from", "repositories", "--plan", "/root/plan").expect(0)
+        assert node.is_installed("sensor") and {path: box.read(path) for path in online} == online
+
+        lacking = node.run(f'install = ["unknown"]\n{VENDOR}', "check", "--only", "install").expect(78)
+        assert lacking.failure_ids == ["packages.not_offered"] and "swordfish" not in lacking.stdout
+        box.run("dpkg -r sensor").check()
+        box.put("/media/repo/dists/vendor/InRelease.saved", box.read("/media/repo/dists/vendor/InRelease"))
+        box.put("/media/repo/dists/vendor/InRelease", sign_release(box.read("/media/repo/dists/vendor/Release"))[0])
+        assert node.run(lines, "apply", "--only", "install").expect(78).failure_ids == ["packages.no_lists"]
+    finally:
+        box.run("cd /media/repo/dists/vendor && mv InRelease.saved InRelease")
+        box.run(["rm", *online]).check()
+        support.run(box, "rollback", "--only", "repositories").expect(0)
 
 
 def test_a_failed_installation_names_the_repair_and_survives_a_rollback(node: Node) -> None:

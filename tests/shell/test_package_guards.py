@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from helpers.guard_support import run_during_apply
-from helpers.runtime_support import mock_output
+from helpers.runtime_support import mock_output, read_chapters, run_runtime
 
 MOCKS = """
 undo_install() { :; }
@@ -48,3 +48,16 @@ def test_no_package_is_changed_after_a_failed_download(tmp_path: Path) -> None:
         tmp_path, fault='run() { case $* in *--download-only*) false ;; *) echo "run $*" ;; esac; }'
     )
     assert output == ["stop APT could not download the packages; none was installed or removed"]
+
+
+def test_only_the_described_repositories_stay_in_the_temporary_sources(tmp_path: Path) -> None:
+    kept = "rpm [p10] file:/media/alt/ x86_64 classic\ndeb http://download.example.org/debian/pve a b\n"
+    other = "deb http://anna:a/b@mirror.example.org/token a b\n"
+    main, described = tmp_path / "etc/sources.list", tmp_path / "etc/sources.list.d/own.list"
+    described.parent.mkdir(parents=True)
+    main.write_text(kept + other)
+    described.write_text(other)
+    sources = "file:///media/alt http://PROXMOX-DOWNLOAD/debian/pve /etc/apt/sources.list.d/own.list"
+    named = run_runtime(f"{read_chapters('install')}\napt_dir={tmp_path}; disable_undescribed_sources '{sources}'")
+    assert named == "sources.list (mirror.example.org)"
+    assert (main.read_text(), described.read_text()) == (f"{kept}# {other}", other)

@@ -23,8 +23,15 @@ MOCKS = """
     leave_to_people() { echo "task ${2%%|*}"; }
     announce_progress() { echo hashing; }
     differs() { if [ "$call" = apply ]; then "$7"; else echo "${2%%|*}"; fi; }
+    note_warning() { echo warning; }
+"""
+DOWNLOADING = """
     print_missing_room() { true; }
     run() { echo downloading; printf image >"$download_path"; }
+"""
+COPYING = """
+    announce_progress() { true; }
+    run() { shift; run_output=$("$@" 2>&1); }
 """
 
 
@@ -43,12 +50,18 @@ class Cluster:
         (self.folder / "storage.cfg").write_text("\n\t".join(lines) + "\n")
 
     def run(self, commands: str, node: str = "pve1") -> list[str]:
-        code = read_chapters("storage-downloads").replace("/etc/pve/local", f"/etc/pve/nodes/{node}")
+        code = read_chapters("storage-downloads", "download-sources")
+        code = code.replace("/etc/pve/local", f"/etc/pve/nodes/{node}")
         code = code.replace("/etc/pve", str(self.folder)).replace("/etc/fstab", f"{self.folder}/fstab")
         return run_runtime(f"{code}{MOCKS}node={node} phase=want is_planning=''\n{commands}").splitlines()
 
     def call(self, call: str, node: str = "pve1", makes: str = "yes") -> list[str]:
-        return self.run(f"call={call} makes={makes}; want_download data iso a.iso http://host/a.iso {CHECKSUM}", node)
+        wanted = f"want_download data iso a.iso http://host/a.iso {CHECKSUM}"
+        return self.run(f"{DOWNLOADING}call={call} makes={makes}; {wanted}", node)
+
+    def copy(self, call: str, mocks: str = "") -> list[str]:
+        wanted = f"want_download data iso a.iso file://{self.folder}/my%20image {CHECKSUM}"
+        return self.run(f"{COPYING}{mocks}\ncall={call} makes=yes; {wanted}")
 
 
 @pytest.fixture
@@ -64,6 +77,26 @@ def test_only_apply_downloads_and_hashes_and_only_once(cluster: Cluster) -> None
     assert cluster.call("verify") == ["download.unverified"]
     assert cluster.call("apply") == ["hashing"]
     assert len((cluster.folder / "nodes/pve1/pvegen-downloads").read_text().splitlines()) == 1
+
+
+def test_a_copy_from_a_medium_gets_its_name_only_with_the_right_checksum(cluster: Cluster) -> None:
+    source = cluster.folder / "my image"
+    assert cluster.copy("check") == ["warning", "download.missing"]
+    assert cluster.copy("apply") == ["download.no_source"]
+    source.write_text("damaged")
+    assert cluster.copy("apply", "print_local_size() { echo 1000000000000000000; }") == ["download.no_room"]
+    assert cluster.copy("apply") == ["download.not_copied"]
+    cluster.image.parent.rmdir()  # it is empty
+    source.write_text("image")
+    assert cluster.copy("apply") == [] and cluster.image.read_text() == "image"
+    source.unlink()
+    assert cluster.copy("verify") == cluster.copy("apply") == ["same"]
+
+
+def test_a_copy_does_not_replace_a_file_that_was_uploaded_meanwhile(cluster: Cluster) -> None:
+    (cluster.folder / "my image").write_text("image")
+    assert cluster.copy("apply", 'announce_progress() { printf other >"$download_path"; }') == ["download.not_copied"]
+    assert os.listdir(cluster.image.parent) == ["a.iso"] and cluster.image.read_text() == "other"
 
 
 def test_a_file_with_another_checksum_stays_and_is_hashed_once(cluster: Cluster) -> None:

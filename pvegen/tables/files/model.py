@@ -115,7 +115,8 @@ class File(Table):
     url: str | None = declare_toml_key(
         downloads.URL,
         "The address from which each node downloads the file, through the datacenter's `http_proxy`. Only `apply` does "
-        "so, and only if the file has another checksum than `sha256`. The node keeps a second copy for the undo.",
+        "so, and only if the file has another checksum than `sha256`. The node keeps a second copy for the undo. "
+        "`file:///PATH` is a file on the node, such as on a mounted medium.",
         "the file",
         '"https://downloads.example.org/agent-1.4"',
         default=None,

@@ -44,8 +44,18 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     if components or backports or repositories:
         steps.append(_plan_further_repositories(target, components, backports, repositories))
     if install or remove:
-        steps.append(Step("install", "install", {"install": install, "remove": remove}))
+        described = _list_described_sources(view, target, node) if install else []
+        steps.append(Step("install", "install", {"install": install, "remove": remove, "sources": described}))
     return steps
+
+
+def _list_described_sources(view: View, target: Target, node: NodeView) -> list[str]:
+    """Return the URIs of a node's described repositories, and the source files that [[file]] writes."""
+    sources = [one.uri for one in _list_repositories(view, target)]
+    sources += [one.url for one in select_node_entries(view.description.packages.repository, node.name, "name")]
+    files = select_node_entries(view.description.file, node.name, "path")
+    sources += [one.path for one in files if one.path.startswith("/etc/apt/sources.list") and not one.absent]
+    return list(dict.fromkeys(sources))
 
 
 def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:

@@ -32,12 +32,13 @@ def _check_download(context: CheckContext, here: Path, storage: Storage, downloa
         return
     name = download.identify()
     kind = known.find_download_kind(name)
+    since = known.get_download_min_version(download)
     if kind is None:
         context.report("invalid_download_name", path, value=name, extensions=list(known.DOWNLOADS))
     elif kind.content not in known.get_content_types(storage):
         context.report("download_without_content_type", path, value=name, content=kind.content, id=storage.id)
-    elif not context.target_lacks_feature(known.DOWNLOADS_SINCE) and context.target_lacks_feature(kind.since):
-        context.report("target_lacks_option", path, key=name, since=kind.since)
+    elif context.is_valid((*here, "url")) and context.target_lacks_feature(since):
+        context.report("target_lacks_option", path, key=name if download.filename else download.url, since=since)
 
 
 def plan_download_step(view: View, _: Target, node: NodeView) -> list[Step]:

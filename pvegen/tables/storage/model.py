@@ -22,7 +22,8 @@ class Download(Table):
 
     url: str = declare_toml_key(
         downloads.URL,
-        "The address of the file. Proxmox VE downloads it through the datacenter's `http_proxy`.",
+        "The address of the file. Proxmox VE downloads it through the datacenter's `http_proxy`, from version 7.0 on. "
+        "The script copies a `file:///PATH` itself, on every target, and tests only its checksum.",
         "`pvesh create /nodes/<node>/storage/<id>/download-url`",
         '"https://images.example.org/debian-13.iso"',
     )
