@@ -38,6 +38,8 @@ def find_differing_values(view: View, now: Snapshot, patterns: Sequence[str] = (
         return change.kind == "add" or (has_value and any(is_applied(view, change.entry, key) for key in change.values))
 
     found.changes = list(filter(is_offered, found.changes))
+    compared = [name for name, entry in described.items() if entry.values and name not in now.reading.unseen]
+    found.missing = [name for name in compared if not now.has(name)]
     return found
 
 

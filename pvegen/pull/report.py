@@ -49,6 +49,7 @@ def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]
         "secret": [change.label for change in differences.secret],
         "rejected": rejected + [pull_message("undescribable", name=name) for name in differences.undescribable],
         "conflicts": [line for conflict in differences.conflicts for line in _list_conflict_lines(conflict)],
+        "missing": differences.missing,
         "notes": differences.notes,
         "new_access": proposal.list_new_access(differences),
     }

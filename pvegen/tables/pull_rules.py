@@ -44,6 +44,7 @@ class Reading:
     - `data`: their TOML data. Unlike an import, it includes invalid values and built-in objects.
     - `existing`: objects that exist, even if `data` lacks them because no description can express them.
     - `built_in`: objects that exist even if their file lacks them.
+    - `unseen`: described objects that may exist, although the facts cannot show that.
     - `parts`: objects that have a name in plans, but are keys of an entry, such as the sync job of a realm.
     - `foreign`: objects of a sync, a login or another tool, which are never added.
     - `doubtful`: objects that may be foreign, which only --add takes.
@@ -56,6 +57,7 @@ class Reading:
     data: dict[str, Any] = field(default_factory=dict)
     existing: set[str] = field(default_factory=set)
     built_in: set[str] = field(default_factory=set)
+    unseen: set[str] = field(default_factory=set)
     parts: set[str] = field(default_factory=set)
     foreign: set[str] = field(default_factory=set)
     doubtful: set[str] = field(default_factory=set)

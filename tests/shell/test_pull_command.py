@@ -90,7 +90,8 @@ def test_after_another_script_the_values_are_offered_one_by_one(user: User) -> N
     (get_store(user) / "builds").write_text("first\nsecond\n")
     before = FILE.read_text()
     assert user.type("pull --yes", "unused").status == 1
-    assert user.type("pull --facts facts", "y", "n", "yes").status == 0
+    result = user.type("pull --facts facts", "y", "n", "yes")
+    assert result.status == 4 and "  pool/gone" in result.lines
     assert FILE.read_text() == before.replace("old", "new", 1)
 
 

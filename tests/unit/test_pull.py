@@ -501,6 +501,21 @@ def test_lines_of_user_cfg_without_a_name_are_ignored(tmp_path: Path) -> None:
     assert (pulled.lines, pulled.report) == ([], [])
 
 
+def test_without_a_record_each_missing_object_is_named() -> None:
+    tables = GROUPS + ANNA + acl("ops", "PVEAdmin") + REALM + SYNC + DAILY + HA + FIREWALL + ALIAS + node_rule(80)
+    view = make_view(tables)
+    assert find_differing_values(view, make_snapshot(facts(tables), view)).missing == []
+    found = find_differing_values(view, make_snapshot(facts(GROUPS + REALM + HA + FIREWALL + node_rule(80)), view))
+    assert sorted(found.missing) == ["acl//:@ops", "firewall/alias/office", "job/nightly", "user/anna@pam"]
+    assert found.changes == []
+
+
+def test_a_job_that_may_be_in_vzdump_cron_is_not_called_missing() -> None:
+    view = make_view(DAILY)
+    now = facts("", "cron 0 21 * * * root vzdump --all 1 --storage local")
+    assert find_differing_values(view, make_snapshot(now, view)).missing == []
+
+
 def test_without_a_record_only_the_values_of_described_keys_are_offered() -> None:
     view = make_view(GROUPS + ANNA + 'comment = "mine"\nfirstname = "Anna"\n' + DAILY + "exclude = [100]")
     now = facts(ANNA + 'comment = "theirs"\nlastname = "A"\n' + HA + DAILY + "guests = [101]")

@@ -39,6 +39,9 @@ class JobRules(PullRules):
                 schedules[section.id] = dict(section.options).get("schedule")
                 reading.add_existing(f"job/{section.id}", section.options)
         jobs = [one.table for one in import_backup_jobs(facts, target)[0] if one.table["id"] in schedules]
+        if facts.lines["cron"] and not schedules:
+            # All jobs are in vzdump.cron, as they are before Proxmox VE 7.1.
+            reading.unseen |= {f"job/{job.id}" for job in view.description.backup}
         _drop_deleted_guests(jobs, facts, view, reading)
         reading.data["backup"] = [_replace_schedule(job, {"schedule": schedules[job["id"]]}) for job in jobs]
         reading.data["datacenter"] = import_datacenter_options(facts.lines["option"]).table
