@@ -20,10 +20,13 @@ function normalize_option(word,    name) {
     return name "=" substr(word, length(name) + 2)
 }
 
-function report_option(word,    part) {
+# Prints "MODULE NAME" if the word is a new option MODULE.NAME=VALUE of one of the modules, with text as its value.
+function report_option(word,    part, value) {
     word = normalize_option(word)
-    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
-    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
+    if (word in IsKnown) return
+    if (word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
+    value = substr(word, index(word, "=") + 1)
+    if (value ~ "^" Number "(," Number ")*$") return
     split(word, part, /[.=]/)
     if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
 }
