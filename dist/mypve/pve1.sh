@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad8c96ec96d8a801dbe1f1c6473ee9d3d343ebf8273ad2e32fe5c47516667554'
+digest='b53546721119eb886af129ee83ee045665e19b638ae7409c948482c14399554a'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1890,7 +1890,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 58e9f177a3e2065b6b1d5d9d2d51c4a6cb9c3758ab4ecd44c6f84c2ec217b633
+# CHAPTER objects de63632f49d74ccaa62da6f7eebd76da269c33a2ecde4c6dc6642b5d5c85b20a
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -1989,6 +1989,7 @@ want_thing() {
     fi
     in_its_cluster "$thing" || return 0
     described="$described$thing "
+    # This sets $unset_words to a word unset:KEY for each option that was deleted from the description.
     find_deleted_keys "$@"
     # shellcheck disable=SC2086 # split into words on purpose
     reconcile_thing "$@" $unset_words
@@ -2053,7 +2054,8 @@ want_realm_thing() {
     want_thing "$@"
 }
 
-# plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already.
+# plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already. The
+# values in the local /etc/pve prove nothing if a join will replace it, or if pmxcfs has yet to start.
 plan_all_values() {
     thing_always=all
     thing_is "$@" || make_thing
@@ -2089,12 +2091,15 @@ prepare_thing_report() {
     changed_object=$thing
     if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
     if [ -n "$is_planning" ] || [ -n "$plan_from" ]; then thing_details=$(print_thing_details); fi
+    # A line "hidden --OPTION VALUE" has a value that must not be shown.
     case $thing_differs in
         *'hidden '*) hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p') ;;
         *) hidden_options='' ;;
     esac
-    # $described_details lists the kinds of plan lines that have only described values, and are therefore shown in full.
-    # A site's step can pass any value. The command and the title of an update can repeat present values.
+    # A description has no secrets, so a plan shows described values unfiltered. $described_details names these lines:
+    #   +            the new values
+    #   run, title   the command and the title. Those of an update can repeat present values, and stay filtered
+    # A site's step can pass any value, so all its lines stay filtered.
     case $step in
         site-*) return 0 ;;
     esac
@@ -2102,8 +2107,9 @@ prepare_thing_report() {
     if is_new_thing; then described_details='+ run title'; fi
 }
 
-# print_thing_details: prints the checksums of the values that the change of $thing replaces, for a plan. If these are
-# unknown, so is whether the object exists: it then prints the command for the other case.
+# print_thing_details: prints further plan lines for $thing: the checksums of the values that the change replaces.
+# If the cluster's state is unknown, a planned creation may turn out to be an update, or the reverse. It then prints
+# that other command as "may-run" instead.
 print_thing_details() {
     if [ -z "${has_unknown_values:-}" ]; then
         printf '%s\n' "$thing_differs" | sed -n 's/^old //p' | print_value_checksums

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c385eb1db27f8b1ea71a1b8b685d744ae4cf7fc54d308c2674004b67117814d9'
+digest='55b41470c1afe8e330864594918bcf4917f7f9d2cb2601f6b2c6a1433dbc5764'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

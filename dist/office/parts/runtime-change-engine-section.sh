@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 8f7db14ca713064004f2ef44ec73c424ae783090508d838e3e1b3054a7068535
+# HANDS a4a138f00e72543c90f12e9a3c253d62d40b606674eb4aba904b65005139a687
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

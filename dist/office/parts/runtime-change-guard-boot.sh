@@ -13,7 +13,11 @@ try_update_grub() {
     esac
 }
 
-# print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails.
+# print_grub_trial: prints the program that confines and runs update-grub. It exits with 3 if update-grub fails, and
+# with 2 if the confinement fails. It has three parts:
+#   1. It starts a server that runs the real grub-probe, and replaces grub-probe with a client of that server.
+#   2. It makes the mounts read-only and blocks their devices. /boot/grub becomes a writable copy in a private /run.
+#   3. It runs update-grub without capabilities, and prints the grub.cfg of the copy.
 print_grub_trial() {
     cat <<'END'
 trap 'exit 2' EXIT

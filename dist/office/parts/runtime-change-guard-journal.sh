@@ -132,8 +132,10 @@ select_path_records() {
 
 # reload_reverted_service NAME: lets a service, as on_change names it, load the earlier files if it has loaded the new.
 reload_reverted_service() {
+    # A service whose reload is still pending has never loaded the new files.
     if [ -e "$state_dir/pending/$1" ]; then return 0; fi
     case $1 in
+        # The file belongs to no service.
         -) ;;
         initramfs | boot-entries) reload_condition_boot ;;
         daemon-reload) load_unit_files "$1" ;;

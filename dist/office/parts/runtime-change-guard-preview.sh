@@ -20,15 +20,24 @@ run_preview() {
     "$@"
 }
 
-# copy_to_preview ROOT <CANDIDATES: copies the nearest existing directory of each file, and lists it in ROOT/mounts.
-# In a top-level directory, only the file is copied. Fails if that is missing, a link, or larger than 16 MiB.
-copy_to_preview() {
+# list_preview_mounts <CANDIDATES: prints the nearest existing directory of each file. If that is a top-level directory,
+# such as /etc, it prints the file itself.
+list_preview_mounts() {
     while read -r candidate; do
         candidate_path=${candidate%'|'*}
-        copied=${candidate_path%/*}
-        until [ -d "$copied/" ]; do copied=${copied%/*}; done
-        case $copied in /*/*) printf '%s\n' "$copied" ;; *) printf '%s\n' "$candidate_path" ;; esac
-    done | sort -u >"$1/mounts" || return 1
+        candidate_parent=${candidate_path%/*}
+        until [ -d "$candidate_parent/" ]; do candidate_parent=${candidate_parent%/*}; done
+        case $candidate_parent in
+            /*/*) printf '%s\n' "$candidate_parent" ;;
+            *) printf '%s\n' "$candidate_path" ;;
+        esac
+    done
+}
+
+# copy_to_preview ROOT <CANDIDATES: copies the paths of list_preview_mounts below ROOT, and lists them in ROOT/mounts.
+# Fails if one is missing, a link, or larger than 16 MiB.
+copy_to_preview() {
+    list_preview_mounts | sort -u >"$1/mounts" || return 1
     while read -r copied; do
         if [ -e "$1$copied" ]; then continue; fi
         if [ ! -e "$copied" ] || [ -L "$copied" ]; then return 1; fi

@@ -40,10 +40,12 @@ has_all_apt_lists() {
 
 # judge_apt_answer SUBJECT COMMAND...: prints the verdict, with APT's first error. A failure without one is no answer.
 judge_apt_answer() {
-    if apt_errors=$(shift && consult "$@" 2>&1 >/dev/null </dev/null); then
-        printf 'works|%s\n' "$1"
-    elif apt_errors=$(printf '%s\n' "$apt_errors" | grep -m 1 -e '^E: '); then
-        printf 'broken|%s|%s\n' "$1" "${apt_errors#E: }"
+    apt_subject=$1
+    shift
+    if apt_errors=$(consult "$@" 2>&1 >/dev/null </dev/null); then
+        printf 'works|%s\n' "$apt_subject"
+    elif first_apt_error=$(printf '%s\n' "$apt_errors" | grep -m 1 -e '^E: '); then
+        printf 'broken|%s|%s\n' "$apt_subject" "${first_apt_error#E: }"
     fi
 }
 

@@ -25,10 +25,13 @@ function normalize_option(word,    name) {
     return name "=" substr(word, length(name) + 2)
 }
 
-function report_option(word,    part) {
+# Prints "MODULE NAME" if the word is a new option MODULE.NAME=VALUE of one of the modules, with text as its value.
+function report_option(word,    part, value) {
     word = normalize_option(word)
-    if (word in IsKnown || word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
-    if (substr(word, index(word, "=") + 1) ~ "^" Number "(," Number ")*$") return
+    if (word in IsKnown) return
+    if (word !~ /^[A-Za-z0-9_]+[.][A-Za-z0-9_]+=/) return
+    value = substr(word, index(word, "=") + 1)
+    if (value ~ "^" Number "(," Number ")*$") return
     split(word, part, /[.=]/)
     if (index(ENVIRON["modules"], " " part[1] " ")) print part[1], part[2]
 }
@@ -37,15 +40,21 @@ modprobe_directories='/etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d 
 
 # list_used_drivers: prints the loadable modules of the NICs that are up, of the root file system, and of its disks.
 list_used_drivers() {
-    {
-        findmnt -n -o FSTYPE /
-        list_essential_devices | while read -r essential_device; do
-            list_device_modules "$essential_device"
-            sed -n 's/^DEVTYPE=vlan$/8021q/p; s/^DEVTYPE=bond$/bonding/p; s/^DEVTYPE=bridge$/bridge/p' \
-                "$essential_device/uevent"
-        done
-    } 2>/dev/null | sort -u | while read -r used_driver; do
+    list_essential_modules 2>/dev/null | sort -u | while read -r used_driver; do
+        # A driver that is built into the kernel lacks this file.
         if [ -e "/sys/module/$used_driver/initstate" ]; then printf '%s\n' "$used_driver"; fi
+    done
+}
+
+# list_essential_modules: prints the modules of the root file system and the essential devices, loadable or built in.
+list_essential_modules() {
+    # A file system's module is named after its type.
+    findmnt -n -o FSTYPE /
+    list_essential_devices | while read -r essential_device; do
+        list_device_modules "$essential_device"
+        # A virtual interface has no link to its driver.
+        sed -n 's/^DEVTYPE=vlan$/8021q/p; s/^DEVTYPE=bond$/bonding/p; s/^DEVTYPE=bridge$/bridge/p' \
+            "$essential_device/uevent"
     done
 }
 
@@ -61,6 +70,14 @@ list_needed_modules() {
 # list_essential_devices: prints the sysfs directory of each NIC that is up, and of each disk of the root file system.
 list_essential_devices() {
     grep -s -l -x up /sys/class/net/*/operstate | sed 's|/operstate$||'
+    list_root_block_devices | while read -r root_device; do
+        # With -s, lsblk also prints the devices on which this one is built.
+        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
+    done
+}
+
+# list_root_block_devices: prints the device of the root file system, or the devices of its ZFS pool.
+list_root_block_devices() {
     # /proc/self/mounts may call the device /dev/root.
     findmnt -n -v -o SOURCE,FSTYPE / | while read -r root_source root_type; do
         if [ "$root_type" = zfs ]; then
@@ -68,8 +85,6 @@ list_essential_devices() {
         else
             printf '%s\n' "$root_source"
         fi
-    done | while read -r root_device; do
-        lsblk -n -r -s -o KNAME "$root_device" 2>/dev/null | sed 's|^|/sys/class/block/|'
     done
 }
 
@@ -104,12 +119,18 @@ judge_drivers() {
 }
 
 # find_invalid_option MODULE COMMAND-LINES <RULES: prints "MODULE.NAME" for an option of the module or a dependency that
-# must be a number, and is none. The kernel would not load the module (parse_args in kernel/params.c).
+# has text where a number is required. The kernel would not load the module (parse_args in kernel/params.c).
 find_invalid_option() {
-    modules=" $1 $(list_needed_modules "$1" | tr '\n' ' ')" parameters=$2 running=$(cat /proc/cmdline) \
-        awk "$awk_text_options" | while read -r option_module option_name; do
+    list_text_options "$1" "$2" | while read -r option_module option_name; do
         if is_numeric_option "$option_module" "$option_name"; then printf '%s\n' "$option_module.$option_name"; fi
     done | sed -n 1p
+}
+
+# list_text_options MODULE COMMAND-LINES <RULES: prints "MODULE NAME" for each option of the module or a dependency
+# whose value is not a number.
+list_text_options() {
+    module_dependencies=$(list_needed_modules "$1" | tr '\n' ' ')
+    modules=" $1 $module_dependencies" parameters=$2 running=$(cat /proc/cmdline) awk "$awk_text_options"
 }
 
 # is_numeric_option MODULE NAME: returns whether the loaded module shows a number, and does not declare it as text.
@@ -153,10 +174,13 @@ find_blocking_rule() {
 # list_modules_loaded_by_name: prints, between commas, the modules that the initramfs lists, and those that the running
 # kernel's command line blacklists. If one of the latter is in use, something has loaded it by name.
 list_modules_loaded_by_name() {
-    printf ',%s,' "$({
+    printf ,
+    # modprobe prints each hyphen in a module's name as an underscore.
+    {
         awk '{ print $1 }' "$(existing /etc/initramfs-tools/modules)"
         tr ' ' '\n' </proc/cmdline | sed -n 's/^modprobe[.]blacklist=//p'
-    } | tr '\n-' ',_')"
+    } | tr - _ | tr '\n' ,
+    printf ,
 }
 
 # list_rule_files 'KIND MODULE': prints, in one line, the files that have this rule. modprobe also takes rules from the

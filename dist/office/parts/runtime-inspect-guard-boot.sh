@@ -35,16 +35,16 @@ function read_words(line, words, values,    word, count, name, i) {
     }
 }
 
+# Returns the first fault in Line, or "works". It tests root=, then what breaks the boot, and then what may break it.
 function find_fault(    words, values, root, word, name, module) {
     read_words(Line, words, values)
     root = values["root"]
-    if (root != RunningValues["root"] && (root == "" || !is_among(root, ENVIRON["roots"]))) {
-        return (root ~ /AUTO$|[$]/ ? "unsure" : "broken") " root root=" (root ~ /@/ ? "(hidden)" : root)
-    }
+    if (root != RunningValues["root"] && !is_among(root, ENVIRON["roots"])) return judge_other_root(root)
     for (word in words) {
         if (word in RunningWords) continue
         if (word ~ Stopping) return "broken stops " words[word]
-        if ((module = find_blocked_module(word)) != "") return "broken blocks " module
+        module = find_blocked_module(word)
+        if (module != "") return "broken blocks " module
     }
     for (word in words) {
         name = words[word]
@@ -52,6 +52,15 @@ function find_fault(    words, values, root, word, name, module) {
     }
     for (name in RunningValues) if (name ~ Mounting && !(name in values)) return "unsure dropped " name
     return "works"
+}
+
+# Returns the verdict on a value of root= that does not name the mounted root file system.
+function judge_other_root(root,    verdict) {
+    # zfs:AUTO and GRUB'\''s variables are resolved only at boot.
+    verdict = root ~ /AUTO$|[$]/ ? "unsure" : "broken"
+    # The address of a network disk can contain a password.
+    if (root ~ /@/) root = "(hidden)"
+    return verdict " root root=" root
 }
 
 # Returns a module in use that the word keeps from loading. modprobe loads a dependency in spite of its own blacklist.

@@ -60,9 +60,11 @@ END
 # list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
 # broken subject counts if all others of its condition worked.
 list_lost_subjects() {
+    # The fields are 1: condition, 2: verdict, 3: subject. A line "=" separates the two lists.
     printf '%s\n' "$1" = "$2" | awk -F '|' '
         function get_earlier_rank(name, subject) {
             if ((name, subject) in earlier_rank) return earlier_rank[name, subject]
+            # The subject is new. It is lost only if it is broken, and its condition had no fault before.
             if (had_subjects[name] && !had_fault[name]) return rank["unsure"]
             return rank["broken"]
         }

@@ -105,9 +105,14 @@ list_journal_files() {
     {
         cat "$state_dir/journal/files"
         list_files_below <"$state_dir/journal/trees"
-        sed "s|^|$state_dir/journal/saved|" "$state_dir/journal/trees" | list_files_below |
-            sed "s|^$state_dir/journal/saved||"
+        list_saved_tree_files
     } | sort -r -u
+}
+
+# list_saved_tree_files: prints the original paths of the files that the journal's trees had before the step.
+list_saved_tree_files() {
+    saved_prefix=$state_dir/journal/saved
+    sed "s|^|$saved_prefix|" "$state_dir/journal/trees" | list_files_below | sed "s|^$saved_prefix||"
 }
 
 # list_changed_journal_files: prints those of them that are not as they were.

@@ -1,22 +1,29 @@
 # --- Whether sshd would find and accept the key of a login. Each fault is a line "broken|unsure CAUSE"
 
 # list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
-# FINGERPRINT is empty. Keys may also come from a command or a CA, and the nodes exchange theirs when they join.
+# FINGERPRINT is empty.
 list_key_faults() {
-    if printf '%s\n' "$3" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
-    key_patterns=$(printf '%s\n' "$3" | sed -n 's/^authorizedkeysfile //p')
-    key_verdict=unsure key_cause="the key is in none of $key_patterns"
-    if [ -n "$2" ]; then key_verdict=broken; fi
+    keys_user=$1 sought_fingerprint=$2 keys_settings=$3
+    # The keys of a command or a CA cannot be listed.
+    if printf '%s\n' "$keys_settings" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
+    key_patterns=$(printf '%s\n' "$keys_settings" | sed -n 's/^authorizedkeysfile //p')
+    key_cause="the key is in none of $key_patterns"
+    # Without a fingerprint the fault is not certain, because the nodes exchange their keys when they join.
+    key_verdict=unsure
+    if [ -n "$sought_fingerprint" ]; then key_verdict=broken; fi
     while read -r trusted_kind trusted_file; do
         case $trusted_kind in '' | unseen) continue ;; esac
-        trusted_keys=$(print_key_file "$1" "$trusted_file") || key_verdict=unsure
-        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${2:-SHA256}" || continue
-        case $3 in *'strictmodes no'*) return 0 ;; esac
-        unsafe_path=$(find_unsafe_key_path "$1" "$trusted_file" "$(get_account_field passwd "$1" 6)")
+        # A file that cannot be read may have the key.
+        trusted_keys=$(print_key_file "$keys_user" "$trusted_file") || key_verdict=unsure
+        # Each fingerprint starts with SHA256.
+        printf '%s\n' "$trusted_keys" | read_authorized_keys | grep -q -e "^${sought_fingerprint:-SHA256}" || continue
+        # This file has the key. With StrictModes, sshd ignores a file that others can change.
+        case $keys_settings in *'strictmodes no'*) return 0 ;; esac
+        unsafe_path=$(find_unsafe_key_path "$keys_user" "$trusted_file" "$(get_account_field passwd "$keys_user" 6)")
         if [ -z "$unsafe_path" ]; then return 0; fi
         key_verdict=broken key_cause="sshd ignores the keys, because other users can change $unsafe_path"
     done <<END
-$(printf '%s\n' "$3" | list_trusted_key_files "$1")
+$(printf '%s\n' "$keys_settings" | list_trusted_key_files "$keys_user")
 END
     printf '%s %s\n' "$key_verdict" "$key_cause"
 }
@@ -49,25 +56,37 @@ print_rejection_of_all_keys() {
     printf '%s\n' "$last_rejection"
 }
 
-# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings for which sshd rejects the key on each
-# of the connections that these settings are for.
+# list_key_rejections FINGERPRINT 'TYPE KEY' SSHD-SETTINGS: prints the settings that make sshd reject the key. The
+# settings may be those of several connections. A rejection counts only if it holds for all of them.
 list_key_rejections() {
-    # The size of an RSA key is tested by sshkey_check_rsa_length in OpenSSH.
-    case $2 in ssh-rsa\ *) key_bits=$(printf '%s\n' "$2" | ssh-keygen -l -f - 2>/dev/null) ;; *) key_bits='' ;; esac
-    printf '%s\n' "$3" | awk -v type="${2%% *}" -v bits="${key_bits%% *}" '
+    printf '%s\n' "$3" | list_type_and_size_rejections "$2"
+    revoked_list=$(printf '%s\n' "$3" | sed -n 's/^revokedkeys //p' | sort -u)
+    # Several lines mean that the connections have different lists.
+    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
+    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
+}
+
+# list_type_and_size_rejections 'TYPE KEY' <SSHD-SETTINGS: prints the settings that reject the key's type, or the size
+# of an RSA key (sshkey_check_rsa_length in OpenSSH).
+list_type_and_size_rejections() {
+    offered_type=${1%% *} key_bits=''
+    if [ "$offered_type" = ssh-rsa ]; then
+        key_bits=$(printf '%s\n' "$1" | ssh-keygen -l -f - 2>/dev/null | cut -d ' ' -f 1)
+    fi
+    awk -v type="$offered_type" -v bits="$key_bits" '
         /^pubkeyaccepted/ {
             setting = $1
             gsub(/rsa-sha2-[0-9]+/, "ssh-rsa")
             if (index("," $2 ",", "," type ",")) is_accepted = 1
         }
-        /^requiredrsasize / && bits != "" { if (bits + 0 < $2 + 0) size = $0; else is_long = 1 }
+        /^requiredrsasize / && bits != "" {
+            if (bits + 0 < $2 + 0) size_setting = $0
+            else is_long_enough = 1
+        }
         END {
             if (setting != "" && !is_accepted) print setting
-            if (size != "" && !is_long) print size
+            if (size_setting != "" && !is_long_enough) print size_setting
         }'
-    revoked_list=$(printf '%s\n' "$3" | sed -n 's/^revokedkeys //p' | sort -u)
-    case $revoked_list in '' | none | *"$line_break"*) return 0 ;; esac
-    if is_key_revoked "$1" "$2" "$revoked_list"; then printf 'revokedkeys %s\n' "$revoked_list"; fi
 }
 
 # is_key_revoked FINGERPRINT KEY PATH: returns whether a RevokedKeys file, which is a KRL or text, rejects the key. A
@@ -95,12 +114,17 @@ list_trusted_key_files() {
 find_unsafe_key_path() {
     path_user=$1 key_parent=$(readlink -f "$2") real_home=$(readlink -f "$3")
     if [ -z "$key_parent" ]; then return 0; fi
+    # "$@" collects the file and its parents.
     set -- "$key_parent"
     while [ "$key_parent" != "$real_home" ] && [ -n "${key_parent%/*}" ]; do
         key_parent=${key_parent%/*}
         set -- "$@" "$key_parent"
     done
-    find "$@" -prune '(' ! -user 0 ! -user "$path_user" -o -perm -002 -o -perm -020 ! -gid "$(id -g "$path_user")" ')' |
-        sed -n 1p
+    # A path is unsafe if another user owns it, if everyone can write it, or if another group can write it.
+    find "$@" -prune '(' \
+        ! -user 0 ! -user "$path_user" \
+        -o -perm -002 \
+        -o -perm -020 ! -gid "$(id -g "$path_user")" \
+        ')' | sed -n 1p
 }
 

@@ -28,10 +28,22 @@ find_sshd_unit() {
 }
 
 # judge_logins: judges the login of this run, root's login and tunnel from each other node, and the node's ssh client.
-# On the console, root's key login is tested instead of the first.
 judge_logins() {
     # After a success, the output has only warnings.
     if sshd_error=$(consult /usr/sbin/sshd -t 2>&1); then sshd_error=''; fi
+    judge_administrator_logins
+    for other_node in $other_nodes; do
+        judge_logins_from_node "${other_node%%=*}" "${other_node#*=}"
+    done
+    if [ -n "$other_nodes" ]; then
+        last_node_address=${other_nodes##*=}
+        list_client_faults "$last_node_address" | print_login_verdict 'root'\''s SSH client configuration'
+    fi
+}
+
+# judge_administrator_logins: prints the verdict on the SSH login of this run. On the console there is none, so it
+# judges root's key login instead. 0.0.0.0 stands for an unknown client.
+judge_administrator_logins() {
     own_logins=$(print_login | grep -e '^ssh ' || printf 'ssh root assumed\n')
     client_address=$(print_login_address | grep . || printf 0.0.0.0)
     printf '%s\n' "$own_logins" | while read -r _ user method key authority; do
@@ -40,15 +52,16 @@ judge_logins() {
         judge_own_login "$user" "$client_address" "$method" "$key" "$authority" |
             print_login_verdict "$subject" "${disproved_causes:-}"
     done
-    for other_node in $other_nodes; do
-        other_name=${other_node%%=*} node_settings=$(print_sshd_settings root "${other_node#*=}")
-        list_login_faults root "${other_node#*=}" "$node_settings" pubkey '' "root@$other_name" |
-            print_login_verdict "the SSH login of root from $other_name"
-        list_tunnel_faults "$node_settings" | print_login_verdict "the migration tunnel from $other_name"
-    done
-    if [ -n "$other_nodes" ]; then
-        list_client_faults "${other_nodes##*=}" | print_login_verdict 'root'\''s SSH client configuration'
-    fi
+}
+
+# judge_logins_from_node NAME ADDRESS: prints the verdicts on root's login and tunnel from that node.
+judge_logins_from_node() {
+    other_name=$1 judged_node_address=$2
+    node_settings=$(print_sshd_settings root "$judged_node_address")
+    # Only the comment of the node's key is known, not its fingerprint.
+    list_login_faults root "$judged_node_address" "$node_settings" pubkey '' "root@$other_name" |
+        print_login_verdict "the SSH login of root from $other_name"
+    list_tunnel_faults "$node_settings" | print_login_verdict "the migration tunnel from $other_name"
 }
 
 # print_logins_repair: prints the advice for a broken login.

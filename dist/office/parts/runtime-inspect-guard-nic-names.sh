@@ -52,33 +52,46 @@ read_next_nic_name() {
         /^ *SUBSYSTEM=net$/ { has_answer = 1 }
         sub(/.*Config file /, "") && / is applied/ { link_file = $1 }
         /Policy \*[a-z]*\* yields|using specified Name=/ { is_named = 1 }
-        /[.]rules:[0-9]+ NAME \047.*\047$/ { has_answer = 1; rule = $(NF - 2); name = substr($NF, 2, length($NF) - 2) }
+        # Such a line ends with FILE.rules:LINE, the word NAME, and the name in single quotes.
+        /[.]rules:[0-9]+ NAME \047.*\047$/ {
+            has_answer = 1
+            rule = $(NF - 2)
+            name = substr($NF, 2, length($NF) - 2)
+        }
         END {
             if (!has_answer) exit
+            # The rule 80-net-setup-link only passes on the name from the link file.
             if (name != "" && rule !~ /80-net-setup-link/) print "assigned", name, rule
             else if (name != "" && is_named) print "assigned", name, link_file
             else print "kernel"
         }'
 }
 
-# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict.
+# print_nic_verdict NIC <'HOW NAME FILE': prints the verdict for this answer of read_next_nic_name.
 print_nic_verdict() {
     read -r named_how next_name naming_file || return 0
-    nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
-    case $named_how:$next_name in
-        *:"$1") nic_verdict=works nic_cause='' ;;
-        kernel:*) if ! is_renamed_nic "$1"; then nic_verdict=works nic_cause=''; fi ;;
-        assigned:*)
-            nic_cause="$naming_file renames it to $next_name"
-            if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "'If a bond has changed the NIC'\''s MAC address, write PermanentMACAddress= instead of MACAddress= in each .link file'; fi
-            if is_rename_configured "$1" "$next_name"; then
-                nic_verdict=works nic_cause=''
-            elif ! may_match_other_rule "$1" "$naming_file"; then
-                nic_verdict=broken
-            fi
-            ;;
-    esac
+    if is_next_nic_name_usable "$1" "$named_how" "$next_name"; then
+        nic_verdict=works nic_cause=''
+    elif [ "$named_how" = assigned ]; then
+        nic_cause="$naming_file renames it to $next_name"
+        if is_matched_by_changed_mac "$1" "$naming_file"; then nic_cause="$nic_cause. "'If a bond has changed the NIC'\''s MAC address, write PermanentMACAddress= instead of MACAddress= in each .link file'; fi
+        nic_verdict=broken
+        if may_match_other_rule "$1" "$naming_file"; then nic_verdict=unsure; fi
+    else
+        nic_verdict=unsure nic_cause='no udev rule or .link file is known to give it this name'
+    fi
     printf '%s|%s|%s\n' "$nic_verdict" "the name of NIC $1 after a reboot" "$nic_cause"
+}
+
+# is_next_nic_name_usable NIC kernel|assigned NEXT-NAME: returns whether the NIC keeps its name at the next boot, or
+# gets the one that the network configuration expects.
+is_next_nic_name_usable() {
+    if [ "$3" = "$1" ]; then return 0; fi
+    if [ "$2" = kernel ]; then
+        ! is_renamed_nic "$1"
+    else
+        is_rename_configured "$1" "$3"
+    fi
 }
 
 # is_rename_configured NIC NEW-NAME: returns whether the network configuration of the next boot has the new name, and no
@@ -89,10 +102,15 @@ is_rename_configured() {
     if [ ! -e "$next_interfaces" ]; then next_interfaces=/etc/network/interfaces; fi
     cat "$next_interfaces" /etc/network/interfaces.d/* 2>/dev/null | awk -v old="$1" -v new="$2" '
         $1 ~ /^#/ { next }
-        { is_unused = $1 == "iface" && $4 == "manual"; gsub(/[^-A-Za-z0-9_]/, " "); $0 = " " $0 " " }
+        {
+            is_unused = ($1 == "iface" && $4 == "manual")
+            # Put spaces around each name, so that eno1 is found in eno1.20, but not in eno10.
+            gsub(/[^-A-Za-z0-9_]/, " ")
+            $0 = " " $0 " "
+        }
         index($0, " " new " ") { has_new = 1 }
         index($0, " " old " ") && !is_unused { has_old = 1 }
-        END { exit !has_new || has_old }'
+        END { if (!has_new || has_old) exit 1 }'
 }
 
 # is_matched_by_changed_mac NIC FILE: returns whether the link file matches by a MAC address, and that of the NIC was

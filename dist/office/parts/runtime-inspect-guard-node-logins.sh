@@ -1,9 +1,10 @@
 # --- The logins between nodes. Each is a word "NODE,to|from,NETWORK". NODE is a peer, or this node itself. NETWORK is
 # "main" or a migration network. $failed_logins are not tried again, because sites run fail2ban
 
-# find_working_logins: sets $working_logins to those with the first of two peers that has any, or else to those to this
-# node's own addresses. They are still known if the run has changed nothing since they were tried.
+# find_working_logins: tries the logins with up to two peers, and then with this node itself. It stops at the first node
+# with which any login works, and sets $working_logins to those that do.
 find_working_logins() {
+    # The last result holds if the run has changed nothing since.
     if [ "${logins_tried_at:-}" = "$changes" ]; then return 0; fi
     working_logins=''
     if [ -z "$other_nodes" ]; then return 0; fi
@@ -94,22 +95,29 @@ try_node_login() {
     # All logins with a peer begin with the one to its main address.
     if [ "$login_peer" != "$node" ] && is_word "$login_peer,to,main" "${failed_logins:-}"; then return 1; fi
     login_subject=$(describe_node_login "$1") login_deadline=$(($(date +%s) + 30))
+    # There are up to four attempts. The last has no pause after it.
     for login_pause in 2 8 20 ''; do
         login_messages=$(run_node_login "$1" 2>&1 | tr -d '\r')
         if printf '%s\n' "$login_messages" | grep -q -e 'pvegen-login$'; then return 0; fi
         if [ -z "$login_pause" ] || [ "$(date +%s)" -ge "$login_deadline" ]; then break; fi
-        printf '%s\n' "$login_messages" |
-            grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))' || break
+        has_failed_before_authentication "$login_messages" || break
         announce_progress "waiting up to 30 s: $login_subject"
         sleep "$login_pause"
     done
     failed_logins="${failed_logins:-} $1"
-    case $login_messages in *"ssh: connect to host $(get_main_address "$login_peer") port "*)
-        silent_peers="${silent_peers:-} $login_peer"
-        ;;
+    # A peer is silent if ssh cannot even connect to it.
+    case $login_messages in
+        *"ssh: connect to host $(get_main_address "$login_peer") port "*)
+            silent_peers="${silent_peers:-} $login_peer"
+            ;;
     esac
     login_fault="$login_subject: $(printf '%s\n' "$login_messages" | print_ssh_error)"
     return 1
+}
+
+# has_failed_before_authentication MESSAGES: returns whether ssh could not connect, or was disconnected at once.
+has_failed_before_authentication() {
+    printf '%s\n' "$1" | grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))'
 }
 
 # print_ssh_error <MESSAGES: prints the last two messages of ssh as one line. A banner may precede them.

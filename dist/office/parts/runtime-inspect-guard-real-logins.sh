@@ -48,11 +48,10 @@ list_access_file_patterns() {
 # --- The workstation's login
 
 # try_workstation_login: asks pvegen for a new login, and sets $workstation_error to ssh's error, or to nothing. Fails
-# if no answer comes. Only a workstation that answers creates the file into which the run's session copies its input.
+# if no answer comes. The request is a numbered line in the script's output, which the workstation reads.
 try_workstation_login() {
     workstation_error=''
-    case ${first_output:-} in *.lines) ;; *) return 1 ;; esac
-    if [ ! -f "${first_output%.lines}.answers" ]; then return 1; fi
+    can_workstation_answer || return 1
     # A workstation that has missed one request is asked again only after it has caught up.
     if [ -z "${is_workstation_silent:-}" ] || read_workstation_answer; then
         login_trial=$((${login_trial:-0} + 1)) is_workstation_silent=''
@@ -64,6 +63,15 @@ try_workstation_login() {
         return 1
     fi
     if [ "$workstation_answer" != ok ]; then workstation_error=${workstation_answer#failed }; fi
+}
+
+# can_workstation_answer: returns whether a workstation that answers requests has started this run. It sends the output
+# to a file NAME.lines, and creates NAME.answers for its answers.
+can_workstation_answer() {
+    case ${first_output:-} in
+        *.lines) [ -f "${first_output%.lines}.answers" ] ;;
+        *) return 1 ;;
+    esac
 }
 
 # read_workstation_answer: sets $workstation_answer to "ok" or "failed ERROR". Fails if the latest request has none.

@@ -67,10 +67,12 @@ find_lost_subjects() {
     lost_subjects=$(list_lost_subjects "$(cat "$1/verdicts")" "$verdicts" && printf '%s\n' "$lost_login")
 }
 
-# is_workstation_still_locked_out: asks once more if the workstation's login has failed. Only its answer clears it.
+# is_workstation_still_locked_out: returns whether the workstation's login has failed, and a new attempt fails too.
 is_workstation_still_locked_out() {
     if [ -z "${workstation_error:-}" ]; then return 1; fi
-    ! try_workstation_login || [ -n "$workstation_error" ]
+    # A workstation that does not answer counts as locked out.
+    try_workstation_login || return 0
+    [ -n "$workstation_error" ]
 }
 
 # print_put_back_summary KEPT-FILES: prints which files were put back, and which changes of the step remain.

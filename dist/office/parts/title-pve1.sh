@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5e3a94a9ef9e2ccedd98f29654d3ada89265dc5472daa80cec160372444d8f21'
+digest='ee609a15b5ec33aedf248538fd48750f48c236f5a7ab886faa0e0a2e8517e035'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
