@@ -10,6 +10,7 @@ from pvegen.compose.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
 from pvegen.compose.installation import INSTALL
 from pvegen.compose.update import UPDATE
 from pvegen.output.manifest import Manifest, Script
+from pvegen.pve.versions import parse_version
 from pvegen.runbook.task import Task
 
 _WIDTH = 72
@@ -31,12 +32,14 @@ def render_start_here(manifest: Manifest) -> str:
     scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_setup_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
         lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
-    lines += _format_closing(manifest)
     if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
         odd = " --force" if len(manifest.order) % 2 else ""
         lines += [*_wrap_paragraph(_format("start_device", address=address), 3), "", f"       sh {QDEVICE_HOST}", ""]
         lines += [*_wrap_paragraph(_format("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
+    if not alone:
+        lines += _format_last_visits(manifest)
+    lines += _format_closing(manifest)
     if UPDATE in manifest.runbook:
         lines += [*_wrap_paragraph(_format("start_update")), "", f"       sh {UPDATE}", ""]
     if DEAD_CLUSTER in manifest.runbook:
@@ -44,6 +47,20 @@ def render_start_here(manifest: Manifest) -> str:
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
     return "\n".join([*lines, *_format_running_cluster(manifest)])
+
+
+def _format_last_visits(manifest: Manifest) -> list[str]:
+    """Formats the second visits. The last node needs one only if a QDevice was added after its first."""
+    files = manifest.order if QDEVICE_HOST in manifest.runbook else manifest.order[:-1]
+    call = "apply --ask" if _can_scripts_ask(manifest) else "verify"
+    heading = f"[ ] {len(manifest.order) + 1}. {_format('start_last_visits')}"
+    commands = [line for file in files for line in _format_long_command(f"sh {file} {call}")]
+    return [*_wrap_paragraph(heading, 3), "", *commands, ""]
+
+
+def _can_scripts_ask(manifest: Manifest) -> bool:
+    """Returns whether the scripts of a build have `apply --ask`."""
+    return parse_version(manifest.version) >= (0, 10)
 
 
 def _format_running_cluster(manifest: Manifest) -> list[str]:
@@ -106,17 +123,18 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
         for act in acts
     ]
     # A long command gets its own line, with the explanation below it.
-    width = max(len(command) for command, _ in commands if len(command) <= _COMMAND or command == commands[0][0])
+    width = max((len(command) for command, _ in commands if len(command) <= _COMMAND), default=0)
     lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
     for command, act in commands:
-        explanation = _wrap_paragraph(
-            _format(f"start_{_choose_command_help_message(act, script.joins)}", other=act.other), 7 + width + 2
-        )
+        explanation = _wrap_paragraph(_format(f"start_{act.kind}", other=act.other), 7 + width + 2)
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
         else:
             lines += _format_long_command(command)
         lines += explanation
+    for act in acts:
+        for remark in _list_remarks(act):
+            lines += ["", *_wrap_paragraph(remark, 7)]
     return [*lines, ""]
 
 
@@ -127,15 +145,20 @@ def _format_long_command(command: str) -> list[str]:
     return [f"{head} \\", f"           --{option}"] if separator and len(line) > _WIDTH else [line]
 
 
-def _choose_command_help_message(act: Task, member: str) -> str:
-    """Selects the message that explains a setup command in START-HERE.txt, and returns the last part of its key."""
-    return "password" if act.kind == "apply" and member and (act.facts["by_api"] or act.facts["admits"]) else act.kind
+def _list_remarks(act: Task) -> Iterator[str]:
+    """Yields what the administrator must know or have ready for the prompts of a command."""
+    if act.other and (act.facts.get("by_api") or act.facts.get("admits")):
+        yield _format("start_password", other=act.other)
+    if secrets := act.facts.get("secrets"):
+        yield _format("start_secrets", names=", ".join(secrets))
+    if act.facts.get("offers_admit"):
+        yield _format("start_offers_admit")
 
 
 def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     """Returns the setup commands for each node of a build.
 
-    They are the same as in the runbook. Old manifests do not record the cluster description, and get generic commands.
+    They are the same as in the runbook. Builds of older versions get generic commands.
     """
     from pvegen.compose import plan_node_scripts
     from pvegen.describe.derivation.views import derive_cluster_settings
@@ -147,6 +170,7 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     converted = convert_to_description(Source("", ""), manifest.stated) if manifest.stated else None
     if (
         converted
+        and _can_scripts_ask(manifest)
         and not converted.diagnostics
         and converted.description.cluster.target in get_builtin_targets().list_names()
     ):

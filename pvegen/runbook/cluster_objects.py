@@ -1,8 +1,7 @@
-"""The runbook's view of cluster-wide objects (storages, users, jobs), and the manual commands that they need."""
+"""The runbook's view of cluster-wide objects (storages, users, jobs), and the secrets that they need."""
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from ipaddress import ip_address
 from typing import Any
@@ -12,46 +11,33 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve.collections import load_cluster_object_kinds
 from pvegen.pve.storage import get_content_types
 from pvegen.runbook.tree import Row, load_diagram_labels
-from pvegen.tables.acme.derivation import format_credentials_command
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.storage.derivation import get_storage_server
 
 
-def list_follow_up_commands(script: Script) -> Iterator[tuple[str, str, str]]:
-    """Yield the commands that the administrator must run on a node in addition to `apply`.
-
-    Each item is (kind, command, name of the object that it concerns).
-    """
+def list_prompted_secrets(script: Script) -> Iterator[str]:
+    """Yield the names of the secrets that the first `apply --ask` on a node prompts for."""
     steps = {step.name: step.values for step in script.steps}
+    for name in script.values["secrets"].split():
+        if name in ("subscription", "certificate") or name.startswith("file/"):
+            yield name
     for account in steps.get("accounts", {}).get("accounts", ()):
         if account["needs_password"]:
-            yield "secret", f"sh {script.node}.sh secret account/{account['name']}", f"account/{account['name']}"
+            yield f"account/{account['name']}"
     if not script.values["creates"]:
         return
-    if steps.get("firewall", {}).get("enable"):
-        yield "confirm", f"sh {script.node}.sh confirm", ""
-    access = steps.get("access", {"secrets": [], "users": [], "tokens": []})
     storages = steps.get("storage", {"storages": []})["storages"]
-    for name in (one["id"] for one in storages if one["encrypt"]):
-        yield "storage_key", f"sh {script.node}.sh secret storage-key/{name} --data-file {name}.key", name
-    names = [f"storage/{one['id']}" for one in storages if one["secret"]]
-    names += access["secrets"]
-    names += [f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed"]
+    yield from (f"storage-key/{one['id']}" for one in storages if one["encrypt"])
+    yield from (f"storage/{one['id']}" for one in storages if one["secret"])
+    access = steps.get("access", {"secrets": [], "users": [], "tokens": []})
+    yield from access["secrets"]
+    yield from (f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed")
+    yield from (f"token/{one['user']}!{one['name']}" for one in access["tokens"])
     things = [thing for values in steps.values() for thing in values.get("things", ())]
-    names += [thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?")]
+    yield from (thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?"))
+    yield from (f"acme/{plugin}" for plugin in steps.get("acme", {}).get("plugins", ()))
     if "copy" in steps:
-        names.append("copies")
-    for name in names:
-        yield "secret", f"sh {script.node}.sh secret {shlex.quote(name)}", name
-    for token in access["tokens"]:
-        name = f"token/{token['user']}!{token['name']}"
-        yield "token", f"sh {script.node}.sh secret {shlex.quote(name)}", name
-    plugins = steps.get("acme", {}).get("plugins", ())
-    for plugin in plugins:
-        yield "acme_credentials", format_credentials_command(script.node, plugin), plugin
-    own = steps.get("acme-certificate")
-    if plugins and own and own["order"] and ",plugin=" in own["settings"]:
-        yield "acme_order", f"sh {script.node}.sh apply --only acme-certificate", ""
+        yield "copies"
 
 
 def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:

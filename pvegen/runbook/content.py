@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 from typing import Any
 
 from pvegen import __version__
@@ -18,7 +17,6 @@ from pvegen.runbook.ports import list_required_ports
 from pvegen.runbook.task import Task
 from pvegen.runbook.tree import build_interface_tree, format_interface_tree, list_node_networks, load_diagram_labels
 from pvegen.shell.render import RenderedScript, Renderer
-from pvegen.tables.certificate import plan as certificate
 from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 
@@ -95,7 +93,6 @@ def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> 
         # Optional parts of messages, which the runbook's commands do not cause.
         "part": "",
         "then": "",
-        "dir": str(target.ssh["config"]),
     }
     if view.is_cluster:
         known["ports"] = renderer.messages.format_plain_message(f"cluster.ports_{target.pve['corosync']}")
@@ -140,43 +137,31 @@ def _describe_node_role(node: NodeView, *, is_cluster: bool) -> str:
 
 
 def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
-    """Return the commands that set up one node, in order."""
+    """Return the commands of the first visit to a node, in order."""
     node, name = script.node, f"{script.node}.sh"
     member = by_node.get(script.values["member"])
-    admits = member is not None and member.values["admits"]
-    found = [Task("sum", node, f"sha256sum {name}")]
-    # Without the key, check refuses to use the enterprise repository.
-    if script.values["has_subscription"]:
-        found.append(Task("secret", node, f"sh {name} secret subscription", facts={"name": "subscription"}))
-    found.append(Task("check", node, f"sh {name}"))
-    facts: dict[str, Any] = {"creates": script.values["creates"], "by_api": script.values["by_api"], "admits": admits}
-    apply = f"sh {name} apply"
-    if member is not None and script.values["by_api"]:
-        step = next(step for step in script.steps if step.name == "join")
-        stated = facts["fingerprint"] = step.values["fingerprint"]
-        found.append(
-            Task("fingerprint", member.node, f"sh {member.node}.sh fingerprint", node, {"fingerprint": stated})
-        )
-        if not stated:
-            apply += " --fingerprint AA:BB:..."
-    if member is not None and admits:
-        found.append(Task("admit", member.node, f"sh {member.node}.sh admit", node))
-    found.append(Task("apply", node, apply, member.node if member else "", facts))
-    found += [
-        Task(kind, node, command, facts={"name": name})
-        for kind, command, name in cluster_objects.list_follow_up_commands(script)
-    ]
-    if member is not None and admits:
-        found.append(Task("close", member.node, f"sh {member.node}.sh close", node))
-    if script.values["has_custom_certificate"]:
-        found.append(Task("certificate", node, certificate.format_install_command(node)))
-    found += [
-        Task("file_secret", node, f"sh {name} secret {shlex.quote(secret)} --data-file FILE")
-        for secret in script.values["secrets"].split()
-        if secret.startswith("file/")
-    ]
-    found.append(Task("verify", node, f"sh {name} verify"))
+    facts = {
+        "by_api": script.values["by_api"],
+        "admits": member is not None and member.values["admits"],
+        "offers_admit": script.values["admits"],
+        "secrets": list(cluster_objects.list_prompted_secrets(script)),
+    }
+    apply = f"sh {name} apply --ask"
+    if member is not None and script.values["by_api"] and not _get_member_fingerprint(script):
+        apply += " --fingerprint AA:BB:..."
+    found = [Task("sum", node, f"sha256sum {name}"), Task("ask", node, apply, member.node if member else "", facts)]
+    if script.values["creates"] and any(step.name == "firewall" and step.values.get("enable") for step in script.steps):
+        found.append(Task("confirm", node, f"sh {name} confirm"))
+    if joiners := [one for one in by_node.values() if one.values["member"] == node and one.values["by_api"]]:
+        names = ", ".join(one.node for one in joiners)
+        stated = _get_member_fingerprint(joiners[0])
+        found.append(Task("fingerprint", node, f"sh {name} fingerprint", names, {"fingerprint": stated}))
     return found
+
+
+def _get_member_fingerprint(script: Script) -> str:
+    """Return the described fingerprint of the member through whose API a node joins, or ""."""
+    return str(next(step.values["fingerprint"] for step in script.steps if step.name == "join") or "")
 
 
 def _list_ssh_key_setup_tasks(view: View, order: list[NodeView], by_node: dict[str, Script]) -> list[Task]:
@@ -208,7 +193,7 @@ def _list_prerequisites(view: View, target: Target) -> dict[str, Any]:
 def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:
     """Pick one example of each kind of checklist task, for the runbook.
 
-    For `apply`, a node that joins the cluster is preferred, because its run includes prompts.
+    For `apply --ask`, a node that joins the cluster is preferred, because its run includes prompts.
     """
     found: dict[str, Task] = {}
     for task in tasks:

@@ -12,7 +12,7 @@ from scripts.nodes import description
 from scripts.support import load_view
 
 from pvegen.compose import plan_node_scripts
-from pvegen.runbook.cluster_objects import list_follow_up_commands
+from pvegen.runbook.cluster_objects import list_prompted_secrets
 from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.targets import load_builtin_target
 
@@ -44,8 +44,7 @@ def test_a_node_has_only_the_steps_that_it_uses() -> None:
 )
 def test_the_account_of_a_pam_user_needs_a_password(tables: str, expected: bool) -> None:
     second = plan_node_scripts(load_view(description("pve-9", tables=ANNA + tables)), load_builtin_target("pve-9"))[1]
-    commands = [command for _, command, _ in list_follow_up_commands(second)]
-    assert commands == ["sh pve2.sh secret account/anna"] * expected
+    assert list(list_prompted_secrets(second)) == ["account/anna"] * expected
 
 
 @pytest.mark.parametrize(

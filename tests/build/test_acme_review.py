@@ -159,17 +159,11 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
     ]
 
 
-@pytest.mark.not_quick
-def test_the_runbook_has_no_second_apply_for_a_node_without_a_plugin(tmp_path: Path) -> None:
-    text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + ACCOUNT + PLUGIN
-    assert "--only acme-certificate" not in get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
-
-
-def test_the_runbook_sets_the_credentials_before_the_first_order(tmp_path: Path) -> None:
+def test_the_runbook_names_the_credentials_for_the_first_order(tmp_path: Path) -> None:
     text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
     runbook = get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))
     commands = re.findall(r"sh pve1.sh ((?:apply|secret|verify)[^`]*)`", extract_section(runbook, "Procedure"))
-    assert commands == ["apply", "secret acme/zone --data-file zone.env", "apply --only acme-certificate", "verify"]
+    assert commands == ["apply --ask"] and "`acme/zone`" in extract_section(runbook, "Procedure")
     assert all(
         word in extract_section(runbook, "Ports to open") for word in ("`tcp 80`", "`tcp 8443`", "`ca.example.org`")
     )

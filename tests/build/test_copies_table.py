@@ -46,5 +46,5 @@ def test_the_newest_copy_may_be_two_periods_old(tmp_path: Path, every: str, hour
 
 def test_the_runbook_says_how_to_create_the_secret(tmp_path: Path) -> None:
     runbook = get_markdown(build_runbook(load_with(TABLE, tmp_path)))
-    (row,) = (line for line in runbook.splitlines() if line.startswith("| `sh pve1.sh secret copies`"))
+    (row,) = (line for line in runbook.splitlines() if line.startswith("- [ ] Have ready for `copies`"))
     assert "`openssl rand -base64 24`" in row

@@ -10,7 +10,7 @@ from pvegen import targets
 from pvegen.comparison.compare import compare_clusters
 from pvegen.describe.derivation.views import View
 from pvegen.runbook.change import MARKDOWN, render_change_runbook
-from pvegen.runbook.content import list_node_tasks
+from pvegen.runbook.cluster_objects import list_prompted_secrets
 
 TARGET = targets.load_builtin_target("pve-9")
 CHAPTERS = {"own-certificate", "web-certificate", "secret-files", "path-options", "secret-command", "keyless-copies"}
@@ -31,11 +31,9 @@ def test_only_the_scripts_that_need_the_code_contain_it(tmp_path: Path) -> None:
     assert list_chapters(True) == [{"keyless-copies"}, CHAPTERS]
 
 
-def test_the_runbook_installs_the_certificate_after_the_join(tmp_path: Path) -> None:
-    scripts = {script.node: script for script in workstation.plan_node_scripts(describe(tmp_path, True), TARGET)}
-    first, second = ([task.kind for task in list_node_tasks(script, scripts)] for script in scripts.values())
-    assert "certificate" not in first
-    assert second[-4:] == ["apply", "close", "certificate", "verify"]
+def test_the_runbook_names_the_certificate_only_for_its_node(tmp_path: Path) -> None:
+    scripts = workstation.plan_node_scripts(describe(tmp_path, True), TARGET)
+    assert [list(list_prompted_secrets(script)) for script in scripts] == [[], ["certificate"]]
 
 
 def test_the_change_runbook_installs_a_new_certificate_once_before_verify(tmp_path: Path) -> None:

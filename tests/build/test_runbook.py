@@ -186,7 +186,7 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     for command in typed:
         assert_valid_command(command, scripts)
     for name in scripts:
-        assert {f"sh {name}", f"sh {name} verify", f"sha256sum {name}"} <= set(typed)
+        assert {f"sh {name} apply --ask", f"sha256sum {name}"} <= {one.partition(" --fingerprint")[0] for one in typed}
     explained = re.findall(
         r"^\| `(.+?)` \|", extract_section(get_markdown(one), "Expected prompts and output"), re.MULTILINE
     )
@@ -195,29 +195,26 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     assert {tuple(call.split()[2:3]) for call in explained} == {tuple(command.split()[2:3]) for command in ticked}
 
 
-def test_the_member_is_opened_for_each_join_by_password_and_closed_after_it() -> None:
+def test_no_node_is_visited_more_than_twice() -> None:
     typed = list_commands(
         extract_section(get_markdown(load_runbook(workstation.ROOT / "examples" / "trio.toml")), "Procedure")
     )
     assert [command for command in typed if "sha256sum" not in command] == [
-        "sh pve1.sh", "sh pve1.sh apply", "sh pve1.sh verify",
-        "sh pve2.sh", "sh pve1.sh admit", "sh pve2.sh apply", "sh pve1.sh close", "sh pve2.sh verify",
-        "sh pve3.sh", "sh pve2.sh admit", "sh pve3.sh apply", "sh pve2.sh close", "sh pve3.sh verify",
-        "sh pve1.sh verify", "sh pve2.sh verify", "sh pve3.sh verify",
-    ]  # fmt: skip
+        f"sh pve{number}.sh apply --ask" for number in (1, 2, 3, 1, 2)
+    ]
 
 
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
     one = build_runbook(workstation.load_view_from_text(BY_API, tmp_path))
     order = extract_section(get_markdown(one), "Procedure")
     typed = list_commands(order)
-    assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --fingerprint AA:BB:..." in typed
+    assert "sh pve1.sh fingerprint" in typed and "sh pve2.sh apply --ask --fingerprint AA:BB:..." in typed
     assert not [command for command in typed if "admit" in command]
     assert "`Root's password on pve1`" in extract_section(get_markdown(one), "Expected prompts and output")
     stated = ":".join(["AB"] * 32)
     text = BY_API.replace('name = "pve1"', f'name = "pve1"\nfingerprint = "{stated}"')
     order = extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Procedure")
-    assert "sh pve2.sh apply" in list_commands(order) and stated in order
+    assert "sh pve2.sh apply --ask" in list_commands(order) and stated in order
 
 
 def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> None:

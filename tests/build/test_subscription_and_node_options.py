@@ -11,7 +11,7 @@ from helpers.import_facts_support import extend_facts, import_as_toml
 
 from pvegen.comparison.dropped_host import list_dropped_host_entries
 from pvegen.describe.derivation.views import View
-from pvegen.runbook.content import list_node_tasks
+from pvegen.runbook.cluster_objects import list_prompted_secrets
 from pvegen.script import Script
 from pvegen.targets import load_builtin_target
 
@@ -48,8 +48,7 @@ def test_the_key_precedes_the_repositories_and_the_options_follow_the_join(tmp_p
     scripts = plan(describe(tmp_path, "subscription = true", f'{OPTIONS}[packages]\nproxmox = "enterprise"\n'))
     order = ["subscription", "packages", "join", "node-options"]
     assert [step.name for step in scripts[1].steps if step.name in order] == order
-    commands = [task.command for task in list_node_tasks(scripts[1], {script.node: script for script in scripts})]
-    assert commands[1:3] == ["sh pve2.sh secret subscription", "sh pve2.sh"]
+    assert list(list_prompted_secrets(scripts[1])) == ["subscription"]
 
 
 def test_a_node_checks_its_version_only_for_an_option_that_it_may_lack(tmp_path: Path) -> None:

@@ -88,8 +88,8 @@ def test_admit_is_offered_only_if_a_join_needs_it(members: str, blocker: str, se
         ask_yes() {{ true; }}
         look_member() {{ member_nodes='{members}'; }}
         list_root_login_blockers() {{ echo '{blocker}'; }}
-        ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key
+        for kind in ecdsa ed25519; do ssh-keygen -q -t $kind -N '' -f ssh_host_${{kind}}_key; done
     """
     calls, _ = run_ask(tmp_path, setup)
     assert [call.split()[0] for call in calls[3:]] == sequence.split()
-    assert ("  SHA256:" in (tmp_path / "output").read_text()) == (members == "pve1")
+    assert (tmp_path / "output").read_text().count("  SHA256:") == (2 if members == "pve1" else 0)

@@ -36,7 +36,7 @@ def test_the_runbook_quotes_the_console_output() -> None:
     assert runbooks
     for path in runbooks:
         text = path.read_text()
-        assert "`Pending changes: COUNT. To apply them: sh " in text and "`Done. Changes: COUNT. " in text, path
+        assert "`Pending changes: COUNT. To apply them: sh " in text and "`Apply these changes? " in text, path
 
 
 def test_the_checksum_test_fits_into_the_first_disk_block() -> None:
