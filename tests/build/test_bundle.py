@@ -18,7 +18,8 @@ from helpers import workstation
 
 from pvegen import build
 from pvegen.bundle import archive, file, iso
-from pvegen.bundle.contents import START, Bundle, create_bundle_from_folder
+from pvegen.bundle.contents import START, Bundle, create_bundle_from_folder, read_manifest
+from pvegen.bundle.start import render_start_here
 from pvegen.main import run
 from pvegen.messages import errors
 from pvegen.output.manifest import compute_sha256sums
@@ -328,18 +329,18 @@ def test_a_missing_pycdlib_is_reported_with_the_install_command(
 
 @pytest.mark.not_quick
 def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
-    """It lists all of them in the same order, including those for the firewall and for secrets."""
+    """It lists all of them in the same order, including the one for the firewall, and names the secrets."""
     company = workstation.load_view(workstation.ROOT / "examples" / "company.toml")
     build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
-    ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("### Final verification")[0]
+    ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("## Checksums")[0]
     wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
     typed = re.findall(
-        r"^ {7}(?:on \w+: )?(sh pve\S+(?: (?:apply|verify|admit|close|confirm|secret \S+))?)",
+        r"^ {7}(sh pve\S+(?: \S+)*)",
         files[START].decode(),
         re.MULTILINE,
     )
-    assert typed == wanted and "sh pve1.sh confirm" in typed and "sh pve1.sh secret storage/pbs" in typed
+    assert typed == wanted and "sh pve1.sh confirm" in typed and b"storage/pbs" in files[START]
     assert "       sh update.sh\n" in files[START].decode()
 
 
@@ -355,9 +356,14 @@ def test_the_start_page_fits_a_console_and_lists_nodes_in_run_order(tmp_path: Pa
         order = tomllib.loads((folder / "manifest.toml").read_text())["order"]
         places = [text.index(f"sh {name} apply") for name in order]
         assert places == sorted(places)
-        for node in view.nodes:
-            opens = view.description.ssh.trust == "password" and view.description.cluster.join == "ssh"
-            assert (f"sh {node.name}.sh admit" in text) == (opens and bool(node.joined_by)), path.name
+        opens = view.description.ssh.trust == "password" and view.description.cluster.join == "ssh"
+        assert text.count("Note the fingerprints") == sum(opens for node in view.nodes if node.joined_by), path.name
+
+
+def test_the_start_page_of_an_older_build_has_no_option_that_its_scripts_lack(build_folder: Path) -> None:
+    manifest = read_manifest("", create_bundle_from_folder(build_folder).files)
+    assert "--ask" in render_start_here(manifest)
+    assert "--ask" not in render_start_here(manifest._replace(version="0.9.0"))
 
 
 def test_the_cluster_must_be_named_if_several_are_built(
