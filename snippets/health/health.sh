@@ -65,22 +65,23 @@ expect_used_zfs_pool() {
     read_zfs_pool "$1" || return 1
     if ! is_word "zfs/$1" "$described_pools"; then expect_healthy_zfs_pool "$1"; fi
     if [ -z "$zfs_status" ]; then return 0; fi
-    expect_free_space "zfs/$1" "$zfs_capacity" {{ m("health.zfs_space_do", name=v("$1")) }} rounded-down
-    case $zfs_capacity in 9[5-9] | 100) ;; *) report_reserved_pool "$1" ;; esac
+    if is_zfs_pool_reserved "$1"; then
+        fail_or_warn health {{ fault("health.reserved", name=v("$1")) }} '' {{ m("health.reserved_do", name=v("$1")) }}
+    else
+        expect_free_space "zfs/$1" "$zfs_capacity" {{ m("health.zfs_space_do", name=v("$1")) }} rounded-down
+    fi
     used_devices="$used_devices $(query_zfs_status '' | cut -d ' ' -f 2)"
 }
 
-# report_reserved_pool NAME: reports a pool with less than 1 GiB and less than 1% available. Unlike zpool, zfs counts
-# the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
-report_reserved_pool() {
-    pool_bytes=$(query_disks zfs get -H -p -o value available,used "$1") || return 0
+# is_zfs_pool_reserved NAME: returns whether a pool that is not full has less than 1 GiB and less than 1% available.
+# Unlike zpool, zfs counts the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
+is_zfs_pool_reserved() {
+    case $zfs_capacity in 9[5-9] | 100) return 1 ;; esac
     # Not every shell can calculate with these numbers.
-    if printf '%s\n' "$pool_bytes" | awk '
+    query_disks zfs get -H -p -o value available,used "$1" | awk '
         NR == 1 { available = $1 }
-        NR == 2 { is_full = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
-        END { exit !is_full }'; then
-        fail_or_warn health {{ fault("health.reserved", name=v("$1")) }} '' {{ m("health.reserved_do", name=v("$1")) }}
-    fi
+        NR == 2 { is_reserved = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
+        END { exit !is_reserved }'
 }
 
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.

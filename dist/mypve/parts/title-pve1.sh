@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b53546721119eb886af129ee83ee045665e19b638ae7409c948482c14399554a'
+digest='362fd1b140aff74ab224fd5ec146a8ce45c1188cba8dff66a9ff5f7232ab648d'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

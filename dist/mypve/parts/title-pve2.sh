@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='55b41470c1afe8e330864594918bcf4917f7f9d2cb2601f6b2c6a1433dbc5764'
+digest='bc28239222407dd4d00aff39f25aac073e07181c9400350f5d53e20d3931a227'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 0ff41073a2641394c0dd39f78f2a236b2349c0f7505c738894579c4349e5ec9a
+# CHAPTER health 4f69ee09c3706f181acec70d55fadd02c9bf414c46400da5c7dafe7d50617f9d
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -225,22 +225,23 @@ expect_used_zfs_pool() {
     read_zfs_pool "$1" || return 1
     if ! is_word "zfs/$1" "$described_pools"; then expect_healthy_zfs_pool "$1"; fi
     if [ -z "$zfs_status" ]; then return 0; fi
-    expect_free_space "zfs/$1" "$zfs_capacity" "Guests stop when the pool is full. See what uses the space: zfs list -r -o space $1" rounded-down
-    case $zfs_capacity in 9[5-9] | 100) ;; *) report_reserved_pool "$1" ;; esac
+    if is_zfs_pool_reserved "$1"; then
+        fail_or_warn health --fault "health.reserved|name=$1" "zfs/$1 has almost no space available, counting reservations" '' "Snapshots, replication and the writes of containers fail. Thick volumes reserve their full size. Free some space, or extend the pool. See: zfs list -r -o space $1"
+    else
+        expect_free_space "zfs/$1" "$zfs_capacity" "Guests stop when the pool is full. See what uses the space: zfs list -r -o space $1" rounded-down
+    fi
     used_devices="$used_devices $(query_zfs_status '' | cut -d ' ' -f 2)"
 }
 
-# report_reserved_pool NAME: reports a pool with less than 1 GiB and less than 1% available. Unlike zpool, zfs counts
-# the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
-report_reserved_pool() {
-    pool_bytes=$(query_disks zfs get -H -p -o value available,used "$1") || return 0
+# is_zfs_pool_reserved NAME: returns whether a pool that is not full has less than 1 GiB and less than 1% available.
+# Unlike zpool, zfs counts the reservations of thick volumes (zfs_get_pool_stats in PVE::Storage::ZFSPoolPlugin).
+is_zfs_pool_reserved() {
+    case $zfs_capacity in 9[5-9] | 100) return 1 ;; esac
     # Not every shell can calculate with these numbers.
-    if printf '%s\n' "$pool_bytes" | awk '
+    query_disks zfs get -H -p -o value available,used "$1" | awk '
         NR == 1 { available = $1 }
-        NR == 2 { is_full = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
-        END { exit !is_full }'; then
-        fail_or_warn health --fault "health.reserved|name=$1" "zfs/$1 has almost no space available, counting reservations" '' "Snapshots, replication and the writes of containers fail. Thick volumes reserve their full size. Free some space, or extend the pool. See: zfs list -r -o space $1"
-    fi
+        NR == 2 { is_reserved = available < 1024 * 1024 * 1024 && available * 100 < available + $1 }
+        END { exit !is_reserved }'
 }
 
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c084d06f68294ba6b414a30104c6556206c2166a329fd42a8a62d3e77da85ba'
+digest='676f052eafcc1aba2bcaaeebb577fb1b0b122f1b3bd91fbe4cd0bd3d03f50b46'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

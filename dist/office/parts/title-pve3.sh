@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='85b93d9cf67dc17ff6b8d0bd0f4840c03a986a256f68291ae9ab2bacafff8499'
+digest='f6121f235ef296eb828399f8234e8bcc5675a4d4b0d8dabb48ec8bb4a12b0f1c'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

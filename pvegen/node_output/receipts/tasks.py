@@ -12,8 +12,16 @@ OLDER_SCRIPT = "need.newest"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
 PENDING_REVOCATION = "need.revocation"
-REPAIRS = ("backup.last_run", "replication.last_runs", "health.", "disks.healthy", "disks.zfs_data", "disks.zfs_spares")
-"""The starts of the keys of failed jobs, and of faults of disks and of the migration network."""
+REPAIRS = (
+    "backup.last_run",
+    "backup.stalled",
+    "replication.last_runs",
+    "health.",
+    "disks.healthy",
+    "disks.zfs_data",
+    "disks.zfs_spares",
+)
+"""The starts of the keys of failed jobs, and of faults of disks, HA and the networks between the members."""
 UNDESCRIBED = ("exclusive.undescribed", "exclusive.in_use")
 ROOT_KEY = "root-key/"
 """The start of the name of a root key, in plans and receipts."""

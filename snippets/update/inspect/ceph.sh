@@ -40,6 +40,7 @@ warn_of_old_ceph_keys() {
     if has_ceph && [ "$(list_ceph_status | select_value keys)" = old ]; then
         say 'Warning: Ceph rates its old cephx keys as HEALTH_ERR, which does not stop the update.' \
             'When all nodes are updated, follow the Ceph manual (Upgrading and Rotating CephX Keys).' \
+            'Proxmox VE 9.3 has a tool for that: /usr/share/pve-manager/migrations/pve-cephx-rotate-service-keys' \
             'Rotated client keys break kernel clients before Linux 7.0.'
     fi
 }
