@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='362fd1b140aff74ab224fd5ec146a8ce45c1188cba8dff66a9ff5f7232ab648d'
+digest='6254274dc50f5f7d34cc78aaa6078651d2206a9f21caab8c2d5e6e31d59cea91'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -798,7 +798,7 @@ carries_dead_corosync_link() {
 
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 47104eb03b477000d10827e118deeb0d9f4cab1427bf671d9eb698527aa0fdfa
+# CHAPTER cluster 8319763d6c8ab37b35396b65656b38c6720609da4669aaebaa5c378c5d53c7a2
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -900,12 +900,13 @@ plan_after_secret() {
 
 # describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change
 # is identified by its old and new values. If the old ones are unknown, all described values are listed.
-# $thing_details has further lines. With $removed_part, the change counts as the removal of that part.
+# $thing_details has further lines. With $removed_part, the change counts as the removal of that guest selection.
 describe_run_in_cluster() {
     if [ -z "${changed_object:-}" ]; then
         printf 'command %s\n' "$1"
     elif [ -n "${removed_part:-}" ]; then
         printf 'removal %s\n' "$removed_part"
+        print_effect 1 'the job'\''s retention then prunes the backups of all guests'
     else
         printf 'object %s\n' "$changed_object"
     fi
@@ -1891,7 +1892,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects de63632f49d74ccaa62da6f7eebd76da269c33a2ecde4c6dc6642b5d5c85b20a
+# CHAPTER objects c6aaf721643cda12170f82aeeb6347f980e030390ec204ee5fefc61f357ace50
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -2175,7 +2176,35 @@ list_removable_objects() {
     if [ -n "${undoes_deletions:-}" ]; then read_described_lines object | tr '\n' ' '; fi
 }
 
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
+# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+
+# shellcheck disable=SC2016 # awk text
+awk_key_checksums='
+# --- shared/checksum.awk
+# A checksum that shows whether a setting has been edited. It is not cryptographic.
+
+# All intermediate results are below 2^53, so every awk computes them exactly.
+function compute_checksum(text,    i, sum) {
+    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
+    sum = 0
+    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
+    return sprintf("%d", sum)
+}
+
+# --- objects/key_checksums.awk
+# Prints "OBJECT OPTION[.PART] CHECKSUM" for each key. The input has the output of cluster_values, and then the keys as
+# "key OBJECT OPTION[.PART]".
+
+$1 != "key" { Values[$1, $2] = Values[$1, $2] "," substr($0, length($1 $2) + 3) }
+$1 == "key" && NF == 3 { print $2, $3, compute_checksum(get_key_value($2, $3)) }
+
+function get_key_value(object, key,    names, value) {
+    if (split(key, names, "[.]") == 1) return Values[object, key] ""
+    value = Values[object, names[1]]
+    return match(value, "," names[2] "=[^,]*") ? substr(value, RSTART, RLENGTH) : ""
+}
+'
 
 # set_resettable_options: sets $resettable_options to the options of $thing that are unset when their keys are deleted.
 set_resettable_options() {
@@ -2216,7 +2245,10 @@ find_deleted_keys() {
     for resettable_option in $resettable_options; do
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
-            if [ -n "${undoes_deletions:-}" ]; then
+            if ! has_applied_value "$resettable_option"; then
+                warn_of_foreign_value "$resettable_option"
+                continue
+            elif [ -n "${undoes_deletions:-}" ]; then
                 unset_words="$unset_words unset:$resettable_option"
                 continue
             fi
@@ -2251,11 +2283,43 @@ is_key_recorded() {
     return 1
 }
 
+# has_applied_value OPTION[.PART]: returns whether this option of $thing has the recorded checksum, if there is one.
+has_applied_value() {
+    recorded_values=$line_break$(read_described_lines value)$line_break
+    case $recorded_values in *"$line_break$thing $1 "*) ;; *) return 0 ;; esac
+    case $recorded_values in *"$line_break$(print_key_checksums "$thing $1")$line_break"*) return 0 ;; esac
+    return 1
+}
+
+# warn_of_foreign_value OPTION[.PART]: names a deleted key that stays. It leaves the record with the next apply.
+warn_of_foreign_value() {
+    if [ "$call" = verify ] || [ -z "$makes" ] || [ -z "${undoes_deletions:-}" ]; then return 0; fi
+    value_owner=$thing
+    if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
+    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."
+}
+
+# print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
+# only once.
+print_key_checksums() {
+    key_sources=$(printf '%s\n' "$1" | awk 'NF == 2 {
+        if (!sub(/[.]cfg\/.*/, ".cfg")) sub(/[\/ ].*/, "")
+        sub(/^(group|pool|token)$/, "user")
+        if (!seen[$0]++) print
+    }')
+    {
+        for key_source in $key_sources; do cluster_values "$key_source"; done
+        printf '%s\n' "$1" | sed 's/^/key /'
+    } | awk "$awk_key_checksums"
+}
+
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.
 note_applied_keys() {
     if [ "$call" != apply ] || [ -z "$makes" ]; then return 0; fi
     case $step in site-*) return 0 ;; esac
     applied_keys=${applied_keys:-}$thing$line_break$object_keys
+    # The runtime must not name a function of a chapter.
+    if [ -n "$object_keys" ]; then checksum_printer=print_key_checksums; fi
 }
 
 # --- The present values of an object, and which of them may be shown
@@ -3768,7 +3832,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 584323b02ae47f80d0ee8869ed740062b1de0ad1e269cb1d0bf1edd262a9f7a9
+# RUNTIME 0.10.0 etcnet 0f89492347aae74a33d6429cf5a1238a1e652c3a58a88b7786db9baacacab9c8
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3776,7 +3840,7 @@ is_shared_by_api() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7183cec683d9c2663503b367111a648ba2e6f67c3d4536aa1f57a2b8d7d5ddc6
+# HANDS 2842bdf3681baac5ed12e8cbb164fd6d5acb332850a52f66bb28b32a734f3e33
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -4830,23 +4894,16 @@ record_described_objects() {
     if [ -n "${secret:-}" ] || { [ -z "${only:-}" ] && is_upgrade_under_way; }; then set --; fi
     access_verdicts=$(judge_dropped_objects "$@") || cannot_write
     save_described_record "$(
-        print_described_record | sed '/ /!d; /^object /d'
+        print_described_record | sed -E '/ /!d; /^(cluster|found|new|object) /d'
+        if [ -n "$access_verdicts" ]; then printf 'cluster %s\n' "$cluster"; fi
         printf '%s\n' "$access_verdicts" | sed -n 's/^record //p'
     )"
 }
 
 # --- Writing the cluster's records
 
-# replace_described_lines KEYWORD LINES: replaces the lines with this keyword in the record of what was described.
-replace_described_lines() {
-    save_described_record "$(
-        print_described_record | sed "/^$1 /d"
-        printf '%s\n' "$2" | sed -n "s/^./$1 &/p"
-    )"
-}
-
-# save_described_record LINES: replaces that record. While /etc/pve is read-only or not mounted, the store keeps the
-# lines for the next attempt.
+# save_described_record LINES: replaces the record of what was described. While /etc/pve is read-only or not mounted,
+# the store keeps the lines for the next attempt.
 save_described_record() {
     set -- "$(printf '%s\n' "$1" | sed '/^$/d' | sort -u)"
     if [ "$1" = "$(cat "$(existing "$described_record")")" ] || write_cluster_record "$described_record" "$1"; then
@@ -5753,6 +5810,7 @@ END
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
     phase=need
+    need_same_cluster
     run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log
@@ -5986,6 +6044,7 @@ receipt_lines() {
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
         TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }
@@ -6746,7 +6805,9 @@ print_plan() {
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     explain_dropped_objects | sed 's/^/warning undescribed: /'
-    printf '%s\n' "$planned_changes"
+    explain_takeovers | sed 's/^/note takeover: /'
+    summarize_removals
+    printf '%s\n' "$planned_changes" | sed '/^effect [1-5] /d'
 }
 
 # need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
@@ -6833,7 +6894,7 @@ compare_with_plan() {
     printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
         $0 == "pending" { is_pending = 1; next }
         /^(change|code) / { judge(); change = $0; kind = $3; next }
-        change == "" || $0 == "" || /^info / { next }
+        change == "" || $0 == "" || /^(info|effect [1-5]) / { next }
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
@@ -7425,17 +7486,69 @@ finish_rollback() {
     end 0 "Done. Restored: $changes."
 }
 
-# --- The store of a node whose cluster has been renamed
+# --- The cluster that a node and its records belong to
+
+# need_same_cluster: ends the run if this node belongs to another cluster. No step may run then, even to advise: it
+# would take that cluster's objects for deleted ones.
+need_same_cluster() {
+    step=host
+    if is_member; then
+        if [ "$member_cluster" = "$cluster" ]; then return 0; fi
+        report_other_cluster 'Check the name and the addresses in the description, or use the script that was built for that cluster. This script never removes a node.'
+    else
+        # A join replaces /etc/pve, and the record with it.
+        if is_word join "$step_names"; then return 0; fi
+        find_record_owner
+        if is_own_cluster_name "$record_cluster"; then return 0; fi
+        report_other_records "$record_cluster"
+    fi
+    subtest_end
+    refuse "requirements not met: $bad; nothing was changed"
+}
+
+# find_record_owner: sets $record_cluster to the cluster name in the record, or else to that of the node's store.
+find_record_owner() {
+    record_cluster=''
+    if has_described_record; then record_cluster=$(read_described_lines cluster | head -n 1); fi
+    if [ -z "$record_cluster" ] && [ ! -e "$state_dir" ] && [ -d "${state_dir%/*}" ]; then
+        record_cluster=$(print_latest_store_name)
+    fi
+    record_cluster=${record_cluster:-$cluster}
+}
+
+# print_latest_store_name: prints the cluster name of the store that was used last, if there is one.
+print_latest_store_name() {
+    find "${state_dir%/*}/" -mindepth 2 -maxdepth 2 -name index -printf '%T@ %h\n' | sort -n | sed -n '$s|.*/||p'
+}
+
+# is_own_cluster_name NAME: returns whether this is the script's cluster, possibly before or after it was renamed.
+is_own_cluster_name() {
+    if [ "$1" = "$cluster" ]; then return 0; fi
+    [ -d "$state_dir" ] && [ "$(readlink -f "$state_dir")" = "$(readlink -f "${state_dir%/*}/$1")" ]
+}
 
 # need_own_store: requires that no store under another cluster name has records that this script would miss.
 need_own_store() {
     if [ -e "$state_dir" ]; then return 0; fi
     for other_store in "${state_dir%/*}"/*; do
-        if [ -L "$other_store" ] || ! has_undo_records "$other_store"; then continue; fi
-        move_command=$(print_store_move "$other_store")
-        need_failed --fault "store.renamed|other=${other_store##*/}" "this node has records under the cluster name ${other_store##*/}. Without them, deleted entries such as accounts are not undone" \
-            "Keep the name ${other_store##*/} in [cluster], or move the records to the new name: $move_command"
+        if [ ! -L "$other_store" ] && has_undo_records "$other_store"; then
+            report_other_records "${other_store##*/}"
+        fi
     done
+}
+
+# report_other_records NAME: fails a requirement, with the command that renames the records of that cluster.
+report_other_records() {
+    move_command=''
+    if [ -d "${state_dir%/*}/$1" ] && [ ! -e "$state_dir" ]; then
+        move_command=$(print_store_move "$(readlink -f "${state_dir%/*}/$1")")
+    fi
+    for record_file in "$state_dir/described" "$described_record"; do
+        grep -q -s -x -F -e "cluster $1" "$record_file" || continue
+        move_command="${move_command:+$move_command && }sed -i 's/^cluster .*/cluster $cluster/' $record_file"
+    done
+    need_failed --fault "store.renamed|other=$1" "this node has records under the cluster name $1, so this description may be for another cluster" \
+        "Check that this is the right node. If so, keep the name $1 in [cluster], or move the records to the new name: $move_command"
 }
 
 # has_undo_records STORE: returns whether that store has records of one of $undo_steps.
@@ -8380,7 +8493,7 @@ need_own_cluster() {
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+        report_other_cluster "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
@@ -8388,6 +8501,11 @@ need_own_cluster() {
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
     fi
+}
+
+# report_other_cluster ADVICE: fails a requirement, because corosync.conf is not that of the described cluster.
+report_other_cluster() {
+    need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "$1 $removed_do"
 }
 
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
@@ -12944,8 +13062,12 @@ awk_dropped_objects='
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
-#   deleted NAME         such an object is no longer described, and may still exist
-#   revoked NAME         likewise, but any apply removes it
+#   record found NAME    such an object existed before it was first applied
+#   record new NAME      a described object that was missing, and that no step has applied yet
+#   takeover STEP NAME   a described object exists, and this step has yet to apply it
+#   deleted NAME         an applied object is no longer described, and may still exist
+#   found NAME           that deleted object is recorded as found
+#   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
 #   stays NAME           any other object that the last script has described, that this one does not, and that stays
 #
@@ -12954,6 +13076,7 @@ awk_dropped_objects='
 #   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
 #   recorded object NAME        an applied object. Without "recorded version 2", all of the above count as applied
 #   recorded firewall NAME      an applied object of the firewall
+#   recorded found|new NAME     see above
 #   handled NAME                this run has applied the object of a secret, or a sync job, which may have any ID
 #   applied NAME                a line of the record of the users of realms
 #   planned NAME                the plan removes this object
@@ -12973,8 +13096,10 @@ $1 ~ /^(described|last|recorded)$/ && NF == 2 { add_name($2) }
 $1 ~ /^(last|recorded)$/ && NF == 2 { IsKnownFromEarlier[$2] = 1 }
 $1 == "recorded" && $2 == "object" { IsRecordedObject[$3] = 1; add_name($3) }
 $1 == "recorded" && $2 == "firewall" { IsLeftToFirewall["firewall/" $3] = 1 }
+$1 == "recorded" && $2 == "found" { IsRecordedAsFound[$3] = 1 }
+$1 == "recorded" && $2 == "new" { IsRecordedAsNew[$3] = 1 }
 $1 == "recorded" && $2 == "version" { RecordsObjects = 1 }
-$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsRecordedObject[$2] = 1; add_name($2) }
+$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsHandled[$2] = 1; add_name($2) }
 $1 == "applied" { IsApplied[$2] = 1 }
 $1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
 $1 ~ /^[a-z]+:/ { read_entry($0) }
@@ -13117,6 +13242,7 @@ function goes_with_owner(name,    owner) {
 
 function judge(name) {
     judge_applied_object(name)
+    judge_origin(name)
     if (!RecordsObjects && name in IsLast && name ~ /^firewall\// && name !~ /^firewall\/group\/pvegen\//) {
         IsLeftToFirewall[name] = 1
         print "record firewall", substr(name, 10)
@@ -13128,6 +13254,10 @@ function judge(name) {
     if (is_gone(name)) return
     if (is_excepted(name)) {
         IsCovered[name "/"] = 1
+        return
+    }
+    if (name in IsLeftToExceptedUser) {
+        if (name in IsLast) print "stays", name
         return
     }
     if (is_access_object(name)) print "record", name
@@ -13146,6 +13276,7 @@ function stays(name) {
 
 END {
     print "record version 2"
+    if (PatternCount) find_objects_of_excepted_users()
     for (Number = 1; Number <= NameCount; Number++) judge(Names[Number])
 }
 
@@ -13155,18 +13286,40 @@ END {
 
 function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
-    if (name in IsDescribed) {
-        print "record object", name
-    } else if (!is_absent(name) && !is_excepted(name) && !is_never_removed(name)) {
+    if (!(name in IsDescribed)) {
+        if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
-        print "record object", name
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
     }
+    IsKeptInRecord[name] = 1
+    print "record object", name
+}
+
+function was_applied_earlier(name) {
+    return name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier
 }
 
 function is_applied_object(name) {
-    if (name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier) return 1
+    if (was_applied_earlier(name) || name in IsHandled) return 1
     return name in IsDescribed && (IsRunFinished || get_step(name) == FinishedStep)
+}
+
+# An excepted user keeps its deleted groups with their permissions, and the roles of these and of its own
+# permissions. The memberships of other users are still removed.
+function find_objects_of_excepted_users(    name, group, holder, role) {
+    for (name in Exists) {
+        group = get_group(name)
+        if (!was_applied_earlier(group) || group in IsDescribed || is_revoked(name)) continue
+        if (is_excepted(get_owner(name))) IsLeftToExceptedUser[group] = 1
+    }
+    for (name in Exists) {
+        if (name !~ /^acl\// || is_revoked(name)) continue
+        holder = get_owner(name)
+        role = name
+        sub(/.*:/, "role/", role)
+        if (holder in IsLeftToExceptedUser) IsLeftToExceptedUser[name] = 1
+        if (holder in IsLeftToExceptedUser || is_excepted(holder)) IsLeftToExceptedUser[role] = 1
+    }
 }
 
 # Returns the step that applies an object, or "" if the name is not that of a removable object.
@@ -13207,6 +13360,27 @@ function creates_users(realm) {
 
 function assigns_groups(realm) {
     return (realm, "groups-autocreate") in IsRealmOptionSet || (realm, "groups-claim") in IsRealmOptionSet
+}
+
+# --- objects/origins.awk
+# Distinguishes the objects that pvegen has found from those that it has created. An apply records the missing objects
+# as new before its first step, so that the run after an interrupted one does not take them for found ones.
+
+function judge_origin(name) {
+    if (get_step(name) == "" || is_never_removed(name)) return
+    if (name in IsKeptInRecord) {
+        if (is_found(name)) print "record found", name
+        if (is_found(name) && name in IsDeleted && !is_revoked(name)) print "found", get_plan_name(name)
+    } else if (name in IsDescribed) {
+        if (!is_found(name)) print "record new", name
+        else if (!is_excepted(name)) print "takeover", get_step(name), get_plan_name(name)
+    }
+}
+
+# A found object that has vanished is created again, and is then ours.
+function is_found(name) {
+    if (was_applied_earlier(name)) return name in IsRecordedAsFound && !is_absent(name)
+    return name in Exists && !(name in IsRecordedAsNew)
 }
 '
 
@@ -13251,7 +13425,7 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    named_files=$(printf '%s\n' "$last_objects" "$recorded_objects" |
+    named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
     for section_file in storage.cfg domains.cfg jobs.cfg $named_files; do
         read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
@@ -13295,9 +13469,11 @@ print_format_hint() {
     esac
 }
 
-# warn_of_dropped_objects: outputs those warnings after the steps, unless --quiet is given.
+# warn_of_dropped_objects: outputs those warnings after the steps, and the takeovers, unless --quiet is given.
 warn_of_dropped_objects() {
-    if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
+    if [ -n "$quiet" ] || [ -z "$dropped_verdicts" ]; then return 0; fi
+    if [ "$call" = check ]; then for_each_line remark "$(explain_takeovers)"; fi
+    if [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }
 
 # --- The record of described keys, which lets a later script unset the options that it no longer describes
@@ -13310,23 +13486,133 @@ record_applied_keys() {
     set -- "${applied_keys:-}"
     applied_keys=''
     if [ -z "$1" ] || stays_older; then return 0; fi
-    replace_described_lines key "$({ printf '%s\n' "$1"; read_described_lines key; } | awk '
-        NF == 0 { is_record = 1 }
-        NF == 1 { is_applied[$1] }
-        NF == 2 && !(is_record && $1 in is_applied)')"
+    save_described_record "$(
+        print_record_without_keys listed "$(printf '%s' "$1" | sed '/ /d' | tr '\n' ' ')"
+        "${checksum_printer:-true}" "$1" | awk '{ print "key", $1, $2; print "value", $0 }'
+    )"
 }
 
 # forget_undescribed_keys: drops the keys of the objects that are gone or no longer described, so that a later object of
 # the same name keeps its options. Only a complete run of the first node has seen all objects.
 forget_undescribed_keys() {
     if stays_older || ! has_described_objects || [ -n "$only$from" ] || [ "$bad" -gt 0 ]; then return 0; fi
-    replace_described_lines key "$({ printf '%s\n' "options ${objects_of_run:-}"; read_described_lines key; } | awk '
-        NR == 1 { for (i = 1; i <= NF; i++) is_described[$i]; next }
-        $1 in is_described')"
+    save_described_record "$(print_record_without_keys unlisted "options ${objects_of_run:-}")"
 }
 
-# --- The cluster's record of what applied descriptions had. It has names, and never values. A line is the name of a
-# user, token, membership or permission, or starts with a keyword and a space. Scripts before 0.9.0 drop the latter
+# print_record_without_keys listed|unlisted OBJECTS: prints the record without the keys of these objects, or of all
+# others.
+print_record_without_keys() {
+    { printf '%s\n' "$2" && print_described_record; } | awk -v dropped="$1" '
+        NR == 1 { for (i = 1; i <= NF; i++) is_listed[$i]; next }
+        $1 !~ /^(key|value)$/ || ($2 in is_listed ? "listed" : "unlisted") != dropped'
+}
+
+# --- What a plan says about the objects that pvegen has found, and about its removals
+
+# shellcheck disable=SC2016 # awk text
+awk_removal_summary='
+# --- objects/removal_summary.awk
+# Lists the removals of a plan, the most harmful first, and the line of [exclusive] that keeps the found objects.
+#
+# The input has "except PATTERN" for each present exception, "found NAME" for each deleted object that pvegen has found,
+# and then the plan'\''s changes. A removal may have the detail "effect RANK TEXT". Its rank is one of these:
+#   1   data is deleted, or no longer protected
+#   2   somebody gains access
+#   3   a login or a service ends; this is the default
+#   4   a permission or another setting is lost
+#   5   the object is unused
+
+$1 == "change" { IsInChanges = 1; IsRemoval = $3 == "removal" }
+!IsInChanges && $1 == "except" { add_exception($2) }
+!IsInChanges && $1 == "found" { IsFound[$2] = 1; add_exception($2) }
+!IsRemoval { next }
+$1 == "change" { Names[++Count] = substr($0, length($1 $2 $3) + 4); Rank[Count] = 3 }
+$1 == "effect" && $2 ~ /^[1-5]$/ { Rank[Count] = $2 + 0; Effect[Count] = substr($0, length($1 $2) + 3) }
+$0 == "mark grants-access" { GrantsAccess[Count] = 1 }
+
+END {
+    for (Level = 1; Level <= 5; Level++) {
+        print_removals(Level, 1)
+        print_removals(Level, 0)
+    }
+    if (RemovesFoundObject) print "keep " ENVIRON["keep"] "\nexcept = [" Exceptions "]"
+}
+
+# "*" replaces the characters that a description cannot contain.
+function add_exception(pattern) {
+    gsub(/[$`"\047\\]|[^ -~]/, "*", pattern)
+    if (!(pattern in IsException)) Exceptions = Exceptions (Exceptions == "" ? "" : ", ") "\"" pattern "\""
+    IsException[pattern] = 1
+}
+
+function get_rank(number) {
+    return number in GrantsAccess && Rank[number] > 2 ? 2 : Rank[number]
+}
+
+function print_removals(rank, are_found,    i, text) {
+    for (i = 1; i <= Count; i++) {
+        if (get_rank(i) != rank || (Names[i] in IsFound) != are_found) continue
+        text = Effect[i]
+        if (are_found) {
+            text = text (text == "" ? "" : "; ") ENVIRON["found"]
+            RemovesFoundObject = 1
+        }
+        print "removal", Names[i] (text == "" ? "" : ": " text)
+    }
+}
+'
+
+# list_origins takeover|found: prints the verdicts of this kind, without their first word. See dropped.awk above.
+list_origins() {
+    printf '%s\n' "${dropped_verdicts:-}" "${firewall_origins:-}" | sed -n "s/^$1 //p"
+}
+
+# list_takeovers: prints the existing objects that the selected steps apply for the first time.
+list_takeovers() {
+    list_origins takeover | while read -r takeover_step takeover_name; do
+        if comes_to "$takeover_step"; then printf '%s\n' "$takeover_name"; fi
+    done
+}
+
+# explain_takeovers: prints a note with up to twenty of them. Permissions, memberships and rules, which are many, come
+# last.
+explain_takeovers() {
+    case ${dropped_verdicts:-}${firewall_origins:-} in *'takeover '*) ;; *) return 0 ;; esac
+    if [ -z "${undoes_deletions:-}" ] || stays_older; then return 0; fi
+    takeover_names=$(list_takeovers | awk '
+        /^(acl|member|firewall)\// { later[++later_count] = $0; next }
+        { names[++count] = $0 }
+        END {
+            for (i = 1; i <= later_count; i++) names[++count] = later[i]
+            for (i = 1; i <= count && i <= 20; i++) printf "%s%s", (i > 1 ? ", " : ""), names[i]
+            if (count > 20) printf " (+%d)", count - 20
+        }')
+    if [ -n "$takeover_names" ]; then printf '%s\n' "apply takes over these existing objects: $takeover_names. Deleting one from the description later removes it from the cluster, unless you add it to except in [exclusive]."; fi
+}
+
+# print_effect RANK TEXT: prints the detail of a removal that the awk program above moves to the plan's heading.
+print_effect() {
+    printf 'effect %s %s\n' "$1" "$2"
+}
+
+# summarize_removals: prints the lines "removal", "keep" and "except" of a plan's heading.
+summarize_removals() {
+    case $planned_changes in *' removal '*) ;; *) return 0 ;; esac
+    {
+        printf '%s\n' "${described_objects:-}" | sed -n '/^except /p'
+        list_origins found | sed 's/^/found /'
+        printf '%s\n' "$planned_changes"
+    } | found='found, not created by pvegen' keep='To keep the found objects, set this in [exclusive]. They then keep their access:' awk "$awk_removal_summary"
+}
+
+# note_blocked_removal NAME: marks the next result as an undescribed object that no plan can remove, for the receipt.
+note_blocked_removal() {
+    note "blocked: $1"
+}
+
+# --- The cluster's record of what applied descriptions had. It has names and checksums, but no values. A line is the
+# name of a user, token, membership or permission, or starts with a keyword and a space. Scripts before 0.9.0 drop the
+# latter
 
 described_record=/etc/pve/pvegen-described
 

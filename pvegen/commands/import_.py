@@ -108,6 +108,7 @@ def import_description(
     print(import_message("written", path=output, count=len(data["node"]), cluster=data["cluster"]["name"]))
     create_companion_files(output)
     status = check_descriptions([str(output)], targets=targets, strict=False, form="text")
+    print(import_message("takeover"))
     if list_collected_tables(found):
         print(import_message("apply_once"))
     if paths:

@@ -31,6 +31,6 @@ def compute_cluster_build(view: View, target: Target) -> str:
 def _plan_exclusive_values(view: View) -> object:
     if not view.description.exclusive.object_tables:
         return {}
-    from pvegen.tables.exclusive.plan import plan_exclusive_step
+    from pvegen.tables.exclusive.plan import plan_basic_rules
 
-    return plan_exclusive_step(view)
+    return plan_basic_rules(view)

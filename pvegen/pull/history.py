@@ -58,6 +58,12 @@ def find_undos(history: Sequence[Apply], described: Settings) -> Iterator[Undo]:
         yield Undo(setting, value, history[last + 1], later_values, folders)
 
 
+def find_unfinished_undos(history: Sequence[Apply], unfinished: Apply, described: Settings) -> list[Undo]:
+    """Return the undos of an apply that has not finished. Single steps may have been applied since."""
+    earlier = [one for one in history if one.time < unfinished.time]
+    return [one for one in find_undos([*earlier, unfinished], described) if one.apply is unfinished]
+
+
 def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: Targets) -> list[Undo]:
     """Return the undos of changes that no commit has made. Without a complete git history, there are none.
 

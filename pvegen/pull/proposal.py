@@ -29,6 +29,11 @@ class Proposal:
             # A change may need a later one, such as a job its new storage.
             changes = [change for change, _ in self.rejected] if len(self.rejected) < len(changes) else []
 
+    def list_added_objects(self) -> list[str]:
+        """Return the names of the objects and firewall entries that only the edited description has."""
+        old, new = list_entries(self._original.description), list_entries(self.view.description)
+        return [name for name in new if name not in old and "/" in name]
+
     def list_new_access(self, differences: Differences) -> list[str]:
         """Return a line for each change that can give somebody more access."""
         old, new = list_entries(self._original.description), list_entries(self.view.description)

@@ -32,10 +32,14 @@ class Baseline(NamedTuple):
 
 
 class Record(NamedTuple):
-    """One node's record. The history starts with the oldest apply."""
+    """One node's record. The history starts with the oldest apply.
+
+    `unfinished` is an apply that has failed or was interrupted, so that any part of its settings may be in effect.
+    """
 
     history: Sequence[Apply] = ()
     baseline: Baseline | None = None
+    unfinished: Apply | None = None
 
 
 class NewerRecord(Exception):
@@ -45,7 +49,10 @@ class NewerRecord(Exception):
 def format_record(record: Record) -> bytes:
     """Return the content of the record's file: one line of JSON."""
     history, baseline = [one._asdict() for one in record.history], record.baseline and record.baseline._asdict()
-    return json.dumps({"format": FORMAT, "history": history, "baseline": baseline}).encode() + b"\n"
+    data = {"format": FORMAT, "history": history, "baseline": baseline}
+    if record.unfinished:
+        data["unfinished"] = record.unfinished._asdict()
+    return json.dumps(data).encode() + b"\n"
 
 
 def parse_record(text: str) -> Record:
@@ -55,7 +62,9 @@ def parse_record(text: str) -> Record:
         if data["format"] > FORMAT:
             raise NewerRecord
         history = [Apply(**_check_fields(one)) for one in data["history"]]
-        return Record(history, Baseline(**_check_fields(data["baseline"])) if data["baseline"] else None)
+        baseline = Baseline(**_check_fields(data["baseline"])) if data["baseline"] else None
+        unfinished = Apply(**_check_fields(data["unfinished"])) if "unfinished" in data else None
+        return Record(history, baseline, unfinished)
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return Record()
 

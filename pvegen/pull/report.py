@@ -43,6 +43,7 @@ def _name_undo(undo: Undo) -> str:
 def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]:
     """Yield the lines between the diff and the question. New access comes last."""
     rejected = [f"{change.label}: {error}" for change, error in proposal.rejected]
+    added = proposal.list_added_objects()
     sections = {
         "undescribed": [join_names(differences.undescribed)] if differences.undescribed else [],
         "deleted": [join_names(differences.deleted)] if differences.deleted else [],
@@ -51,6 +52,7 @@ def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]
         "conflicts": [line for conflict in differences.conflicts for line in _list_conflict_lines(conflict)],
         "missing": differences.missing,
         "notes": differences.notes,
+        "taken_over": [join_names(added)] if added and proposal.view.undoes_deletions else [],
         "new_access": proposal.list_new_access(differences),
     }
     for heading, lines in sections.items():

@@ -1,7 +1,7 @@
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
 
 # shellcheck disable=SC1003,SC2016 # awk text
-awk_removals={{ awk("exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/print") }}
+awk_removals={{ awk("exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/effects", "exclusive/print") }}
 
 # find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
 # fails.
@@ -34,7 +34,7 @@ list_removal_facts() {
 # snapshots and pending changes count too. It also lists the guests, and the paths that they use.
 list_guest_references() {
     printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf |
-        sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
+        sed -n 's|.*/\([^/]*\)/[^/]*/\([0-9]*\)[.]conf$|guest \2 \1|p'
     guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
     printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
         Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
@@ -90,7 +90,7 @@ list_remaining_objects() {
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
 for_each_removal() {
-    removal_options='' removal_effects='' removal_commands='' removal_replica=''
+    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
     while read -r removal_field removal_text; do
         case $removal_field in
             option) removal_options=$removal_options-$removal_text$line_break ;;
@@ -98,12 +98,14 @@ for_each_removal() {
             replica)
                 removal_replica={{ m("exclusive.replica_stays", guest=v("${removal_text% *}"), target=v("${removal_text#* }")) }}
                 ;;
+            backs-up) removal_guest_counts=$removal_text ;;
+            recipient) removal_targets="$removal_targets $removal_text" ;;
             gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
             run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
             object)
                 with_words "$removal_text" set_current_removal
                 "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands='' removal_replica=''
+                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
                 ;;
         esac
     done <<END

@@ -87,6 +87,7 @@ report_removed() {
 # describe_remove_object: describes the removal of the current object, for a plan.
 describe_remove_object() {
     printf 'removal %s\n' "$removal_name"
+    print_removal_effect
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
     case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' {{ m("exclusive.plan_groups") }} ;; esac
@@ -117,6 +118,10 @@ report_removal() {
     if [ "$removal_verdict" = remove ]; then
         case ${removal_name%%/*} in user | token | group | member | acl) note_revocation "$maker" ;; esac
     fi
+    case $removal_verdict in
+        remove | unplanned | waits | leaving) ;;
+        *) note_blocked_removal "$removal_name" ;;
+    esac
     if [ "$removal_verdict" = leaving ]; then
         point ok "$removal_name" {{ m("exclusive.leaving") }}
     elif [ "$call" = verify ]; then
@@ -126,6 +131,7 @@ report_removal() {
         point ok "$removal_name" {{ m("exclusive.of_other", maker=v("$maker")) }}
         others_changes=$((others_changes + 1))
     elif [ "$removal_verdict" = remove ]; then
+        warn_of_lost_recipient
         request_removal
     elif [ "$removal_verdict" = in-use ]; then
         report_task {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \

@@ -14,9 +14,9 @@
 #   revoked NAME                     likewise, but an earlier step removes it without a plan
 #   unrecognized NAME                the guest of this deleted object may be another one by now
 #   NAME KEY VALUE                   an option of an existing object, from cluster_values
-#   used NAME USER                   a guest or a node uses the object
+#   used NAME USER                   a guest, a node or a table of the description uses the object
 #   used-path USER PATH              a guest or a node uses this path
-#   guest VMID                       the guest exists
+#   guest VMID NODE                  the guest exists
 #   irreplaceable NAME PATH          Proxmox VE would delete this file with the object
 #   planned NAME                     the plan of this run removes the object
 #   complete                         the last line: everything could be read
@@ -29,7 +29,7 @@
 #   user, group             the user of a token or membership, and the group of a membership
 #   options                 its present options, as lines "KEY VALUE"
 # Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, origin, path, pool,
-# propagate, realm, remove_job, storage, target, vgname, vms and vnet.
+# propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
 
 BEGIN { load_harmless_options(ENVIRON["declared"]) }
 
@@ -49,7 +49,7 @@ $1 == "unrecognized" { IsUnrecognized[$2] = 1 }
 $1 == "wanted" { Wanted[$2, $3] = $4 }
 $1 == "used" { ExternalUsers[$2] = add_word(ExternalUsers[$2], $3) }
 $1 == "used-path" { PathUsers[++PathCount] = $2; ExternalPaths[PathCount] = substr($0, length($1 $2) + 3) }
-$1 == "guest" { GuestExists[$2] = 1 }
+$1 == "guest" { GuestNode[$2] = $3 }
 $1 == "irreplaceable" { Irreplaceable[$2] = add_word(Irreplaceable[$2], $3) }
 $1 == "planned" { IsPlanned[$2] = 1 }
 $1 ~ /^acl:/ { read_permission(substr($1, 5), $2, $3); next }

@@ -3,6 +3,7 @@
 #   with TEXT                   what is deleted with it
 #   replica VMID NODE           the replica that its removal leaves behind
 #   gains, unblocks             see grants.awk
+#   backs-up, recipient         see effects.awk
 #   run WORD...                 the commands that remove it
 #   object VERDICT NAME CAUSE   see verdicts.awk
 # If the input is incomplete or not understood, it prints only the reason, and exits with 1.
@@ -15,6 +16,7 @@ END {
     find_undescribed()
     decide_removals()
     index_permissions()
+    index_remaining_objects()
     print_removals()
 }
 
@@ -46,6 +48,7 @@ function print_object(name) {
     printf "%s", list_grants(name, 1)
     if (Verdict[name] == "remove") {
         if (Object[name, "kind"] == "replication") print "replica", get_replicated_guest(name), Present[name, "target"]
+        print_effects(name)
         print_commands(name)
         assume_removed(name)
     }

@@ -120,5 +120,6 @@ remove_by_plan() {
 # describe_remove_access NAME FUNCTION...: describes the removal, for a plan.
 describe_remove_access() {
     printf 'removal %s\n' "$1"
+    print_effect 3 {{ m("effect.user") }}
     print_change_difference
 }

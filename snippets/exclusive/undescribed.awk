@@ -100,7 +100,8 @@ function find_exceptions(    i, name) {
     for (name in Exists) if (name ~ /^acl\// && name in IsExcepted) leave_to_excepted_user("role/" Object[name, "role"])
 }
 
-# A group or role that is described stays ours. One that was described until now counts as in use.
+# A group or role that is described stays ours. A deleted one counts as in use, unless objects/applied.awk has already
+# handed it over with its user.
 function leave_to_excepted_user(name) {
     if (!(name in IsDescribed || name in IsDeleted)) IsExcepted[name] = 1
 }

@@ -23,6 +23,7 @@ function decide_removals(    i, name) {
     for (i = 1; i <= NameCount; i++) if (is_missing(Names[i])) note_missing(Names[i])
     for (i = 1; i <= NameCount; i++) if (is_removable(Names[i])) judge(Names[i])
     while (hold_linked_objects()) continue
+    while (block_waiting_objects()) continue
 }
 
 function is_removable(name) {
@@ -86,7 +87,7 @@ function link_permission(name,    path) {
 # delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests.
 function link_pool_members(pool,    ids, count, i) {
     count = split(Present[pool, "vms"], ids, /[,; ]+/)
-    for (i = 1; i <= count; i++) if (ids[i] in GuestExists) add_external_user(pool, "guest/" ids[i])
+    for (i = 1; i <= count; i++) if (ids[i] in GuestNode) add_external_user(pool, "guest/" ids[i])
     count = split(Present[pool, "storage"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) Pools["storage/" ids[i]] = add_word(Pools["storage/" ids[i]], pool)
 }
@@ -153,8 +154,6 @@ function is_missing(name) {
     # No step creates these while their guest is missing, or after their realm has removed them.
     if (name ~ /^(ha\/(resources|rules)|replication)[.]cfg\/|^acl\/\/vms\/[0-9]+:/) return 0
     if (name ~ /^user\// && name !~ /@(pam|pve)$/) return 0
-    # A storage may wait for its secret, for Ceph or for another node. A deleted one goes as soon as nothing uses it.
-    if (name ~ /^storage\// && !("storage" in IsExclusive)) return 0
     return IsApplying || name ~ /^token\//
 }
 
@@ -164,6 +163,8 @@ function note_missing(name) {
 
 # Returns a key that an object shares with those that may replace it.
 function get_peers(name) {
+    # A new storage may wait for its secret, for Ceph or for another node, which must not hold up unrelated ones.
+    if (name ~ /^storage\// && !is_exclusive(name)) return "storage/" get_final_value(name, "type")
     return Prefix[Object[name, "kind"]] Object[name, "user"] Object[name, "holder"]
 }
 
@@ -207,6 +208,24 @@ function hold_linked_objects(    i, name, names, count, is_waiting, has_changed)
         }
     }
     return has_changed
+}
+
+# No later plan removes an object that waits for a manual task. Returns whether a verdict has changed.
+function block_waiting_objects(    name, has_changed) {
+    for (name in Verdict) {
+        if (Verdict[name] != "waits" || !is_blocked(Cause[name])) continue
+        Verdict[name] = "in-use"
+        has_changed = 1
+    }
+    return has_changed
+}
+
+# A part without a verdict of its own is blocked if all objects that would take it along are.
+function is_blocked(name,    owners, count) {
+    if (name in Verdict) return Verdict[name] !~ /^(remove|unplanned|waits|leaving)$/
+    if (!(name in TakenBy)) return 0
+    for (count = split(TakenBy[name], owners, " "); count > 0; count--) if (!is_blocked(owners[count])) return 0
+    return 1
 }
 
 # Returns whether the object is removed, by its own command or together with another one.

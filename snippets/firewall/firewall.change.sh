@@ -2,6 +2,7 @@
 
 # change_firewall: replaces the changed files, on trial unless the firewall is disabled afterwards.
 change_firewall() {
+    record_firewall_objects # only now can new objects be distinguished from found ones
     if [ "${new_enable:-$enabled}" = 1 ]; then
         try_firewall
     else
@@ -20,9 +21,7 @@ record_firewall_objects() {
     if stays_older; then return 0; fi
     # Since the last merge, this run may have changed the files.
     record_lines=$(new_enable='' is_removing='' && merge_firewall && list_firewall_records record) || return 0
-    for record_keyword in firewall firewall-comment; do
-        replace_described_lines "$record_keyword" "$(printf '%s\n' "$record_lines" | sed -n "s/^$record_keyword //p")"
-    done
+    save_described_record "$record_lines$line_break$(print_described_record | sed '/^firewall[^ ]* /d')"
 }
 
 # stage_firewall_files: saves the present and the new text of each changed file. An empty text stands for no file.

@@ -8,7 +8,7 @@ awk_addresses={{ awk("shared/words", "shared/addresses") }}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services", "firewall/overlap") }}
 # shellcheck disable=SC2016 # awk text
-awk_firewall_merge={{ awk("firewall/merge", "firewall/groups", "firewall/removal", "firewall/record", "firewall/effects") }}
+awk_firewall_merge={{ awk("shared/checksum", "firewall/merge", "firewall/groups", "firewall/removal", "firewall/record", "firewall/effects") }}
 
 # read_firewall_state: sets $enabled to the cluster's option "enable", or to nothing if the option is unset.
 read_firewall_state() {

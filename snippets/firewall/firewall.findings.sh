@@ -5,6 +5,10 @@ report_firewall_findings() {
     if [ -z "$is_removing" ]; then for_each_line report_firewall_removal "$(list_firewall_records undescribed)"; fi
     for_each_line report_used_firewall_object "$(list_firewall_records used)"
     for_each_line report_overriding_rule "$(list_firewall_records overrides)"
+    if [ "$call" != verify ] && [ "$node" = "$maker" ]; then
+        firewall_origins=$(list_firewall_records origin)
+        for_each_line report_foreign_comment "$(list_firewall_records foreign-comment)"
+    fi
     if [ "$call" != verify ]; then return 0; fi
     for_each_line report_preceding_rule "$(list_firewall_records precedes)"
     others=$(list_firewall_records extra | tr '\n' ' ')
@@ -29,11 +33,17 @@ report_firewall_removal() {
 
 # report_used_firewall_object NAME: reports an undescribed object that cannot be removed.
 report_used_firewall_object() {
+    note_blocked_removal "$1"
     if [ "$call" = verify ]; then
         failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("firewall.used") }}
     elif [ "$node" = "$maker" ]; then
         point 'not ok' "$1" "TODO by hand: "{{ m("firewall.used") }}
     fi
+}
+
+# report_foreign_comment NAME: names an object whose deleted comment stays.
+report_foreign_comment() {
+    note_warning {{ m("thing.foreign_value", option="comment", thing=v("$1")) }}
 }
 
 # report_overriding_rule NAME: reports an undescribed rule that may defeat a described one.

@@ -148,7 +148,12 @@ request_firewall_removal() {
 # describe_log_firewall_removal NAME: describes a removal, for a plan.
 describe_log_firewall_removal() {
     printf 'removal %s\n' "$1"
-    if list_firewall_records grants | grep -q -x -F -e "$1"; then printf 'mark grants-access\n'; fi
+    if list_firewall_records grants | grep -q -x -F -e "$1"; then
+        printf 'mark grants-access\n'
+        print_effect 2 {{ m("effect.firewall_opens") }}
+    else
+        print_effect 3 {{ m("effect.firewall_closes") }}
+    fi
 }
 
 # describe_change_firewall: describes the change of the firewall's files, for a plan.

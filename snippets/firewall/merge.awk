@@ -11,6 +11,8 @@
 #   grants NAME          the removal of that object may let in more connections
 #   used NAME            an exclusive or deleted object that stays, because something else refers to it
 #   record KEYWORD NAME  a line of the cluster's record, for the present files
+#   origin VERDICT       "takeover firewall NAME" or "found NAME", as in objects/dropped.awk
+#   foreign-comment NAME the object's comment is no longer described, and stays because somebody has changed it
 # VitalPorts lists the ports of SSH, the web interface and Ceph. LocalNetwork is as in chains.awk.
 
 END {

@@ -23,6 +23,7 @@
 /^@complete$/ { IsComplete[File, Current["want"]] = 1; next }
 /^@exclusive$/ { IsExclusive = 1; next }
 /^@undo$/ { IsUndoing = 1; next }
+/^@recorded firewall-value / { CommentChecksum[get_identity("firewall/" $3)] = $4 }
 /^@recorded / { Recorded[$2, get_identity("firewall/" $3)] = "firewall/" $3; next }
 /^@other / { IsOtherFile[$2] = 1; next }
 /^@except / { Exceptions[++ExceptionCount] = $2; next }

@@ -50,5 +50,5 @@ function is_excepted(name,    enabled, i, pattern) {
 
 # Returns whether the present comment of a described object is deleted, because its description has lost the key.
 function is_deleted_comment(name, described, present) {
-    return IsUndoing && described == "" && present != "" && is_recorded("firewall-comment", name)
+    return IsUndoing && described == "" && present != "" && is_applied_comment(name, present)
 }

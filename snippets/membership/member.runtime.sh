@@ -51,7 +51,7 @@ need_own_cluster() {
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
-        need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} {{ m("cluster.other_do", node=v("$node")) }}" $removed_do"
+        report_other_cluster {{ m("cluster.other_do", node=v("$node")) }}
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
@@ -59,6 +59,11 @@ need_own_cluster() {
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
     fi
+}
+
+# report_other_cluster ADVICE: fails a requirement, because corosync.conf is not that of the described cluster.
+report_other_cluster() {
+    need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} "$1 $removed_do"
 }
 
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.

@@ -12,4 +12,5 @@ want_node_option() {
     fi
     if [ "$(get_node_option "$1")" = "$2" ]; then want_entry "$1" "$1" "$2"; fi
     compare_node_option "$1" "$2" {{ fault("node_options.differs", option=v("$1")) }}
+    if is_changing; then record_node_option_value "$1"; fi
 }

@@ -7,6 +7,17 @@ set_node_option() {
         [ "$(get_node_option "$1")" = "$2" ]
 }
 
+# record_node_option_value OPTION: records the checksum of its present value.
+record_node_option_value() {
+    has_applied_node_option "$1" || save "$state_dir/$1.applied" "$(get_node_option "$1" | sha256sum)$line_break"
+}
+
+# forget_node_option_value OPTION: removes that record. The entry goes first, as it would be undone without a checksum.
+forget_node_option_value() {
+    forget_entry "$1"
+    rm -f "$state_dir/$1.applied"
+}
+
 # with_decoded_value COMMAND...: runs the command in a UTF-8 locale, with the %XX escapes of its last word decoded. Host
 # code cannot use in_utf8, which is in a chapter.
 with_decoded_value() {

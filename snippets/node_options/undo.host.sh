@@ -1,13 +1,33 @@
-# --- Undoing node options. An entry is "OPTION VALUE": the value before our first change, or empty if it was unset
+# --- Undoing node options. An entry is "OPTION VALUE": the value before our first change, or empty if it was unset. The
+# store's file OPTION.applied has the checksum of the value that we applied last
 
 # undo_node_options [KEPT-OPTIONS...]: returns the other options that we have set to their earlier values.
 undo_node_options() {
     undo_entries undo_node_option "$@"
 }
 
-# undo_node_option OPTION VALUE: returns the option to this value. Fails without pmxcfs, as it only seems unset.
+# undo_node_option OPTION VALUE: returns the option to this value, unless somebody else has changed it. Fails without
+# pmxcfs, as it only seems unset.
 undo_node_option() {
-    compare_node_option "$1" "$2" {{ fault("node_options.remains", option=v("$1")) }} && pmxcfs_is_up
+    if ! has_foreign_node_option "$1" "$2"; then
+        compare_node_option "$1" "$2" {{ fault("node_options.remains", option=v("$1")) }} || return 1
+    elif [ "$call" != verify ]; then
+        note_warning {{ m("thing.foreign_value", option=v("$1"), thing=v("$node")) }}
+    fi
+    pmxcfs_is_up || return 1
+    if is_changing; then forget_node_option_value "$1"; fi
+}
+
+# has_foreign_node_option OPTION EARLIER-VALUE: returns whether the option has neither that value nor ours. Scripts
+# before 0.10.0 have recorded no checksum.
+has_foreign_node_option() {
+    if [ ! -f "$state_dir/$1.applied" ] || ! pmxcfs_is_up; then return 1; fi
+    [ "$(get_node_option "$1")" != "$2" ] && ! has_applied_node_option "$1"
+}
+
+# has_applied_node_option OPTION: returns whether the option has the recorded checksum.
+has_applied_node_option() {
+    get_node_option "$1" | sha256sum | cmp -s - "$(existing "$state_dir/$1.applied")"
 }
 
 # compare_node_option OPTION VALUE --fault ID TEXT: handles a difference from this value. A plan also has the change if

@@ -3,18 +3,40 @@
 
 function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
-    if (name in IsDescribed) {
-        print "record object", name
-    } else if (!is_absent(name) && !is_excepted(name) && !is_never_removed(name)) {
+    if (!(name in IsDescribed)) {
+        if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
-        print "record object", name
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
     }
+    IsKeptInRecord[name] = 1
+    print "record object", name
+}
+
+function was_applied_earlier(name) {
+    return name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier
 }
 
 function is_applied_object(name) {
-    if (name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier) return 1
+    if (was_applied_earlier(name) || name in IsHandled) return 1
     return name in IsDescribed && (IsRunFinished || get_step(name) == FinishedStep)
+}
+
+# An excepted user keeps its deleted groups with their permissions, and the roles of these and of its own
+# permissions. The memberships of other users are still removed.
+function find_objects_of_excepted_users(    name, group, holder, role) {
+    for (name in Exists) {
+        group = get_group(name)
+        if (!was_applied_earlier(group) || group in IsDescribed || is_revoked(name)) continue
+        if (is_excepted(get_owner(name))) IsLeftToExceptedUser[group] = 1
+    }
+    for (name in Exists) {
+        if (name !~ /^acl\// || is_revoked(name)) continue
+        holder = get_owner(name)
+        role = name
+        sub(/.*:/, "role/", role)
+        if (holder in IsLeftToExceptedUser) IsLeftToExceptedUser[name] = 1
+        if (holder in IsLeftToExceptedUser || is_excepted(holder)) IsLeftToExceptedUser[role] = 1
+    }
 }
 
 # Returns the step that applies an object, or "" if the name is not that of a removable object.

@@ -2,8 +2,12 @@
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
-#   deleted NAME         such an object is no longer described, and may still exist
-#   revoked NAME         likewise, but any apply removes it
+#   record found NAME    such an object existed before it was first applied
+#   record new NAME      a described object that was missing, and that no step has applied yet
+#   takeover STEP NAME   a described object exists, and this step has yet to apply it
+#   deleted NAME         an applied object is no longer described, and may still exist
+#   found NAME           that deleted object is recorded as found
+#   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
 #   stays NAME           any other object that the last script has described, that this one does not, and that stays
 #
@@ -12,6 +16,7 @@
 #   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
 #   recorded object NAME        an applied object. Without "recorded version 2", all of the above count as applied
 #   recorded firewall NAME      an applied object of the firewall
+#   recorded found|new NAME     see above
 #   handled NAME                this run has applied the object of a secret, or a sync job, which may have any ID
 #   applied NAME                a line of the record of the users of realms
 #   planned NAME                the plan removes this object
@@ -31,8 +36,10 @@ $1 ~ /^(described|last|recorded)$/ && NF == 2 { add_name($2) }
 $1 ~ /^(last|recorded)$/ && NF == 2 { IsKnownFromEarlier[$2] = 1 }
 $1 == "recorded" && $2 == "object" { IsRecordedObject[$3] = 1; add_name($3) }
 $1 == "recorded" && $2 == "firewall" { IsLeftToFirewall["firewall/" $3] = 1 }
+$1 == "recorded" && $2 == "found" { IsRecordedAsFound[$3] = 1 }
+$1 == "recorded" && $2 == "new" { IsRecordedAsNew[$3] = 1 }
 $1 == "recorded" && $2 == "version" { RecordsObjects = 1 }
-$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsRecordedObject[$2] = 1; add_name($2) }
+$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsHandled[$2] = 1; add_name($2) }
 $1 == "applied" { IsApplied[$2] = 1 }
 $1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
 $1 ~ /^[a-z]+:/ { read_entry($0) }
@@ -175,6 +182,7 @@ function goes_with_owner(name,    owner) {
 
 function judge(name) {
     judge_applied_object(name)
+    judge_origin(name)
     if (!RecordsObjects && name in IsLast && name ~ /^firewall\// && name !~ /^firewall\/group\/pvegen\//) {
         IsLeftToFirewall[name] = 1
         print "record firewall", substr(name, 10)
@@ -186,6 +194,10 @@ function judge(name) {
     if (is_gone(name)) return
     if (is_excepted(name)) {
         IsCovered[name "/"] = 1
+        return
+    }
+    if (name in IsLeftToExceptedUser) {
+        if (name in IsLast) print "stays", name
         return
     }
     if (is_access_object(name)) print "record", name
@@ -204,5 +216,6 @@ function stays(name) {
 
 END {
     print "record version 2"
+    if (PatternCount) find_objects_of_excepted_users()
     for (Number = 1; Number <= NameCount; Number++) judge(Names[Number])
 }

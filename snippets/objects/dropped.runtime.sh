@@ -4,7 +4,7 @@
 # shellcheck disable=SC2016 # awk text
 awk_object_names={{ awk("shared/object_names") }}
 # shellcheck disable=SC2016 # awk text
-awk_dropped_objects={{ awk("objects/dropped", "objects/applied") }}
+awk_dropped_objects={{ awk("objects/dropped", "objects/applied", "objects/origins") }}
 
 # set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
 # apply removes the other objects with this prefix, and "except PATTERN" leaves objects to another tool.
@@ -47,7 +47,7 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    named_files=$(printf '%s\n' "$last_objects" "$recorded_objects" |
+    named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
     for section_file in storage.cfg domains.cfg jobs.cfg $named_files; do
         read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
@@ -91,7 +91,9 @@ print_format_hint() {
     esac
 }
 
-# warn_of_dropped_objects: outputs those warnings after the steps, unless --quiet is given.
+# warn_of_dropped_objects: outputs those warnings after the steps, and the takeovers, unless --quiet is given.
 warn_of_dropped_objects() {
-    if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
+    if [ -n "$quiet" ] || [ -z "$dropped_verdicts" ]; then return 0; fi
+    if [ "$call" = check ]; then for_each_line remark "$(explain_takeovers)"; fi
+    if [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }

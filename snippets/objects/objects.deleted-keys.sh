@@ -1,4 +1,8 @@
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
+# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+
+# shellcheck disable=SC2016 # awk text
+awk_key_checksums={{ awk("shared/checksum", "objects/key_checksums") }}
 
 # set_resettable_options: sets $resettable_options to the options of $thing that are unset when their keys are deleted.
 set_resettable_options() {
@@ -20,7 +24,10 @@ find_deleted_keys() {
     for resettable_option in $resettable_options; do
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
-            if [ -n "${undoes_deletions:-}" ]; then
+            if ! has_applied_value "$resettable_option"; then
+                warn_of_foreign_value "$resettable_option"
+                continue
+            elif [ -n "${undoes_deletions:-}" ]; then
                 unset_words="$unset_words unset:$resettable_option"
                 continue
             fi
@@ -55,9 +62,41 @@ is_key_recorded() {
     return 1
 }
 
+# has_applied_value OPTION[.PART]: returns whether this option of $thing has the recorded checksum, if there is one.
+has_applied_value() {
+    recorded_values=$line_break$(read_described_lines value)$line_break
+    case $recorded_values in *"$line_break$thing $1 "*) ;; *) return 0 ;; esac
+    case $recorded_values in *"$line_break$(print_key_checksums "$thing $1")$line_break"*) return 0 ;; esac
+    return 1
+}
+
+# warn_of_foreign_value OPTION[.PART]: names a deleted key that stays. It leaves the record with the next apply.
+warn_of_foreign_value() {
+    if [ "$call" = verify ] || [ -z "$makes" ] || [ -z "${undoes_deletions:-}" ]; then return 0; fi
+    value_owner=$thing
+    if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
+    note_warning {{ m("thing.foreign_value", option=v("$1"), thing=v("$value_owner")) }}
+}
+
+# print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
+# only once.
+print_key_checksums() {
+    key_sources=$(printf '%s\n' "$1" | awk 'NF == 2 {
+        if (!sub(/[.]cfg\/.*/, ".cfg")) sub(/[\/ ].*/, "")
+        sub(/^(group|pool|token)$/, "user")
+        if (!seen[$0]++) print
+    }')
+    {
+        for key_source in $key_sources; do cluster_values "$key_source"; done
+        printf '%s\n' "$1" | sed 's/^/key /'
+    } | awk "$awk_key_checksums"
+}
+
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.
 note_applied_keys() {
     if [ "$call" != apply ] || [ -z "$makes" ]; then return 0; fi
     case $step in site-*) return 0 ;; esac
     applied_keys=${applied_keys:-}$thing$line_break$object_keys
+    # The runtime must not name a function of a chapter.
+    if [ -n "$object_keys" ]; then checksum_printer=print_key_checksums; fi
 }

@@ -17,7 +17,7 @@ from pvegen.pve.removal_rules import define_kind, list_kinds
 from pvegen.tables.exclusive.plan import plan_exclusive_step
 
 HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]).replace("format = 1", "format = 3")
-_CHAPTERS = ("deleted-objects", "exclusive", "objects", "references")
+_CHAPTERS = ("cluster", "deleted-objects", "exclusive", "objects", "references")
 
 
 class TextCluster:
@@ -68,6 +68,15 @@ class TextCluster:
         output = self.run(self.load(description), commands, "check" if planned is None else "apply")
         return list_verdicts(parse_records(output))
 
+    def plan(self, description: str | View, *, only: str = "") -> list[str]:
+        """Returns the lines of a plan that has only the removals."""
+        commands = f"""
+            node=pve1 maker=pve1 step=exclusive step_names='storage access backup exclusive' only={only}
+            is_planning=yes quiet=yes
+            want_no_deleted_objects; filter_recorded_changes; find_dropped_objects; print_plan
+        """
+        return self.run(self.load(description), commands, "check").splitlines()
+
     def list_warnings(self, description: str | View) -> list[str]:
         """Returns what check says about the deleted objects that stay."""
         return self.run(self.load(description), "find_dropped_objects; explain_dropped_objects", "check").splitlines()
@@ -79,6 +88,7 @@ class TextCluster:
         rules = [*values.get("definitions", ()), *values.get("exceptions", ()), *values.get("described", ())]
         variables = {
             "state_dir": str(self.folder),
+            "cluster": "mypve",
             "call": call,
             "phase": "want",
             "digest": "new",

@@ -16,6 +16,7 @@ COMMON = ("shared/words", "shared/addresses", "network/commands")
 FIREWALL_CHAINS = (*COMMON[:2], *(f"firewall/{name}" for name in ("model", "chains", "services", "overlap")))
 FIREWALL_MERGE = (
     *FIREWALL_CHAINS,
+    "shared/checksum",
     *(f"firewall/{name}" for name in ("merge", "groups", "removal", "record", "effects")),
 )
 

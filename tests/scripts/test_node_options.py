@@ -40,3 +40,11 @@ def test_options_are_set_and_undone_without_disturbing_others() -> None:
         assert box.read(CONFIG) == BEFORE.replace(ACME, f"{ACME}startall-onboot-delay: 0\n")
         support.run(box, "rollback", *ONLY).expect(0)
         assert box.read(CONFIG) == BEFORE
+
+        box.put(support.PLACE, support.build(TEXT + OPTIONS)["pve1"])
+        support.apply(box, *ONLY).expect(0)
+        box.run("pvenode config set --description Theirs").check()
+        box.put(support.PLACE, support.build(TEXT)["pve1"])
+        assert "description of pve1 " in support.apply(box, *ONLY).expect(0).stdout
+        assert box.read(CONFIG) == BEFORE.replace("Old%3A notes", "Theirs")
+        assert box.read("/var/lib/pvegen/alone/entries") == ""

@@ -63,7 +63,7 @@ def test_reverting_seeded_additions_removes_exactly_those(tmp_path: Path, seed: 
 
 def read_record(cluster: TextCluster) -> set[str]:
     record = cluster.pve / "pvegen-described"
-    return {*record.read_text().splitlines()} - {"version 2"} if record.exists() else set()
+    return {*record.read_text().splitlines()} - {"version 2", "cluster mypve"} if record.exists() else set()
 
 
 def test_an_object_counts_only_after_its_step_has_run(cluster: TextCluster) -> None:
@@ -78,7 +78,7 @@ def test_every_kind_of_object_has_the_step_that_applies_it() -> None:
     steps = {"acl": "access", "job": "backup", "priv": "acme", "status.cfg": "metrics"}
     steps |= dict.fromkeys(("token", "user", "group", "role", "sync", "realm", "pool"), "access")
     kinds = [kind for kind in list_kinds() if kind.name != "member"]
-    program = quote_awk_program("objects/applied", "shared/object_names", "objects/dropped")
+    program = quote_awk_program("objects/applied", "shared/object_names", "objects/dropped", "objects/origins")
     command = f'awk {program}\'$1 == "ask" {{ print "step", get_step($2) }}\''
     names = "".join(f"ask {kind.prefix}x\n" for kind in kinds)
     output = subprocess.run(command, shell=True, input=names, capture_output=True, text=True, check=True).stdout
@@ -197,18 +197,37 @@ def test_the_secret_command_records_only_its_object(cluster: TextCluster) -> Non
     assert cluster.decide("") == {"user/bob@pam": "remove"}
 
 
-def test_a_deleted_group_or_role_of_an_excepted_user_is_in_use(cluster: TextCluster) -> None:
-    cluster.apply(ROLE + '[[group]]\nname = "ops"\n')
-    cluster.create("user/tf@pve", "member/ops:tf@pve", "acl//:tf@pve:Operator")
-    assert cluster.decide('[exclusive]\nexcept = ["user/tf@pve"]\n') == {
-        "group/ops": "in-use member/ops:tf@pve",
-        "role/Operator": "in-use acl//:tf@pve:Operator",
-    }
+@pytest.mark.parametrize("tables", [[], ["user", "group", "role", "acl"]])
+def test_an_excepted_user_keeps_its_deleted_group_and_role_but_others_leave(
+    cluster: TextCluster, tables: list[str]
+) -> None:
+    group = '[[group]]\nname = "ops"\n' + ACL.replace('users = ["bob@pam"]', 'groups = ["ops"]')
+    cluster.apply(ROLE + ROLE.replace("Operator", "Own") + group + BOB + 'groups = ["ops"]\n')
+    cluster.create("user/tf@pve", "member/ops:tf@pve", "acl//vms:tf@pve:Own")
+    trimmed = f'{BOB}[exclusive]\ntables = {tables}\nexcept = ["user/tf@pve"]\n'
+    assert cluster.decide(trimmed) == {"member/ops:bob@pam": "remove"}
+    cluster.delete("member/ops:bob@pam")
+    named = [line.split()[0] for line in cluster.list_warnings(trimmed)]
+    assert named == ["acl//:@ops:Operator", "group/ops", "role/Operator", "role/Own"]
+    cluster.apply(trimmed)
+    assert cluster.list_warnings(trimmed) == [] and cluster.decide(trimmed) == {}
 
 
-def test_a_storage_that_does_not_exist_yet_holds_up_no_removal(cluster: TextCluster) -> None:
+def test_a_deleted_storage_waits_only_for_a_missing_one_of_its_type(cluster: TextCluster) -> None:
     cluster.apply(STORAGE)
-    assert cluster.decide(STORAGE.replace("data", "later"), planned=["storage/data"]) == {"storage/data": "remove"}
+    renamed, planned = STORAGE.replace("data", "later"), ["storage/data"]
+    other_type = '[[storage]]\nid = "later"\ntype = "lvm"\nvgname = "san"\n'
+    assert cluster.decide(other_type, planned=planned) == {"storage/data": "remove"}
+    assert cluster.decide(renamed, planned=planned) == {"storage/data": "waits storage/later"}
+    cluster.create("storage/later")
+    assert cluster.decide(renamed, planned=planned) == {"storage/data": "remove"}
+
+
+def test_the_storage_of_the_copies_and_what_it_lies_on_are_in_use(cluster: TextCluster) -> None:
+    cluster.apply(STORAGE + STORAGE.replace("data", "base"))
+    cluster.objects = {"storage/data": "path /srv/base/data", "storage/base": "path /srv/base"}
+    verdicts = {"storage/data": "in-use [copies]", "storage/base": "in-use storage/data"}
+    assert cluster.decide('[copies]\nstorage = "data"\n') == verdicts
 
 
 def test_a_removed_sdn_object_stays_recorded_until_that_is_active(cluster: TextCluster) -> None:

@@ -26,7 +26,7 @@ STATE = (*COMMON, "network/running/state_lines")
 HEIRS, MENTIONS = "network/running/heirs", "network/running/mentions"
 ETCNET_MODEL = ("network/etcnet/model", "network/etcnet/parse")
 ETCNET_EDITS = ("edit", "edit_moves", "edit_addresses", "edit_options", "edit_comments", "print", "main")
-REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "print")
+REMOVAL = ("model", "undescribed", "verdicts", "storages", "grants", "effects", "print")
 # The files that form one program.
 PROGRAMS = {
     "kernel-cmdline": ("kernel/cmdline",),
@@ -41,7 +41,9 @@ PROGRAMS = {
     "text-options": ("guard/text_options",),
     "secrets": ("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter"),
     "readable-lines": ("secrets/text", "secrets/readable"),
-    "dropped-objects": ("shared/object_names", "objects/dropped", "objects/applied"),
+    "dropped-objects": ("shared/object_names", "objects/dropped", "objects/applied", "objects/origins"),
+    "removal-summary": ("objects/removal_summary",),
+    "key-checksums": ("shared/checksum", "objects/key_checksums"),
     "guest-references": ("guests/references",),
     "script-references": ("guests/script_references",),
     "removals": ("shared/harmless", "shared/object_names", *(f"exclusive/{name}" for name in REMOVAL)),

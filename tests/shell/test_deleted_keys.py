@@ -89,8 +89,12 @@ class Cluster:
         assert self.run(tables, "apply") == []
 
     def read_record(self) -> list[str]:
+        """Return the lines of the record without the checksums, of which each key must have one."""
         record = self.pve / "pvegen-described"
-        return record.read_text().split("\n")[:-1] if record.exists() and record.read_text().strip() else []
+        lines = record.read_text().strip().splitlines() if record.exists() else []
+        keys = [line for line in lines if not line.startswith("value ")]
+        assert [line.split()[1:3] for line in lines if line not in keys] == [line.split()[1:] for line in keys]
+        return keys
 
     def _change(self, name: str, words: list[str]) -> None:
         options = self.objects[name]
@@ -151,6 +155,24 @@ def test_a_key_is_unset_only_once(tmp_path: Path) -> None:
     cluster.apply(ANNA)
     cluster.objects["user/anna@pam"]["comment"] = "Manual"
     assert cluster.run(ANNA, "check") == []
+
+
+def test_a_value_that_somebody_else_has_changed_stays_and_is_named_once(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    cluster.apply('[datacenter]\ndescription = "Rack 4"\nbwlimit_move = 1\nbwlimit_clone = 2\n')
+    cluster.objects["options"] |= {"description": "Rack 5", "bwlimit": "move=1,clone=3"}
+    cluster.apply("")
+    assert cluster.objects["options"] == EXISTING["options"] | {"description": "Rack 5", "bwlimit": "clone=3"}
+    assert sorted(re.findall(r"(\S+) of \[datacenter\]", cluster.output)) == ["bwlimit.clone", "description"]
+    assert cluster.run("", "check") == [] and "[datacenter]" not in cluster.output
+
+
+def test_a_key_without_a_checksum_is_unset(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    (cluster.pve / "pvegen-described").write_text("key user/anna@pam comment\n")
+    cluster.objects["user/anna@pam"]["comment"] = "Any"
+    cluster.apply(ANNA)
+    assert cluster.objects == EXISTING
 
 
 def test_a_key_that_is_not_on_the_list_stays(tmp_path: Path) -> None:

@@ -33,7 +33,7 @@ class Node:
 
     def run(self, lines: Sequence[str], commands: str, call: str = "verify", awk: str = AWKS[0]) -> list[str]:
         """Runs commands in a script with these lines of objects."""
-        setup = f"state_dir={self.folder} call={call} digest=new planned_changes='' line_break='\n'\n"
+        setup = f"state_dir={self.folder} cluster=mypve call={call} digest=new planned_changes='' line_break='\n'\n"
         script = f"{setup}{format_call(lines)}{commands}"
         return run_runtime(script, awk=awk, paths={"/etc/pve": self.pve}).splitlines()
 
@@ -171,7 +171,7 @@ def test_the_names_survive_an_apply_while_the_cluster_files_are_missing(tmp_path
     node.apply()
     (tmp_path / "unmounted").rename(node.pve)
     node.apply()
-    assert (node.pve / "pvegen-described").read_text() == f"object {BOB}\n{BOB}\nversion 2\n"
+    assert (node.pve / "pvegen-described").read_text() == f"cluster mypve\nobject {BOB}\n{BOB}\nversion 2\n"
     assert not (tmp_path / "described").exists()
 
 

@@ -25,6 +25,7 @@ class Cluster:
 
     def apply(self, wanted: str, removing: str = "1") -> dict[str, list[str]]:
         found = self.check(wanted, removing)
+        self.record = found.get("record", [])
         self.present, self.host = (";".join(found.get(file, [])) for file in ("cluster", "node/pve1"))
         self.record = self.check(wanted).get("record", [])
         return found
@@ -60,7 +61,7 @@ def test_a_later_namesake_of_an_object_that_was_gone_or_excepted_stays(meanwhile
 
 
 def test_a_rule_is_recorded_only_once_it_exists_and_its_copy_is_not_deleted() -> None:
-    assert "record" not in Cluster().check(f"[RULES];{WEB}")
+    assert Cluster().check(f"[RULES];{WEB}")["record"] == [f"firewall-new {WEB_NAME}"]
     cluster = Cluster(f"[RULES];{WEB};{WEB}")
     cluster.apply(f"@undo;[RULES];{WEB}")
     assert "undescribed" not in cluster.check(f"@undo;[RULES];{WEB}")
@@ -124,6 +125,26 @@ def test_a_deleted_comment_is_unset_once() -> None:
     assert cluster.present == objects.format("")
     cluster.present = objects.format(" # theirs")
     assert "change" not in cluster.check("@undo;" + objects.format(""))
+
+
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_deleted_comment_that_somebody_has_changed_stays_and_is_named_once(awk: str) -> None:
+    cluster = Cluster(awk=awk)
+    cluster.apply("[RULES];IN DROP # ours")
+    cluster.present = "[RULES];IN DROP # theirs"
+    assert cluster.apply("@undo;[RULES];IN DROP")["foreign-comment"] == ["firewall/rule/IN_DROP"]
+    assert cluster.present == "[RULES];IN DROP # theirs" and cluster.record == ["firewall rule/IN_DROP"]
+    cluster.record.append("firewall-comment rule/IN_DROP")  # as 0.9.0 has recorded it
+    cluster.apply("@undo;[RULES];IN DROP")
+    assert cluster.present == "[RULES];IN DROP"
+
+
+def test_only_a_rule_that_existed_before_is_taken_over_and_found() -> None:
+    cluster = Cluster(f"[RULES];{WEB}")
+    wanted = f"@undo;[ALIASES];desk 10.0.0.1;[IPSET web];desk;[group web];{WEB};[RULES];{WEB};{TELNET}"
+    assert cluster.apply(wanted)["origin"] == [f"takeover firewall firewall/{WEB_NAME}"]
+    assert "origin" not in cluster.apply(wanted)
+    assert cluster.check("@undo")["origin"] == [f"found firewall/{WEB_NAME}"]
 
 
 def describe_objects(chance: random.Random, owner: str, numbers: range) -> dict[str, list[str]]:

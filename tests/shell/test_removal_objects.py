@@ -121,7 +121,7 @@ def test_a_storage_is_removed_only_after_its_backup_job_has_moved(cluster: Clust
 
 def test_a_backup_job_without_an_id_stays_and_keeps_its_storage(cluster: Cluster) -> None:
     cluster.write({"vzdump.cron": "0 21 * * 1 root vzdump --all 1 --storage old\n"})
-    assert list_held(cluster) == {"job/vzdump.cron:1": "unknown", "storage/old": "waits job/vzdump.cron:1"}
+    assert list_held(cluster) == {"job/vzdump.cron:1": "unknown", "storage/old": "in-use job/vzdump.cron:1"}
 
 
 def test_a_storage_with_an_encryption_key_or_of_an_unknown_type_is_never_removed(cluster: Cluster) -> None:

@@ -134,7 +134,7 @@ def test_a_nested_pool_waits_for_a_permission_that_cannot_be_removed(cluster: Cl
     cluster.write({"user.cfg": "pool:a::::\npool:a/b::::\nacl:1:/pool/a/b:gone@pve:PVEAdmin:\n"})
     assert list_verdicts(cluster.decide(["pool"], '[[pool]]\nname = "a"\n')) == {
         "acl//pool/a/b:gone@pve:PVEAdmin": "orphan user/gone@pve",
-        "pool/a/b": "waits acl//pool/a/b:gone@pve:PVEAdmin",
+        "pool/a/b": "in-use acl//pool/a/b:gone@pve:PVEAdmin",
     }
 
 
@@ -143,16 +143,16 @@ def test_a_pool_that_stays_delays_no_revocation(cluster: Cluster) -> None:
     assert list_verdicts(cluster.decide([*ACCESS, "pool"])) == {
         **dict.fromkeys([PERMISSION, "user/anna@pve", "role/Own"], "remove"),
         "pool/a/b": "in-use guest/101",
-        "pool/a": "waits pool/a/b",
+        "pool/a": "in-use pool/a/b",
     }
 
 
 def test_a_pool_that_stays_keeps_its_permissions_and_their_roles(cluster: Cluster) -> None:
     cluster.write({"user.cfg": POOLS.format(guests="101"), CT: ""})
     assert list_verdicts(cluster.decide(["role", "pool"])) == {
-        "role/Own": f"waits {PERMISSION}",
+        "role/Own": f"in-use {PERMISSION}",
         "pool/a/b": "in-use guest/101",
-        "pool/a": "waits pool/a/b",
+        "pool/a": "in-use pool/a/b",
     }
 
 

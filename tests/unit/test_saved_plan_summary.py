@@ -199,3 +199,19 @@ def test_a_secret_that_apply_will_ask_for_is_no_manual_action() -> None:
     summary = separate_prompted_secrets(summarize_plans([plan], None), offered={"realm/corp"})
     assert [action.text for action in summary.manual_actions] == tasks[1:]
     assert f"{plan_message('prompted_secrets')}:\n  pve1: token/a@pve!ci\n" in format_plans_as_text(summary)
+
+
+def test_removals_have_the_order_of_the_heading_which_cannot_hide_one() -> None:
+    changes = [f"change exclusive removal {name}" for name in ("acl//:a@pve:Ops", "job/nightly", "pool/unlisted")]
+    header = 'removal job/nightly: the only job\nremoval acl//:a@pve:Ops\nkeep To keep it:\nexcept = ["job/nightly"]\n'
+    summary = summarize_plans([parse_plan("plan", build_plan("pve1", *changes, header=header))], None)
+    assert format_plans_as_text(summary, remarks=["A remark"]).splitlines()[-7:] == [
+        "  Irreversible  pve1: remove pool/unlisted",
+        "                pve1: remove job/nightly: the only job",
+        "                pve1: remove acl//:a@pve:Ops",
+        "  A remark",
+        "",
+        "  To keep it:",
+        '  except = ["job/nightly"]',
+    ]
+    assert '\nexcept = ["job/nightly"]\n' in format_plans_as_markdown(summary)

@@ -184,7 +184,21 @@ def test_yes_alone_applies_a_node_with_removals_without_its_plan(site: Site, cap
     site.pve1.set_results("apply", ScriptResult(0, REMOVAL))
     apply(site)
     assert [ssh.list_script_runs()[1] for ssh in site.nodes[:2]] == ["apply --tap", "apply --tap --plan pve2.plan"]
-    assert site.list_actions() == "plan apply verify" and message("removals_withheld") in capsys.readouterr().out
+    assert site.list_actions() == "plan apply verify"
+    assert message("removals_withheld", names="pool/old") in capsys.readouterr().out
+
+
+def test_the_question_counts_the_removals(site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture) -> None:
+    site.set_plans(f"{REMOVE}\n\n{REMOVE.replace('old', 'older')}")
+    type_answers(monkeypatch, "no")
+    apply(site, Approval())
+    assert message("question_removals", count=2) in capsys.readouterr().out
+
+
+def test_the_last_line_counts_the_objects_in_use_and_advises_no_apply(site: Site) -> None:
+    lines = [f"blocked storage/s{number}" for number in range(12)] + report_failure("exclusive.undescribed") * 12
+    site.set_results("verify", ScriptResult(1, [*lines, "stays storage/local-lvm"]))
+    assert verify_nodes(site.deploy()) == (f"{message('leftovers', count=13)} {message('left_blocked', count=12)}", 4)
 
 
 @pytest.mark.parametrize(

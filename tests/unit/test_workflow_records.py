@@ -73,7 +73,7 @@ def test_a_complete_apply_renews_the_baseline_with_the_earliest_clock(site: Site
     apply = make_apply(NEW, "ben@laptop", NOW - 5, identify_folder(Path()))
     for ssh, script in ((site.pve1, "script"), (site.pve2, "other")):
         baseline = (apply.who, apply.time, script, apply.settings, format_facts(NEW))
-        assert list_written_records(ssh) == [([*old.history, apply], baseline)]
+        assert list_written_records(ssh) == [([*old.history, apply], baseline, None)]
         assert {call.variables.get("cluster") for call in ssh.calls if call.variables} == {"mypve"}
     assert not list_written_records(site.pve3) and site.pve1.list_calls(PROBE)[0].stdin == b"probe"
 
@@ -220,6 +220,32 @@ def test_a_plan_names_the_applies_that_it_undoes(site: Site, monkeypatch: pytest
     assert list(filter(found.is_no_leftover, ("user/eve@pam", "group/ops"))) == ["user/eve@pam"]
     make_clone_stale(site, monkeypatch, identify_folder(Path()))
     assert site.deploy(OLD).get_attribution(NAMES).explain_stale_clone() == []
+
+
+def test_a_failed_apply_is_recorded_apart_from_the_history_until_one_succeeds(site: Site) -> None:
+    old = make_record(OLD)
+    site.set_cluster(old, OLD)
+    site.pve1.set_results("apply", ScriptResult(1, report_failure()))
+    assert Application(site.deploy(OLD + EVE), Approval(yes=True)).run().status == 1
+    (written,) = list_written_records(site.pve1)
+    assert written == old._replace(unfinished=make_apply(OLD + EVE, "ben@laptop", NOW, identify_folder(Path())))
+    store_record(site.pve1, written)
+    for step, unfinished in (("storage", written.unfinished), (None, None)):
+        read_records(site, OLD).add_apply(Path(), step)
+        assert list_written_records(site.pve1)[-1].unfinished == unfinished
+
+
+def test_a_failed_apply_makes_only_other_clones_stale(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(attribution, "filter_uncommitted", lambda undos, *_: undos)
+
+    def explain(folder: str) -> list[str]:
+        store_record(site.pve1, make_record(OLD, time=0)._replace(unfinished=make_apply(OLD + EVE, "anna", 60, folder)))
+        return site.deploy(OLD).get_attribution(NAMES).explain_stale_clone()
+
+    assert explain("elsewhere") == [message("stale_clone_unfinished", who="anna", time=THEN)]
+    assert explain(identify_folder(Path())) == []
+    store_record(site.pve2, make_record(OLD, time=120))
+    assert explain("elsewhere") == []
 
 
 @pytest.mark.not_quick

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects de63632f49d74ccaa62da6f7eebd76da269c33a2ecde4c6dc6642b5d5c85b20a
+# CHAPTER objects c6aaf721643cda12170f82aeeb6347f980e030390ec204ee5fefc61f357ace50
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -284,7 +284,35 @@ list_removable_objects() {
     if [ -n "${undoes_deletions:-}" ]; then read_described_lines object | tr '\n' ' '; fi
 }
 
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
+# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+
+# shellcheck disable=SC2016 # awk text
+awk_key_checksums='
+# --- shared/checksum.awk
+# A checksum that shows whether a setting has been edited. It is not cryptographic.
+
+# All intermediate results are below 2^53, so every awk computes them exactly.
+function compute_checksum(text,    i, sum) {
+    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
+    sum = 0
+    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
+    return sprintf("%d", sum)
+}
+
+# --- objects/key_checksums.awk
+# Prints "OBJECT OPTION[.PART] CHECKSUM" for each key. The input has the output of cluster_values, and then the keys as
+# "key OBJECT OPTION[.PART]".
+
+$1 != "key" { Values[$1, $2] = Values[$1, $2] "," substr($0, length($1 $2) + 3) }
+$1 == "key" && NF == 3 { print $2, $3, compute_checksum(get_key_value($2, $3)) }
+
+function get_key_value(object, key,    names, value) {
+    if (split(key, names, "[.]") == 1) return Values[object, key] ""
+    value = Values[object, names[1]]
+    return match(value, "," names[2] "=[^,]*") ? substr(value, RSTART, RLENGTH) : ""
+}
+'
 
 # set_resettable_options: sets $resettable_options to the options of $thing that are unset when their keys are deleted.
 set_resettable_options() {
@@ -325,7 +353,10 @@ find_deleted_keys() {
     for resettable_option in $resettable_options; do
         if ! is_option_described "$resettable_option" "$@"; then
             if ! is_key_recorded "$resettable_option" || ! is_option_set "$resettable_option"; then continue; fi
-            if [ -n "${undoes_deletions:-}" ]; then
+            if ! has_applied_value "$resettable_option"; then
+                warn_of_foreign_value "$resettable_option"
+                continue
+            elif [ -n "${undoes_deletions:-}" ]; then
                 unset_words="$unset_words unset:$resettable_option"
                 continue
             fi
@@ -360,11 +391,43 @@ is_key_recorded() {
     return 1
 }
 
+# has_applied_value OPTION[.PART]: returns whether this option of $thing has the recorded checksum, if there is one.
+has_applied_value() {
+    recorded_values=$line_break$(read_described_lines value)$line_break
+    case $recorded_values in *"$line_break$thing $1 "*) ;; *) return 0 ;; esac
+    case $recorded_values in *"$line_break$(print_key_checksums "$thing $1")$line_break"*) return 0 ;; esac
+    return 1
+}
+
+# warn_of_foreign_value OPTION[.PART]: names a deleted key that stays. It leaves the record with the next apply.
+warn_of_foreign_value() {
+    if [ "$call" = verify ] || [ -z "$makes" ] || [ -z "${undoes_deletions:-}" ]; then return 0; fi
+    value_owner=$thing
+    if [ "$thing" = options ]; then value_owner='[datacenter]'; fi
+    note_warning "$1 of $value_owner is no longer described. Its value stays, because it was changed outside pvegen."
+}
+
+# print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
+# only once.
+print_key_checksums() {
+    key_sources=$(printf '%s\n' "$1" | awk 'NF == 2 {
+        if (!sub(/[.]cfg\/.*/, ".cfg")) sub(/[\/ ].*/, "")
+        sub(/^(group|pool|token)$/, "user")
+        if (!seen[$0]++) print
+    }')
+    {
+        for key_source in $key_sources; do cluster_values "$key_source"; done
+        printf '%s\n' "$1" | sed 's/^/key /'
+    } | awk "$awk_key_checksums"
+}
+
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.
 note_applied_keys() {
     if [ "$call" != apply ] || [ -z "$makes" ]; then return 0; fi
     case $step in site-*) return 0 ;; esac
     applied_keys=${applied_keys:-}$thing$line_break$object_keys
+    # The runtime must not name a function of a chapter.
+    if [ -n "$object_keys" ]; then checksum_printer=print_key_checksums; fi
 }
 
 # --- The present values of an object, and which of them may be shown

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 7183cec683d9c2663503b367111a648ba2e6f67c3d4536aa1f57a2b8d7d5ddc6
+# HANDS 2842bdf3681baac5ed12e8cbb164fd6d5acb332850a52f66bb28b32a734f3e33
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -56,6 +56,7 @@ END
     if [ "$call" = rollback ]; then roll_back; fi
     subtest requirements
     phase=need
+    need_same_cluster
     run_steps
     step=host # this applies to every run, whichever steps it selects
     need_database_log

@@ -42,6 +42,7 @@ receipt_lines() {
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
+        TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
         TapKind == "note" && TapText ~ /^request: / && ++secrets <= 100 { print "secret", substr(TapText, 10, 300) }
         TapKind !~ /^(point|summary|bail)$/ { next }
         TapKind == "point" { $0 = "point " (TapIsOk ? "ok" : "not ok") " - " TapResult }

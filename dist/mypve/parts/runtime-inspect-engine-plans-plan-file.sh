@@ -19,7 +19,9 @@ print_plan() {
         TapDirective == "TODO" && sub(/^by (hand|plan)/, "", TapReason) { add("manual", TapText TapReason) }' |
         clean_plan_text | hide_machine_id
     explain_dropped_objects | sed 's/^/warning undescribed: /'
-    printf '%s\n' "$planned_changes"
+    explain_takeovers | sed 's/^/note takeover: /'
+    summarize_removals
+    printf '%s\n' "$planned_changes" | sed '/^effect [1-5] /d'
 }
 
 # need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
@@ -106,7 +108,7 @@ compare_with_plan() {
     printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
         $0 == "pending" { is_pending = 1; next }
         /^(change|code) / { judge(); change = $0; kind = $3; next }
-        change == "" || $0 == "" || /^info / { next }
+        change == "" || $0 == "" || /^(info|effect [1-5]) / { next }
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }

@@ -1,5 +1,6 @@
-# --- The cluster's record of what applied descriptions had. It has names, and never values. A line is the name of a
-# user, token, membership or permission, or starts with a keyword and a space. Scripts before 0.9.0 drop the latter
+# --- The cluster's record of what applied descriptions had. It has names and checksums, but no values. A line is the
+# name of a user, token, membership or permission, or starts with a keyword and a space. Scripts before 0.9.0 drop the
+# latter
 
 described_record=/etc/pve/pvegen-described
 

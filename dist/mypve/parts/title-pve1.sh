@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='362fd1b140aff74ab224fd5ec146a8ce45c1188cba8dff66a9ff5f7232ab648d'
+digest='6254274dc50f5f7d34cc78aaa6078651d2206a9f21caab8c2d5e6e31d59cea91'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 47104eb03b477000d10827e118deeb0d9f4cab1427bf671d9eb698527aa0fdfa
+# CHAPTER cluster 8319763d6c8ab37b35396b65656b38c6720609da4669aaebaa5c378c5d53c7a2
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -102,12 +102,13 @@ plan_after_secret() {
 
 # describe_run_in_cluster COMMAND...: describes a change of $thing, for a plan. If $changed_object names it, the change
 # is identified by its old and new values. If the old ones are unknown, all described values are listed.
-# $thing_details has further lines. With $removed_part, the change counts as the removal of that part.
+# $thing_details has further lines. With $removed_part, the change counts as the removal of that guest selection.
 describe_run_in_cluster() {
     if [ -z "${changed_object:-}" ]; then
         printf 'command %s\n' "$1"
     elif [ -n "${removed_part:-}" ]; then
         printf 'removal %s\n' "$removed_part"
+        print_effect 1 'the job'\''s retention then prunes the backups of all guests'
     else
         printf 'object %s\n' "$changed_object"
     fi

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Exclusive tables. An object that the description does not list is drift, and only "apply --plan" removes it.
-# CHAPTER exclusive d13500fce001feb43c2837790af98df40b2584b21a8a0253079f7c71f6ce862a
+# CHAPTER exclusive a5f8350c6ce7914f84592375ffc873c0d0064442787c02a557538421e547695b
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -87,6 +87,7 @@ report_removed() {
 # describe_remove_object: describes the removal of the current object, for a plan.
 describe_remove_object() {
     printf 'removal %s\n' "$removal_name"
+    print_removal_effect
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
     case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' '<GROUPS> stands for the user'\''s remaining groups, which are read just before the command runs.' ;; esac
@@ -117,6 +118,10 @@ report_removal() {
     if [ "$removal_verdict" = remove ]; then
         case ${removal_name%%/*} in user | token | group | member | acl) note_revocation "$maker" ;; esac
     fi
+    case $removal_verdict in
+        remove | unplanned | waits | leaving) ;;
+        *) note_blocked_removal "$removal_name" ;;
+    esac
     if [ "$removal_verdict" = leaving ]; then
         point ok "$removal_name" 'SKIP Proxmox VE removes it with the job'\''s next run; see: pvesr status'
     elif [ "$call" = verify ]; then
@@ -126,6 +131,7 @@ report_removal() {
         point ok "$removal_name" "SKIP not in the description; only the script of $maker removes objects"
         others_changes=$((others_changes + 1))
     elif [ "$removal_verdict" = remove ]; then
+        warn_of_lost_recipient
         request_removal
     elif [ "$removal_verdict" = in-use ]; then
         report_task --fault "exclusive.in_use|thing=$removal_name" "$removal_name is not in the description, but it cannot be removed because it is used by: $removal_cause" \
@@ -155,6 +161,48 @@ explain_removal() {
     removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $2"
 }
 
+# --- The effect of a removal in words. objects/removal_summary.awk explains the ranks
+
+# print_removal_effect: prints the detail "effect RANK TEXT" of the current object, for a plan.
+print_removal_effect() {
+    case $removal_name in
+        job/*) with_words "$removal_guest_counts" print_backup_effect ;;
+        replication.cfg/*) print_effect 1 'the guest'\''s replica is no longer updated' ;;
+        user/*) print_effect 3 'can no longer log in' ;;
+        token/*) print_effect 3 'programs that use it lose their access' ;;
+        realm/*) print_effect 3 'nobody can log in through it' ;;
+        storage/*) print_effect 3 'its data stays, but Proxmox VE can no longer use it' ;;
+        ha/resources.cfg/*) print_effect 3 'the guest is not restarted after a failure' ;;
+        notifications.cfg/*) print_effect 3 'its notifications are no longer sent' ;;
+        status.cfg/*) print_effect 3 'the server gets no more metrics' ;;
+        sync/*) print_effect 3 'the realm is no longer synchronised' ;;
+        group/*) print_effect 4 'its members lose its permissions' ;;
+        member/*) print_effect 4 'loses the group'\''s permissions' ;;
+        acl/*) print_effect 4 'the holder loses this role' ;;
+        ha/*) print_effect 4 'no longer restricts where guests run' ;;
+        sdn/*) print_effect 4 'leaves the network of all nodes' ;;
+        *) print_effect 5 'nothing that stays uses it' ;;
+    esac
+}
+
+# print_backup_effect COUNT ONLY: does that for a backup job with COUNT guests, of which ONLY have no other job.
+print_backup_effect() {
+    case $1:$2 in
+        0:0) print_effect 5 'backs up no guest at present' ;;
+        1:0) print_effect 3 'a backup job of 1 guest' ;;
+        *:0) print_effect 3 "a backup job of $1 guests" ;;
+        *:1) print_effect 1 'the only backup job of 1 guest' ;;
+        *) print_effect 1 "the only backup job of $2 guests" ;;
+    esac
+}
+
+# warn_of_lost_recipient: warns of each notification target that has no recipient without the current user.
+warn_of_lost_recipient() {
+    for abandoned_target in $removal_targets; do
+        note_warning "Without $removal_name, the notification target ${abandoned_target#*/} has no recipient."
+    done
+}
+
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
 
 # shellcheck disable=SC1003,SC2016 # awk text
@@ -176,9 +224,9 @@ awk_removals='
 #   revoked NAME                     likewise, but an earlier step removes it without a plan
 #   unrecognized NAME                the guest of this deleted object may be another one by now
 #   NAME KEY VALUE                   an option of an existing object, from cluster_values
-#   used NAME USER                   a guest or a node uses the object
+#   used NAME USER                   a guest, a node or a table of the description uses the object
 #   used-path USER PATH              a guest or a node uses this path
-#   guest VMID                       the guest exists
+#   guest VMID NODE                  the guest exists
 #   irreplaceable NAME PATH          Proxmox VE would delete this file with the object
 #   planned NAME                     the plan of this run removes the object
 #   complete                         the last line: everything could be read
@@ -191,7 +239,7 @@ awk_removals='
 #   user, group             the user of a token or membership, and the group of a membership
 #   options                 its present options, as lines "KEY VALUE"
 # Present[NAME, KEY] has the same options by their names in Proxmox VE, such as mountpoint, origin, path, pool,
-# propagate, realm, remove_job, storage, target, vgname, vms and vnet.
+# propagate, realm, remove_job, storage, target, vgname, vmid, vms and vnet.
 
 BEGIN { load_harmless_options(ENVIRON["declared"]) }
 
@@ -211,7 +259,7 @@ $1 == "unrecognized" { IsUnrecognized[$2] = 1 }
 $1 == "wanted" { Wanted[$2, $3] = $4 }
 $1 == "used" { ExternalUsers[$2] = add_word(ExternalUsers[$2], $3) }
 $1 == "used-path" { PathUsers[++PathCount] = $2; ExternalPaths[PathCount] = substr($0, length($1 $2) + 3) }
-$1 == "guest" { GuestExists[$2] = 1 }
+$1 == "guest" { GuestNode[$2] = $3 }
 $1 == "irreplaceable" { Irreplaceable[$2] = add_word(Irreplaceable[$2], $3) }
 $1 == "planned" { IsPlanned[$2] = 1 }
 $1 ~ /^acl:/ { read_permission(substr($1, 5), $2, $3); next }
@@ -388,7 +436,8 @@ function find_exceptions(    i, name) {
     for (name in Exists) if (name ~ /^acl\// && name in IsExcepted) leave_to_excepted_user("role/" Object[name, "role"])
 }
 
-# A group or role that is described stays ours. One that was described until now counts as in use.
+# A group or role that is described stays ours. A deleted one counts as in use, unless objects/applied.awk has already
+# handed it over with its user.
 function leave_to_excepted_user(name) {
     if (!(name in IsDescribed || name in IsDeleted)) IsExcepted[name] = 1
 }
@@ -430,6 +479,7 @@ function decide_removals(    i, name) {
     for (i = 1; i <= NameCount; i++) if (is_missing(Names[i])) note_missing(Names[i])
     for (i = 1; i <= NameCount; i++) if (is_removable(Names[i])) judge(Names[i])
     while (hold_linked_objects()) continue
+    while (block_waiting_objects()) continue
 }
 
 function is_removable(name) {
@@ -493,7 +543,7 @@ function link_permission(name,    path) {
 # delete_pool in PVE::API2::Pool ignores the IDs of destroyed guests.
 function link_pool_members(pool,    ids, count, i) {
     count = split(Present[pool, "vms"], ids, /[,; ]+/)
-    for (i = 1; i <= count; i++) if (ids[i] in GuestExists) add_external_user(pool, "guest/" ids[i])
+    for (i = 1; i <= count; i++) if (ids[i] in GuestNode) add_external_user(pool, "guest/" ids[i])
     count = split(Present[pool, "storage"], ids, /[,; ]+/)
     for (i = 1; i <= count; i++) Pools["storage/" ids[i]] = add_word(Pools["storage/" ids[i]], pool)
 }
@@ -560,8 +610,6 @@ function is_missing(name) {
     # No step creates these while their guest is missing, or after their realm has removed them.
     if (name ~ /^(ha\/(resources|rules)|replication)[.]cfg\/|^acl\/\/vms\/[0-9]+:/) return 0
     if (name ~ /^user\// && name !~ /@(pam|pve)$/) return 0
-    # A storage may wait for its secret, for Ceph or for another node. A deleted one goes as soon as nothing uses it.
-    if (name ~ /^storage\// && !("storage" in IsExclusive)) return 0
     return IsApplying || name ~ /^token\//
 }
 
@@ -571,6 +619,8 @@ function note_missing(name) {
 
 # Returns a key that an object shares with those that may replace it.
 function get_peers(name) {
+    # A new storage may wait for its secret, for Ceph or for another node, which must not hold up unrelated ones.
+    if (name ~ /^storage\// && !is_exclusive(name)) return "storage/" get_final_value(name, "type")
     return Prefix[Object[name, "kind"]] Object[name, "user"] Object[name, "holder"]
 }
 
@@ -614,6 +664,24 @@ function hold_linked_objects(    i, name, names, count, is_waiting, has_changed)
         }
     }
     return has_changed
+}
+
+# No later plan removes an object that waits for a manual task. Returns whether a verdict has changed.
+function block_waiting_objects(    name, has_changed) {
+    for (name in Verdict) {
+        if (Verdict[name] != "waits" || !is_blocked(Cause[name])) continue
+        Verdict[name] = "in-use"
+        has_changed = 1
+    }
+    return has_changed
+}
+
+# A part without a verdict of its own is blocked if all objects that would take it along are.
+function is_blocked(name,    owners, count) {
+    if (name in Verdict) return Verdict[name] !~ /^(remove|unplanned|waits|leaving)$/
+    if (!(name in TakenBy)) return 0
+    for (count = split(TakenBy[name], owners, " "); count > 0; count--) if (!is_blocked(owners[count])) return 0
+    return 1
 }
 
 # Returns whether the object is removed, by its own command or together with another one.
@@ -861,12 +929,85 @@ function get_parent(path) {
     return path == "" ? "/" : path
 }
 
+# --- exclusive/effects.awk
+# Finds the effects of a removal that depend on other objects, as they will be after the whole plan. It prints:
+#   backs-up COUNT ONLY   the number of a backup job'\''s guests, and of those that no remaining job has
+#   recipient TARGET      the user is a recipient of this notification target, which keeps no other
+
+function print_effects(name) {
+    if (name ~ /^job\//) print_backed_up_guests(name)
+    if (name ~ /^user\//) print_abandoned_targets(get_id(name))
+}
+
+function index_remaining_objects(    i, name) {
+    for (i = 1; i <= NameCount; i++) {
+        name = Names[i]
+        if (!is_present(name) || has_verdict(name, "remove")) continue
+        if (name ~ /^job\//) IsRemainingJob[name] = 1
+        if (name ~ /^notifications[.]cfg\// && !keeps_recipient(name)) AbandonedTargets[++AbandonedCount] = name
+    }
+}
+
+function get_final_value(name, key) {
+    return ((name, key) in Wanted ? Wanted[name, key] : Present[name, key]) ""
+}
+
+function has_item(list, item) {
+    gsub(/[; ]/, ",", list)
+    return index("," list ",", "," item ",") > 0
+}
+
+function print_backed_up_guests(job,    guest, count, only) {
+    for (guest in GuestNode) {
+        if (!backs_up(job, guest)) continue
+        count++
+        if (!has_remaining_job(guest)) only++
+    }
+    print "backs-up", count + 0, only + 0
+}
+
+# The guests of a job in vzdump.cron are not known, so it may have any.
+function has_remaining_job(guest,    job) {
+    for (job in IsRemainingJob) if (job ~ /^job\/vzdump[.]cron:/ || backs_up(job, guest)) return 1
+    return 0
+}
+
+# Follows get_included_guests in PVE::VZDump. A job whose selection is described has a wanted pool, which may be empty.
+function backs_up(job, guest,    enabled, node, pool) {
+    enabled = get_final_value(job, "enabled")
+    node = get_final_value(job, "node")
+    pool = get_final_value(job, "pool")
+    if (enabled != "" && !is_enabled(enabled)) return 0
+    if (node != "" && node != GuestNode[guest]) return 0
+    if (pool != "") return has_item(get_final_value("pool/" pool, "vms"), guest)
+    if ((job, "vmid") in Wanted) return has_item(Wanted[job, "vmid"], guest)
+    if (job in Exists && !((job, "pool") in Wanted) && !is_enabled(get_final_value(job, "all")))
+        return has_item(get_final_value(job, "vmid"), guest)
+    return !has_item(get_final_value(job, "exclude"), guest)
+}
+
+function keeps_recipient(target,    users, count) {
+    for (count = split(get_final_value(target, "mailto-user"), users, /[,; ]+/); count > 0; count--)
+        if (is_remaining_user("user/" users[count])) return 1
+    return get_final_value(target, "mailto") != ""
+}
+
+function is_remaining_user(user) {
+    return user in IsBuiltIn || is_present(user) && !has_verdict(user, "remove")
+}
+
+function print_abandoned_targets(user,    i) {
+    for (i = 1; i <= AbandonedCount; i++)
+        if (has_item(get_final_value(AbandonedTargets[i], "mailto-user"), user)) print "recipient", AbandonedTargets[i]
+}
+
 # --- exclusive/print.awk
 # Prints the undescribed objects in the order of their removal. Each has these lines, of which only the last is certain:
 #   option KEY=VALUE            what it is; the value is hidden unless it is known to be harmless
 #   with TEXT                   what is deleted with it
 #   replica VMID NODE           the replica that its removal leaves behind
 #   gains, unblocks             see grants.awk
+#   backs-up, recipient         see effects.awk
 #   run WORD...                 the commands that remove it
 #   object VERDICT NAME CAUSE   see verdicts.awk
 # If the input is incomplete or not understood, it prints only the reason, and exits with 1.
@@ -879,6 +1020,7 @@ END {
     find_undescribed()
     decide_removals()
     index_permissions()
+    index_remaining_objects()
     print_removals()
 }
 
@@ -910,6 +1052,7 @@ function print_object(name) {
     printf "%s", list_grants(name, 1)
     if (Verdict[name] == "remove") {
         if (Object[name, "kind"] == "replication") print "replica", get_replicated_guest(name), Present[name, "target"]
+        print_effects(name)
         print_commands(name)
         assume_removed(name)
     }
@@ -1021,7 +1164,7 @@ list_removal_facts() {
 # snapshots and pending changes count too. It also lists the guests, and the paths that they use.
 list_guest_references() {
     printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf |
-        sed -n 's|.*/\([0-9]*\)[.]conf$|guest \1|p'
+        sed -n 's|.*/\([^/]*\)/[^/]*/\([0-9]*\)[.]conf$|guest \2 \1|p'
     guest_texts=$(print_guest_lines /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf) || return 1
     printf '%s\n' "$guest_texts" | awk "$awk_properties$awk_guests"'
         Key ~ /^net[0-9]+$/ { print "used", "sdn/vnets.cfg/" get_property($0, "bridge"), "guest/" GuestId }
@@ -1077,7 +1220,7 @@ list_remaining_objects() {
 
 # for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
 for_each_removal() {
-    removal_options='' removal_effects='' removal_commands='' removal_replica=''
+    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
     while read -r removal_field removal_text; do
         case $removal_field in
             option) removal_options=$removal_options-$removal_text$line_break ;;
@@ -1085,12 +1228,14 @@ for_each_removal() {
             replica)
                 removal_replica="The replica of guest ${removal_text% *} stays on ${removal_text#* }, and is no longer updated. Delete it there before you add the guest to HA."
                 ;;
+            backs-up) removal_guest_counts=$removal_text ;;
+            recipient) removal_targets="$removal_targets $removal_text" ;;
             gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
             run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
             object)
                 with_words "$removal_text" set_current_removal
                 "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands='' removal_replica=''
+                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
                 ;;
         esac
     done <<END

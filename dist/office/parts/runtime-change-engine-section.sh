@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS a4a138f00e72543c90f12e9a3c253d62d40b606674eb4aba904b65005139a687
+# HANDS 04a01b7016305639cde722ac4270e61da71944beb943fe895dd34d4033ca5802
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -8,7 +8,8 @@ record_described_objects() {
     if [ -n "${secret:-}" ] || { [ -z "${only:-}" ] && is_upgrade_under_way; }; then set --; fi
     access_verdicts=$(judge_dropped_objects "$@") || cannot_write
     save_described_record "$(
-        print_described_record | sed '/ /!d; /^object /d'
+        print_described_record | sed -E '/ /!d; /^(cluster|found|new|object) /d'
+        if [ -n "$access_verdicts" ]; then printf 'cluster %s\n' "$cluster"; fi
         printf '%s\n' "$access_verdicts" | sed -n 's/^record //p'
     )"
 }

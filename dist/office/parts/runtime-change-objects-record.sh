@@ -1,15 +1,7 @@
 # --- Writing the cluster's records
 
-# replace_described_lines KEYWORD LINES: replaces the lines with this keyword in the record of what was described.
-replace_described_lines() {
-    save_described_record "$(
-        print_described_record | sed "/^$1 /d"
-        printf '%s\n' "$2" | sed -n "s/^./$1 &/p"
-    )"
-}
-
-# save_described_record LINES: replaces that record. While /etc/pve is read-only or not mounted, the store keeps the
-# lines for the next attempt.
+# save_described_record LINES: replaces the record of what was described. While /etc/pve is read-only or not mounted,
+# the store keeps the lines for the next attempt.
 save_described_record() {
     set -- "$(printf '%s\n' "$1" | sed '/^$/d' | sort -u)"
     if [ "$1" = "$(cat "$(existing "$described_record")")" ] || write_cluster_record "$described_record" "$1"; then

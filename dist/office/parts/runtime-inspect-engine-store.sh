@@ -1,14 +1,66 @@
-# --- The store of a node whose cluster has been renamed
+# --- The cluster that a node and its records belong to
+
+# need_same_cluster: ends the run if this node belongs to another cluster. No step may run then, even to advise: it
+# would take that cluster's objects for deleted ones.
+need_same_cluster() {
+    step=host
+    if is_member; then
+        if [ "$member_cluster" = "$cluster" ]; then return 0; fi
+        report_other_cluster 'Check the name and the addresses in the description, or use the script that was built for that cluster. This script never removes a node.'
+    else
+        # A join replaces /etc/pve, and the record with it.
+        if is_word join "$step_names"; then return 0; fi
+        find_record_owner
+        if is_own_cluster_name "$record_cluster"; then return 0; fi
+        report_other_records "$record_cluster"
+    fi
+    subtest_end
+    refuse "requirements not met: $bad; nothing was changed"
+}
+
+# find_record_owner: sets $record_cluster to the cluster name in the record, or else to that of the node's store.
+find_record_owner() {
+    record_cluster=''
+    if has_described_record; then record_cluster=$(read_described_lines cluster | head -n 1); fi
+    if [ -z "$record_cluster" ] && [ ! -e "$state_dir" ] && [ -d "${state_dir%/*}" ]; then
+        record_cluster=$(print_latest_store_name)
+    fi
+    record_cluster=${record_cluster:-$cluster}
+}
+
+# print_latest_store_name: prints the cluster name of the store that was used last, if there is one.
+print_latest_store_name() {
+    find "${state_dir%/*}/" -mindepth 2 -maxdepth 2 -name index -printf '%T@ %h\n' | sort -n | sed -n '$s|.*/||p'
+}
+
+# is_own_cluster_name NAME: returns whether this is the script's cluster, possibly before or after it was renamed.
+is_own_cluster_name() {
+    if [ "$1" = "$cluster" ]; then return 0; fi
+    [ -d "$state_dir" ] && [ "$(readlink -f "$state_dir")" = "$(readlink -f "${state_dir%/*}/$1")" ]
+}
 
 # need_own_store: requires that no store under another cluster name has records that this script would miss.
 need_own_store() {
     if [ -e "$state_dir" ]; then return 0; fi
     for other_store in "${state_dir%/*}"/*; do
-        if [ -L "$other_store" ] || ! has_undo_records "$other_store"; then continue; fi
-        move_command=$(print_store_move "$other_store")
-        need_failed --fault "store.renamed|other=${other_store##*/}" "this node has records under the cluster name ${other_store##*/}. Without them, deleted entries such as accounts are not undone" \
-            "Keep the name ${other_store##*/} in [cluster], or move the records to the new name: $move_command"
+        if [ ! -L "$other_store" ] && has_undo_records "$other_store"; then
+            report_other_records "${other_store##*/}"
+        fi
     done
+}
+
+# report_other_records NAME: fails a requirement, with the command that renames the records of that cluster.
+report_other_records() {
+    move_command=''
+    if [ -d "${state_dir%/*}/$1" ] && [ ! -e "$state_dir" ]; then
+        move_command=$(print_store_move "$(readlink -f "${state_dir%/*}/$1")")
+    fi
+    for record_file in "$state_dir/described" "$described_record"; do
+        grep -q -s -x -F -e "cluster $1" "$record_file" || continue
+        move_command="${move_command:+$move_command && }sed -i 's/^cluster .*/cluster $cluster/' $record_file"
+    done
+    need_failed --fault "store.renamed|other=$1" "this node has records under the cluster name $1, so this description may be for another cluster" \
+        "Check that this is the right node. If so, keep the name $1 in [cluster], or move the records to the new name: $move_command"
 }
 
 # has_undo_records STORE: returns whether that store has records of one of $undo_steps.

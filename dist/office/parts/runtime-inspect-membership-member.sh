@@ -55,7 +55,7 @@ need_own_cluster() {
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
         return 0
     elif [ "$member_cluster" != "$cluster" ] || ! is_word "$node" "$member_nodes"; then
-        need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."" $removed_do"
+        report_other_cluster "Use the script that was built for that cluster. This script never removes a node; to do that, run on another member: pvecm delnode $node."
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
@@ -63,6 +63,11 @@ need_own_cluster() {
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
     fi
+}
+
+# report_other_cluster ADVICE: fails a requirement, because corosync.conf is not that of the described cluster.
+report_other_cluster() {
+    need_failed --fault "cluster.other|other=${member_cluster:--}|nodes=${member_nodes:--}|node=$node|cluster=$cluster" "this node belongs to cluster ${member_cluster:--} (members: ${member_nodes:--}), but the script is for $node in cluster $cluster" "$1 $removed_do"
 }
 
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.

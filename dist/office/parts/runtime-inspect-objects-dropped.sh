@@ -43,8 +43,12 @@ awk_dropped_objects='
 #   record NAME          a user, token, membership or permission that a later script must know
 #   record object NAME   an object that a step has applied, and that a plan may have to remove
 #   record firewall NAME likewise, from a last script that has recorded none; the step "firewall" then takes over
-#   deleted NAME         such an object is no longer described, and may still exist
-#   revoked NAME         likewise, but any apply removes it
+#   record found NAME    such an object existed before it was first applied
+#   record new NAME      a described object that was missing, and that no step has applied yet
+#   takeover STEP NAME   a described object exists, and this step has yet to apply it
+#   deleted NAME         an applied object is no longer described, and may still exist
+#   found NAME           that deleted object is recorded as found
+#   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
 #   stays NAME           any other object that the last script has described, that this one does not, and that stays
 #
@@ -53,6 +57,7 @@ awk_dropped_objects='
 #   last NAME, recorded NAME    the objects of the last script, in sorted order, and those of the record
 #   recorded object NAME        an applied object. Without "recorded version 2", all of the above count as applied
 #   recorded firewall NAME      an applied object of the firewall
+#   recorded found|new NAME     see above
 #   handled NAME                this run has applied the object of a secret, or a sync job, which may have any ID
 #   applied NAME                a line of the record of the users of realms
 #   planned NAME                the plan removes this object
@@ -72,8 +77,10 @@ $1 ~ /^(described|last|recorded)$/ && NF == 2 { add_name($2) }
 $1 ~ /^(last|recorded)$/ && NF == 2 { IsKnownFromEarlier[$2] = 1 }
 $1 == "recorded" && $2 == "object" { IsRecordedObject[$3] = 1; add_name($3) }
 $1 == "recorded" && $2 == "firewall" { IsLeftToFirewall["firewall/" $3] = 1 }
+$1 == "recorded" && $2 == "found" { IsRecordedAsFound[$3] = 1 }
+$1 == "recorded" && $2 == "new" { IsRecordedAsNew[$3] = 1 }
 $1 == "recorded" && $2 == "version" { RecordsObjects = 1 }
-$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsRecordedObject[$2] = 1; add_name($2) }
+$1 == "handled" && ($2 in IsDescribed || $2 ~ /^sync\//) { IsHandled[$2] = 1; add_name($2) }
 $1 == "applied" { IsApplied[$2] = 1 }
 $1 == "planned" { sub(/\/[|]/, "/"); IsPlanned[$2] = IsReplaced[$2 "/"] = 1 }
 $1 ~ /^[a-z]+:/ { read_entry($0) }
@@ -216,6 +223,7 @@ function goes_with_owner(name,    owner) {
 
 function judge(name) {
     judge_applied_object(name)
+    judge_origin(name)
     if (!RecordsObjects && name in IsLast && name ~ /^firewall\// && name !~ /^firewall\/group\/pvegen\//) {
         IsLeftToFirewall[name] = 1
         print "record firewall", substr(name, 10)
@@ -227,6 +235,10 @@ function judge(name) {
     if (is_gone(name)) return
     if (is_excepted(name)) {
         IsCovered[name "/"] = 1
+        return
+    }
+    if (name in IsLeftToExceptedUser) {
+        if (name in IsLast) print "stays", name
         return
     }
     if (is_access_object(name)) print "record", name
@@ -245,6 +257,7 @@ function stays(name) {
 
 END {
     print "record version 2"
+    if (PatternCount) find_objects_of_excepted_users()
     for (Number = 1; Number <= NameCount; Number++) judge(Names[Number])
 }
 
@@ -254,18 +267,40 @@ END {
 
 function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
-    if (name in IsDescribed) {
-        print "record object", name
-    } else if (!is_absent(name) && !is_excepted(name) && !is_never_removed(name)) {
+    if (!(name in IsDescribed)) {
+        if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
-        print "record object", name
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
     }
+    IsKeptInRecord[name] = 1
+    print "record object", name
+}
+
+function was_applied_earlier(name) {
+    return name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier
 }
 
 function is_applied_object(name) {
-    if (name in IsRecordedObject || !RecordsObjects && name in IsKnownFromEarlier) return 1
+    if (was_applied_earlier(name) || name in IsHandled) return 1
     return name in IsDescribed && (IsRunFinished || get_step(name) == FinishedStep)
+}
+
+# An excepted user keeps its deleted groups with their permissions, and the roles of these and of its own
+# permissions. The memberships of other users are still removed.
+function find_objects_of_excepted_users(    name, group, holder, role) {
+    for (name in Exists) {
+        group = get_group(name)
+        if (!was_applied_earlier(group) || group in IsDescribed || is_revoked(name)) continue
+        if (is_excepted(get_owner(name))) IsLeftToExceptedUser[group] = 1
+    }
+    for (name in Exists) {
+        if (name !~ /^acl\// || is_revoked(name)) continue
+        holder = get_owner(name)
+        role = name
+        sub(/.*:/, "role/", role)
+        if (holder in IsLeftToExceptedUser) IsLeftToExceptedUser[name] = 1
+        if (holder in IsLeftToExceptedUser || is_excepted(holder)) IsLeftToExceptedUser[role] = 1
+    }
 }
 
 # Returns the step that applies an object, or "" if the name is not that of a removable object.
@@ -306,6 +341,27 @@ function creates_users(realm) {
 
 function assigns_groups(realm) {
     return (realm, "groups-autocreate") in IsRealmOptionSet || (realm, "groups-claim") in IsRealmOptionSet
+}
+
+# --- objects/origins.awk
+# Distinguishes the objects that pvegen has found from those that it has created. An apply records the missing objects
+# as new before its first step, so that the run after an interrupted one does not take them for found ones.
+
+function judge_origin(name) {
+    if (get_step(name) == "" || is_never_removed(name)) return
+    if (name in IsKeptInRecord) {
+        if (is_found(name)) print "record found", name
+        if (is_found(name) && name in IsDeleted && !is_revoked(name)) print "found", get_plan_name(name)
+    } else if (name in IsDescribed) {
+        if (!is_found(name)) print "record new", name
+        else if (!is_excepted(name)) print "takeover", get_step(name), get_plan_name(name)
+    }
+}
+
+# A found object that has vanished is created again, and is then ours.
+function is_found(name) {
+    if (was_applied_earlier(name)) return name in IsRecordedAsFound && !is_absent(name)
+    return name in Exists && !(name in IsRecordedAsNew)
 }
 '
 
@@ -350,7 +406,7 @@ list_present_objects() {
     # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
     printf '%s\n' "$user_entries" |
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
-    named_files=$(printf '%s\n' "$last_objects" "$recorded_objects" |
+    named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
     for section_file in storage.cfg domains.cfg jobs.cfg $named_files; do
         read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
@@ -394,8 +450,10 @@ print_format_hint() {
     esac
 }
 
-# warn_of_dropped_objects: outputs those warnings after the steps, unless --quiet is given.
+# warn_of_dropped_objects: outputs those warnings after the steps, and the takeovers, unless --quiet is given.
 warn_of_dropped_objects() {
-    if [ -z "$quiet" ] && [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
+    if [ -n "$quiet" ] || [ -z "$dropped_verdicts" ]; then return 0; fi
+    if [ "$call" = check ]; then for_each_line remark "$(explain_takeovers)"; fi
+    if [ -n "$dropped_objects" ]; then for_each_line remark "$(explain_dropped_objects)"; fi
 }
 

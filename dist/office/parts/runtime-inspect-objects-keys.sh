@@ -8,18 +8,24 @@ record_applied_keys() {
     set -- "${applied_keys:-}"
     applied_keys=''
     if [ -z "$1" ] || stays_older; then return 0; fi
-    replace_described_lines key "$({ printf '%s\n' "$1"; read_described_lines key; } | awk '
-        NF == 0 { is_record = 1 }
-        NF == 1 { is_applied[$1] }
-        NF == 2 && !(is_record && $1 in is_applied)')"
+    save_described_record "$(
+        print_record_without_keys listed "$(printf '%s' "$1" | sed '/ /d' | tr '\n' ' ')"
+        "${checksum_printer:-true}" "$1" | awk '{ print "key", $1, $2; print "value", $0 }'
+    )"
 }
 
 # forget_undescribed_keys: drops the keys of the objects that are gone or no longer described, so that a later object of
 # the same name keeps its options. Only a complete run of the first node has seen all objects.
 forget_undescribed_keys() {
     if stays_older || ! has_described_objects || [ -n "$only$from" ] || [ "$bad" -gt 0 ]; then return 0; fi
-    replace_described_lines key "$({ printf '%s\n' "options ${objects_of_run:-}"; read_described_lines key; } | awk '
-        NR == 1 { for (i = 1; i <= NF; i++) is_described[$i]; next }
-        $1 in is_described')"
+    save_described_record "$(print_record_without_keys unlisted "options ${objects_of_run:-}")"
+}
+
+# print_record_without_keys listed|unlisted OBJECTS: prints the record without the keys of these objects, or of all
+# others.
+print_record_without_keys() {
+    { printf '%s\n' "$2" && print_described_record; } | awk -v dropped="$1" '
+        NR == 1 { for (i = 1; i <= NF; i++) is_listed[$i]; next }
+        $1 !~ /^(key|value)$/ || ($2 in is_listed ? "listed" : "unlisted") != dropped'
 }
 

@@ -21,6 +21,7 @@ from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.secret_kinds import get_secret_kind
 from pvegen.pull import pull_message
+from pvegen.pull.report import join_names
 from pvegen.remote import run_message
 from pvegen.remote.applied_state import are_unchanged_since_apply
 from pvegen.remote.outcome import Outcome, add_remaining_access
@@ -196,17 +197,19 @@ class Application:
         print()
         if stale and self._approval.yes and not self._deployment.request.take_back:
             raise _Stop(Outcome(pull_message("stale_apply"), errors.EXIT_FAILURE))
-        if self._approval.withholds_removals and any(plan.removals for plan in plans.values()):
-            print_wrapped(workflow_message("removals_withheld"))
+        removals = list(dict.fromkeys(change.object for plan in plans.values() for change in plan.removals))
+        if self._approval.withholds_removals and removals:
+            print_wrapped(workflow_message("removals_withheld", names=join_names(removals)))
         if not self._approval.options:
             for warning in stale:
                 print_wrapped(warning)
-            self._ask()
+            self._ask(len(removals))
 
-    def _ask(self) -> None:
+    def _ask(self, removal_count: int = 0) -> None:
         """Raise _Stop unless the user approves the changes that were just shown."""
+        key = {0: "question", 1: "question_one_removal"}.get(removal_count, "question_removals")
         try:
-            answer = input(workflow_message("question"))
+            answer = input(workflow_message(key, count=removal_count))
         except (KeyboardInterrupt, EOFError):
             raise errors.abort_prompt() from None
         if answer.strip().lower() != "yes":
@@ -242,6 +245,9 @@ class Application:
         except UnreachableNodes:
             self.has_started = had_started
             raise
+        except KeyboardInterrupt:
+            self._record_apply(is_finished=False)
+            raise
         except PlansRefused as error:
             self.has_started = had_started
             command = self._deployment.request.format_command("plan" if self._approval.plan_folder else "apply")
@@ -252,16 +258,21 @@ class Application:
         self._report_manual_steps(session)
         if any(session.statuses.get(name) != 0 for name in self._deployment.names):
             outcome = describe_failure(self._deployment, session, "apply")
+            if self.has_started:
+                self._record_apply(is_finished=False)
             raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, ()))
         self._record_apply()
         return session.parse_receipts()
 
-    def _record_apply(self) -> None:
+    def _record_apply(self, *, is_finished: bool = True) -> None:
         """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
         deployment = self._deployment
         records = ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
+        add = records.add_apply if is_finished else records.add_unfinished_apply
         with warn_on_failure("not_recorded"):
-            records.add_apply(Path(deployment.request.file).parent, deployment.request.step)
+            add(Path(deployment.request.file).parent, deployment.request.step)
+        if not is_finished:
+            return  # a node that does not answer has already been reported
         for problem in sorted(records.problems):
             print_wrapped(pull_message("not_recorded", problem=problem))
 

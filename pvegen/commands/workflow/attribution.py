@@ -16,7 +16,7 @@ from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.pull import pull_message
 from pvegen.pull.changes import Change, Differences
 from pvegen.pull.entries import Settings, list_entries, list_settings, load_rules
-from pvegen.pull.history import Undo, filter_uncommitted, find_undos
+from pvegen.pull.history import Undo, filter_uncommitted, find_undos, find_unfinished_undos
 from pvegen.pull.meaning import is_applied
 from pvegen.pull.merge import find_differences
 from pvegen.pull.plans import is_changed_by, is_part_of, is_undone_by
@@ -59,7 +59,8 @@ class Attribution:
         if not self._unseen_undos:
             return []
         apply = max((one.apply for one in self._unseen_undos), key=lambda one: one.time)
-        return [pull_message("stale_clone", who=apply.who, time=format_time(apply.time))]
+        key = "stale_clone" if apply in self.records.history else "stale_clone_unfinished"
+        return [pull_message(key, who=apply.who, time=format_time(apply.time))]
 
     def list_kept_keys(self) -> list[DroppedObject]:
         """Return the keys of the last apply that the description lacks, and whose options still have a value.
@@ -143,8 +144,14 @@ class Attribution:
 
     @cached_property
     def _undos(self) -> list[Undo]:
-        history = self.records.history
-        return list(find_undos(history, list_settings(self._view.description))) if len(history) > 1 else []
+        history, unfinished = self.records.history, self.records.find_unfinished_apply()
+        if len(history) < 2 and not unfinished:
+            return []
+        described = list_settings(self._view.description)
+        undos = list(find_undos(history, described))
+        if unfinished:
+            undos += find_unfinished_undos(history, unfinished, described)
+        return undos
 
     @cached_property
     def _unseen_undos(self) -> list[Undo]:

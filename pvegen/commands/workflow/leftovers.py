@@ -36,4 +36,7 @@ def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Seque
     attribution = deployment.get_attribution([receipt.node for receipt in receipts])
     names = {name for receipt in receipts for name in receipt.leftovers if not attribution.is_no_leftover(name)}
     names |= {one.name for one in deployment.dropped if one.fate in _KNOWN_ONLY_FROM_BUILD}
-    return outcome.start_last_line(workflow_message("leftovers", count=len(names))) if names else outcome
+    if not names:
+        return outcome
+    names |= {name for receipt in receipts for name in receipt.blocked_removals}
+    return outcome.start_last_line(workflow_message("leftovers", count=len(names)))

@@ -73,11 +73,10 @@ def print_summary(
     if offered_secrets is not None:
         summary = separate_prompted_secrets(summary, offered_secrets)
     verbose = request.verbose or request.show_hidden
-    print(
-        format_plans_as_text(summary, deployment.advice.convert, has_table=request.verbose, verbose=verbose), flush=True
-    )
-    for line in attribution.explain_plans(plans.values()):
-        print_wrapped(f"  {line}")
+    remarks = attribution.explain_plans(plans.values())
+    convert = deployment.advice.convert
+    text = format_plans_as_text(summary, convert, has_table=request.verbose, verbose=verbose, remarks=remarks)
+    print(text, flush=True)
     deployment.mark_notes_as_printed(plans)
 
 

@@ -50,6 +50,13 @@ class ClusterRecords:
                 return baseline, _parse_output(name, baseline.facts)
         return None
 
+    def find_unfinished_apply(self) -> Apply | None:
+        """Return the latest apply that has stopped part way, unless any node knows of a complete one since."""
+        records = self._records.values()
+        completed = max((one.baseline.time for one in records if one.baseline), default=-1)
+        later = [one.unfinished for one in records if one.unfinished and one.unfinished.time > completed]
+        return max(later, key=lambda one: one.time, default=None)
+
     def probe_cluster(self) -> tuple[str, Facts]:
         """Return the probe's output and the facts of the first node that has complete ones. Raises UserError."""
         problems = []
@@ -67,10 +74,8 @@ class ClusterRecords:
         if not self._records or (step and not self.history):
             return
         settings, who, facts = list_settings(self._view.description), _name_user(folder), ""
-        # The order of applies must not depend on the nodes' clocks.
-        earlier = [one.time for one in self.history]
-        earlier += [one.baseline.time for one in self._records.values() if one.baseline]
-        time = max(min(one.time for one in self._stored.values()), max(earlier, default=0) + 1)
+        time = self._choose_time()
+        unfinished = self.find_unfinished_apply() if step else None
         if step:
             settings = add_step_settings(self.history[-1].settings, settings, step)
         elif self._nodes[0].name == self._view.nodes[0].name:
@@ -84,9 +89,33 @@ class ClusterRecords:
         def upload(node: Node) -> None:
             if old := self._records.get(node.name):
                 baseline = Baseline(who, time, self._stored[node.name].last_script, settings, facts)
-                upload_record(node, self._cluster, format_record(Record(history, baseline if facts else old.baseline)))
+                record = Record(history, baseline if facts else old.baseline, unfinished)
+                upload_record(node, self._cluster, format_record(record))
 
         self._run_on_nodes(upload)
+
+    def add_unfinished_apply(self, folder: Path, step: str | None) -> None:
+        """Record that such an apply has stopped part way. The history and the baseline stay as they are."""
+        if not self.history:
+            return
+        settings = list_settings(self._view.description)
+        if step:
+            last = self.find_unfinished_apply() or self.history[-1]
+            settings = add_step_settings(last.settings, settings, step)
+        unfinished = Apply(_name_user(folder), self._choose_time(), [identify_folder(folder)], settings)
+
+        def upload(node: Node) -> None:
+            if old := self._records.get(node.name):
+                upload_record(node, self._cluster, format_record(old._replace(unfinished=unfinished)))
+
+        self._run_on_nodes(upload)
+
+    def _choose_time(self) -> int:
+        """Return a time after that of all recorded applies, whose order must not depend on the nodes' clocks."""
+        earlier = [one.time for one in self.history]
+        for record in self._records.values():
+            earlier += [one.time for one in (record.baseline, record.unfinished) if one]
+        return max(min(one.time for one in self._stored.values()), max(earlier, default=0) + 1)
 
     def _download(self, node: Node) -> None:
         if stored := download_record(node, self._cluster):

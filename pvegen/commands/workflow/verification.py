@@ -124,6 +124,8 @@ def _describe_incomplete_cluster(
         key = "left_reboot"
     elif failed and all(map(tasks.needs_only_repairs, failed)):
         key, command = "left_repairs", deployment.request.format_command("verify")
+    elif failed and all(map(tasks.has_only_blocked_removals, failed)):
+        key = "left_blocked"
     elif applied is None:
         key = "left_differences" if failed else "left_tasks"
     elif _has_unforeseen_failure(failed, done):
@@ -135,8 +137,11 @@ def _describe_incomplete_cluster(
     else:
         key = "left_tasks"
     nodes = ", ".join(offline or [receipt.node for receipt in failed])
-    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command)
+    blocked = len({name for receipt in failed for name in receipt.blocked_removals})
+    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command, count=blocked)
     outcome = Outcome(deployment.advice.convert(text), status)
+    if blocked and key != "left_blocked":
+        outcome = outcome.start_last_line(workflow_message("left_blocked", count=blocked))
     with_tasks = [receipt.node for receipt in failed if receipt.manual]
     if with_tasks and key != "left_reboot" and any(receipt.failures for receipt in failed):
         return outcome.start_last_line(workflow_message("also_tasks", nodes=", ".join(with_tasks)))

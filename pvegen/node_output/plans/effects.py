@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.change_lines import is_file_removal, list_commands, list_values
 from pvegen.node_output.plans.diffs import parse_diff
-from pvegen.node_output.plans.parser import Change
+from pvegen.node_output.plans.parser import Change, SavedPlan
 
 CATEGORIES = ("irreversible", "removes", "interrupts", "reboot", "warning")
 """In the order of the summary. Each has a message effect_NAME."""
@@ -34,8 +34,22 @@ class Effect(NamedTuple):
 
 
 def list_effects(change: Change) -> list[Effect]:
-    """Return the effects of a change that need a decision."""
+    """Return the effects of a change that need a decision. `list_removal_lines` has the removals themselves."""
     return [Effect(category, text, "conditional" in change.marks) for category, text in _find_effects(change)]
+
+
+def list_removal_lines(plan: SavedPlan) -> list[str]:
+    """Return a line for each removal, with the order and the effects that the plan's heading has, if any."""
+    effects = dict(line.partition(": ")[::2] for line in plan.removal_effects)
+    positions = {name: position for position, name in enumerate(effects)}
+    lines = []
+    for change in sorted(plan.removals, key=lambda change: positions.get(change.object, -1)):
+        text = plan_message("remove", name=_add_key_comment(change.object, change))
+        if "conditional" in change.marks:
+            text = plan_message("effect_conditional", text=text)
+        effect = effects.get(change.object)
+        lines.append(f"{text}: {effect}" if effect else text)
+    return lines
 
 
 def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
@@ -47,7 +61,6 @@ def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
     if "stops-guest" in change.marks:
         yield "interrupts", plan_message("stops_guest", guest=change.object.rpartition("/")[2])
     if change.kind == "removal":
-        yield "irreversible", plan_message("remove", name=_add_key_comment(change.object, change))
         return
     if change.kind == "network":
         yield _describe_network_change(change)

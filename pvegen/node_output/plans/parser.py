@@ -48,6 +48,8 @@ class SavedPlan(NamedTuple):
     - `step_titles`: the title of each step, in the order of the steps. It is empty before version 0.7.0.
     - `notes`, `warnings`: remarks of the steps, as "STEP: TEXT". Warnings are always shown.
     - `manual_actions`: tasks for the administrator.
+    - `removal_effects`: "NAME: EFFECT" or "NAME" for each removal, the most harmful first. Since version 0.10.0.
+    - `keep_advice`: if found objects are removed, a sentence and the line of [exclusive] that keeps them.
     """
 
     source: str
@@ -63,10 +65,12 @@ class SavedPlan(NamedTuple):
     warnings: tuple[str, ...]
     manual_actions: tuple[str, ...]
     changes: tuple[Change, ...]
+    removal_effects: tuple[str, ...] = ()
+    keep_advice: tuple[str, ...] = ()
 
     @property
     def removals(self) -> list[Change]:
-        """The changes that remove an undescribed object of an exclusive table."""
+        """The changes that only a plan makes, such as the removal of a deleted object."""
         return [change for change in self.changes if change.kind == "removal"]
 
 
@@ -117,6 +121,8 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
         warnings=_list_values_for_key(header, "warning"),
         manual_actions=_list_values_for_key(header, "manual"),
         changes=tuple(map(_parse_change, blocks)),
+        removal_effects=_list_values_for_key(header, "removal"),
+        keep_advice=(*_list_values_for_key(header, "keep"), *(line for line in header if line.startswith("except "))),
     )
 
 

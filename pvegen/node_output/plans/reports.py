@@ -29,11 +29,17 @@ _COLOURS |= {category: "1;31" if category in ("irreversible", "removes") else "1
 
 
 def format_plans_as_text(
-    summary: PlanSummary, convert_advice: Callable[[str], str] = str, *, has_table: bool = True, verbose: bool = False
+    summary: PlanSummary,
+    convert_advice: Callable[[str], str] = str,
+    *,
+    has_table: bool = True,
+    verbose: bool = False,
+    remarks: Sequence[str] = (),
 ) -> str:
     """Return the summary for standard output. Lines from a plan are indented, so that they cannot pose as headings.
 
     `convert_advice` replaces the commands in manual actions and notes. The table has each plan's counts and code.
+    `remarks` follow the effects.
     """
     lines = [_format_title(summary)]
     if has_table:
@@ -53,7 +59,14 @@ def format_plans_as_text(
         lines += ["", wrap_for_terminal(warning)]
     if conclusion := _list_conclusion_lines(summary, convert_advice):
         lines += ["", *conclusion]
+    lines += [wrap_for_terminal(f"  {remark}") for remark in remarks]
+    if advice := _list_keep_advice(summary):
+        lines += ["", *(wrap_for_terminal(f"  {escape_unprintable(line)}") for line in advice)]
     return "\n".join(lines)
+
+
+def _list_keep_advice(summary: PlanSummary) -> list[str]:
+    return [line for plan in summary.plans for line in plan.keep_advice]
 
 
 def _list_conclusion_lines(summary: PlanSummary, convert_advice: Callable[[str], str]) -> list[str]:
@@ -111,6 +124,8 @@ def format_plans_as_markdown(summary: PlanSummary, *, verbose: bool = False) -> 
     decisions = [(plan_message(f"effect_{category}"), texts) for category, texts in list_decisions(summary)]
     for heading, texts in [*list_text_sections(summary, verbose=verbose), *decisions]:
         lines += ["", f"### {heading}", "", *(f"- {_format_markdown_item(text)}" for text in texts)]
+    if advice := _list_keep_advice(summary):
+        lines += ["", format_code_block(advice, "text")]
     return "\n".join(lines)
 
 

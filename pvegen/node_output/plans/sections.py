@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.change_lines import COMMAND, Line, list_change_lines
-from pvegen.node_output.plans.effects import CATEGORIES, Effect, list_effects
+from pvegen.node_output.plans.effects import CATEGORIES, Effect, list_effects, list_removal_lines
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.summary import PlanSummary, SharedText, group_nodes_by_text, merge_in_order
 from pvegen.node_output.secret_kinds import convert_secret_commands
@@ -104,7 +104,7 @@ def _format_count(plan: SavedPlan) -> str:
 
 
 def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]]]:
-    """Yield each category of effects that the plans have, with one text for each group of nodes."""
+    """Yield each category of effects that the plans have, with one text for each group of nodes and each removal."""
     effects = merge_in_order({plan.node: _list_plan_effects(plan) for plan in summary.plans})
     for category in CATEGORIES:
         by_nodes: dict[tuple[str, ...], list[str]] = {}
@@ -112,8 +112,17 @@ def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]
             if effect.category == category:
                 text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
                 by_nodes.setdefault(tuple(nodes), []).append(text)
-        if by_nodes:
-            yield category, [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
+        lines = [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
+        if category == "irreversible":
+            lines += list_shared_removals(summary.plans)
+        if lines:
+            yield category, lines
+
+
+def list_shared_removals(plans: Iterable[SavedPlan]) -> list[SharedText]:
+    """Return the removals, the most harmful first. One that several nodes make is listed once."""
+    merged = merge_in_order({plan.node: list_removal_lines(plan) for plan in plans})
+    return [SharedText(text, nodes) for text, nodes in merged]
 
 
 def _list_plan_effects(plan: SavedPlan) -> list[Effect]:

@@ -50,6 +50,7 @@ class Receipt:
     - `failures`: the text of each failed check.
     - `manual`: actions left to the administrator, such as entering a password.
     - `removals`: the undescribed objects that only a plan can remove.
+    - `blocked_removals`: those that no plan can remove, for example because they are in use. Since pvegen 0.10.0.
     - `remaining_access`: the accounts and keys that are not described, but still work.
     - `deleted_access`: the objects that an earlier script described, and that still give access.
     - `leftovers`: the other objects that only the previous script described, and that stay.
@@ -85,6 +86,7 @@ class Receipt:
     failures: list[str] = field(default_factory=list)
     manual: list[str] = field(default_factory=list)
     removals: list[str] = field(default_factory=list)
+    blocked_removals: list[str] = field(default_factory=list)
     remaining_access: list[str] = field(default_factory=list)
     deleted_access: list[str] = field(default_factory=list)
     leftovers: list[str] = field(default_factory=list)
@@ -229,6 +231,7 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     counts: dict[str, Sized] = {
         "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
         "access": access, "secret": receipt.missing_secrets, "stays": receipt.leftovers,
+        "blocked": receipt.blocked_removals,
     }  # fmt: skip
     if len(counts.get(key, ())) >= _MAX_ENTRIES:
         return
@@ -244,6 +247,8 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
         access.append(value[:_MAX_VALUE_LENGTH])
     elif key == "stays" and words:
         receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
+    elif key == "blocked" and words:
+        receipt.blocked_removals.append(value[:_MAX_VALUE_LENGTH])
     elif key == "secret" and words:
         receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
     elif key == "members":

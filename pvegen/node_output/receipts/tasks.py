@@ -54,6 +54,11 @@ def needs_only_repairs(receipt: Receipt) -> bool:
     return bool(keys) and all(key.startswith(REPAIRS) for key in keys)
 
 
+def has_only_blocked_removals(receipt: Receipt) -> bool:
+    """Return whether all failures of verify are objects that no plan can remove. Each of those fails once."""
+    return 0 < len(receipt.failures) == len(receipt.blocked_removals)
+
+
 def list_revoking_steps(receipt: Receipt) -> list[str]:
     """Return the steps of a refused run that would revoke access, and can run on their own."""
     named = {text.partition(":")[0] for text in receipt.manual if receipt.message_ids.get(text) == PENDING_REVOCATION}

@@ -22,6 +22,7 @@ from pvegen.pve.collections import (
 from pvegen.pve.removal import RemovalKind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.script import Step
+from pvegen.tables.disks.derivation import find_pool_storages
 from pvegen.targets import Target
 
 
@@ -38,6 +39,22 @@ def plan_removal_steps(view: View, target: Target, node: NodeView) -> Iterator[S
 
 def plan_exclusive_step(view: View) -> dict[str, Any]:
     """Return the template values of the step, or {} if the description needs none."""
+    description, values = view.description, plan_basic_rules(view)
+    for table, lines, source in (
+        ("storage", _list_storage_rules(view), "storage"),
+        ("backup", _list_guest_selections(description), "user"),
+        ("user", _list_recipients(description), "notifications.cfg"),
+    ):
+        if not view.undoes_deletions:
+            if table not in description.exclusive.tables:
+                continue
+            values["sources"] = sorted({*values["sources"], source})
+        values["described"] = list(dict.fromkeys([*values["described"], *lines]))
+    return values
+
+
+def plan_basic_rules(view: View) -> dict[str, Any]:
+    """Return the part of those values that counts for the checksum of a build, which must stay as released."""
     description = view.description
     tables = description.exclusive.object_tables
     if not tables and not view.undoes_deletions:
@@ -143,3 +160,30 @@ def _list_wanted_locations(description: Description) -> Iterator[str]:
             name, value = load_removal_kinds()[kind].prefix + table.id, getattr(table, key, None)
             if value is not None and (key != "type" or value == "lvm"):
                 yield f"wanted {name} {key} {format_option_value(table, key)}"
+
+
+def _list_storage_rules(view: View) -> Iterator[str]:
+    """Yield the types of the storages, which may replace deleted ones, and the storage that [copies] uses."""
+    yield from (f"wanted storage/{one.id} type {one.type}" for one in view.description.storage)
+    for name, pools in find_pool_storages(view).items():
+        yield from (f"wanted storage/{name} type {one.storage.type}" for one in pools.values() if one.storage)
+    if view.description.copies.storage:
+        yield f"used storage/{view.description.copies.storage} [copies]"
+
+
+def _list_guest_selections(description: Description) -> Iterator[str]:
+    """Yield the described options, apart from `pool`, that decide whether a job backs up a guest."""
+    for job in description.backup:
+        for key, option in (("guests", "vmid"), ("exclude", "exclude"), ("node", "node"), ("enabled", "enabled")):
+            if getattr(job, key) not in (None, ()):
+                yield f"wanted job/{job.id} {option} {format_option_value(job, key)}"
+
+
+def _list_recipients(description: Description) -> Iterator[str]:
+    """Yield the described options that decide whether a mail target keeps a recipient."""
+    for kind in ("notifications.sendmail", "notifications.smtp"):
+        for target in list_described_objects(description, kind):
+            if target.mailto:
+                yield f"wanted notifications.cfg/{target.name} mailto 1"
+            elif getattr(target, "mailto-user"):
+                yield f"wanted notifications.cfg/{target.name} mailto-user {format_option_value(target, 'mailto-user')}"

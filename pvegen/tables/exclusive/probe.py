@@ -31,9 +31,8 @@ _HOST_TABLES = {"accounts": "account", "root-keys": "ssh.root_keys"}
 
 def import_table(context: ImportContext) -> Notes:
     """Add [exclusive] if it was requested, or if it needs exceptions."""
-    return {
-        ("exclusive",): _add_exclusive_table(context) if context.is_exclusive else _except_recorded_objects(context)
-    }
+    notes = _add_exclusive_table(context) if context.is_exclusive else _except_recorded_objects(context)
+    return {("exclusive",): [import_message("takeover"), *notes]}
 
 
 def _add_exclusive_table(context: ImportContext) -> list[str]:
