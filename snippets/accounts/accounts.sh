@@ -191,7 +191,7 @@ want_account_password() {
 set_account_secret() {
     if [ "$phase" = want ]; then
         ask_password {{ m("secret.asks", thing=v("account/$1")) }} {{ m("secret.prompt", thing=v("account/$1")) }}
-        confirm_password
+        confirm_password {{ m("secret.asks_again") }}
         differs {{ m("secret.there", thing=v("account/$1")) }} {{ m("account.set_password") }} '' set_account_password "$1"
     elif ! is_regular_account "$1"; then
         need_failed {{ fault("account.missing", name=v("$1")) }} {{ m("account.missing_do", again=v("$again")) }}

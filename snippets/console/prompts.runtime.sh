@@ -84,7 +84,7 @@ prompt_secret_line() {
     if [ "$1" = copies ]; then print_wrapped {{ m("copy.secret_do") }}; fi
     while secret_value=$(read_hidden_line "$secret_prompt") && [ -n "$secret_value" ]; do
         if ! is_secret_chosen "$1"; then return 0; fi
-        if [ "$(read_hidden_line {{ m("console.ask_again") }})" = "$secret_value" ]; then return 0; fi
+        if [ "$(read_hidden_line {{ m("copy.prompt_again") }})" = "$secret_value" ]; then return 0; fi
         print_wrapped {{ m("console.mistyped") }}
     done
     return 1

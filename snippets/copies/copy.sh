@@ -46,10 +46,7 @@ want_copy_secret() {
 ask_copy_secret() {
     ask_secret
     if ! with_password is_strong_secret; then stop {{ m("copy.weak_secret") }} {{ m("copy.secret_do") }}; fi
-    if [ -n "$password_fd" ]; then return 0; fi
-    first_secret=$password password=''
-    ask_password {{ m("copy.asks_again") }} {{ m("copy.prompt_again") }}
-    if [ "$password" != "$first_secret" ]; then stop {{ m("copy.mistyped") }}; fi
+    confirm_password {{ m("copy.asks_again") }}
 }
 
 # is_strong_secret <SECRET: returns whether it is long and varied enough, and can be typed again on any console.

@@ -39,11 +39,11 @@ ask_password() {
     fi
 }
 
-# confirm_password: prompts for a new password a second time, and stops if the two entries differ.
+# confirm_password NOTICE: prompts for a new password a second time, and stops if the two entries differ.
 confirm_password() {
     if [ -n "$password_fd" ]; then return 0; fi
     first_password=$password password=''
-    ask_password {{ m("secret.asks_again") }} {{ m("console.ask_again") }}
+    ask_password "$1" {{ m("copy.prompt_again") }}
     if [ "$password" != "$first_password" ]; then stop {{ m("copy.mistyped") }}; fi
 }
 

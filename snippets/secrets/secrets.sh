@@ -48,7 +48,7 @@ want_secret() {
     if [ "${secret:-}" = "$1" ]; then
         ask_secret
         if [ "$1" = "user/$secret_of" ]; then
-            confirm_password
+            confirm_password {{ m("secret.asks_again") }}
             password=$password$line_break$password # pveum asks twice
             hand_over pveum passwd "$secret_of"
         elif value_of "$1" client-id; then

@@ -42,6 +42,8 @@ def test_one_command_adds_an_administrator_and_one_deletes_her() -> None:
         assert not box.exists("/var/lib/pvegen")
         assert "--users anna@pve --roles Administrator" in apply_at_console(box)
         assert box.read("/etc/pve/priv/shadow.cfg").startswith("anna:")
+        mistyped = box.run(["sh", support.PLACE, "secret", "user/anna@pve"], answers=ANSWERS | {"Type it again": "x"})
+        assert mistyped.status == 1 and "entries differ" in mistyped.stdout
 
         box.put(support.PLACE, support.build(NODE)["pve1"])
         plain = support.apply(box).expect(2)
