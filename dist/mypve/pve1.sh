@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6254274dc50f5f7d34cc78aaa6078651d2206a9f21caab8c2d5e6e31d59cea91'
+digest='c3ef06833a19eae0452658d75fee0f4c0350d3f07de0e64e996e3cfa1a1fa41b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3832,7 +3832,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 0f89492347aae74a33d6429cf5a1238a1e652c3a58a88b7786db9baacacab9c8
+# RUNTIME 0.10.0 etcnet dac1a949455390540806083d1e0856d349164369cb356df0ef53f80825ab4268
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4961,6 +4961,7 @@ forget_answers() {
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
+    verify_follows=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -4973,6 +4974,7 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --job-warnings) job_warnings=yes ;;
+            --verify-follows) verify_follows=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
@@ -5862,7 +5864,15 @@ step() {
         if [ "${last_cluster_step:-}" = "$step" ]; then record_described_objects "$step"; fi
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
-    step=$1 touched='' on_change=''
+    step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+}
+
+# can_leave_test_to_verify: returns whether verify follows this apply, and the current step has changed nothing. Use it
+# only for a test on which no change depends.
+can_leave_test_to_verify() {
+    [ "$call" = apply ] || return 1
+    [ -n "${verify_follows:-}" ] || return 1
+    [ "$changes" = "$changes_of_earlier_steps" ]
 }
 
 # comes_to STEP: returns whether --only or --from select this step.
@@ -7824,7 +7834,7 @@ end_declined() {
 # apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
 apply_asked_plan() {
     printf '\n'
-    run_with_output_options run_with_apply_options apply --plan "$asked_plan"
+    run_with_output_options run_with_apply_options apply --plan "$asked_plan" --verify-follows
     apply_status=$?
     case $apply_status in
         0 | 2) has_changed_node=yes ;;

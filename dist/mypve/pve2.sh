@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='93a1f527ac463d24a324e51805f43d51ef2791b74e3ea237716914001552ed6c'
+digest='6cf848b58d1311ad93fdbb5757fa87c0a97d00bb02c61b9efa1b78a9221f1dbf'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4113,7 +4113,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 0f89492347aae74a33d6429cf5a1238a1e652c3a58a88b7786db9baacacab9c8
+# RUNTIME 0.10.0 etcnet dac1a949455390540806083d1e0856d349164369cb356df0ef53f80825ab4268
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5242,6 +5242,7 @@ forget_answers() {
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
+    verify_follows=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -5254,6 +5255,7 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --job-warnings) job_warnings=yes ;;
+            --verify-follows) verify_follows=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;
@@ -6143,7 +6145,15 @@ step() {
         if [ "${last_cluster_step:-}" = "$step" ]; then record_described_objects "$step"; fi
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
-    step=$1 touched='' on_change=''
+    step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+}
+
+# can_leave_test_to_verify: returns whether verify follows this apply, and the current step has changed nothing. Use it
+# only for a test on which no change depends.
+can_leave_test_to_verify() {
+    [ "$call" = apply ] || return 1
+    [ -n "${verify_follows:-}" ] || return 1
+    [ "$changes" = "$changes_of_earlier_steps" ]
 }
 
 # comes_to STEP: returns whether --only or --from select this step.
@@ -8105,7 +8115,7 @@ end_declined() {
 # apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
 apply_asked_plan() {
     printf '\n'
-    run_with_output_options run_with_apply_options apply --plan "$asked_plan"
+    run_with_output_options run_with_apply_options apply --plan "$asked_plan" --verify-follows
     apply_status=$?
     case $apply_status in
         0 | 2) has_changed_node=yes ;;

@@ -5,6 +5,7 @@
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
+    verify_follows=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -17,6 +18,7 @@ read_call() {
             --tap) text='' ;;
             --overwrite) overwrite=yes ;;
             --job-warnings) job_warnings=yes ;;
+            --verify-follows) verify_follows=yes ;;
             --take-back) take_back=yes ;;
             --new-cluster) is_word create "$step_names" && new_cluster=yes ;;
             --only) [ -z "$only$from" ] && accept_step_name "$1" "$value" "$undo_steps" && only=$value && shift ;;

@@ -57,7 +57,7 @@ want_firewall() {
 
 # report_enabled_firewall: reports the state of the firewall that is in effect on this node.
 report_enabled_firewall() {
-    if [ "$call" != check ]; then report_loaded_rules; fi
+    if [ "$call" != check ] && ! can_leave_test_to_verify; then report_loaded_rules; fi
     if [ "$call" != verify ]; then return 0; fi
     for_each_line note "$(print_management_access present | sed 's/^/also: /')"
     verify_open_traffic

@@ -34,6 +34,7 @@ need_no_local_ceph_key() {
 # disks. A failure does not stop the remaining steps.
 expect_storages() {
     if [ "$phase" = need ] || [ "$call" = check ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
+    if can_leave_test_to_verify; then return 0; fi
     if [ "$call" = apply ]; then within 10 storages_are_active "$@"; else storages_are_active "$@"; fi
     for storage_id in "$@"; do expect_usable_storage "$storage_id"; done
 }

@@ -67,9 +67,9 @@ def need_manual_change(monkeypatch: pytest.MonkeyPatch, **fields: Any) -> None:
 @pytest.mark.parametrize(
     ("approval", "answers", "runs"),
     [
-        (YES, [], ["plan pve1.plan --tap", "apply --tap --plan pve1.plan"]),
-        (Approval(), [" Yes "], ["plan pve1.plan --tap", "check --tap --plan pve1.plan", "apply --tap --plan pve1.plan"]),
-        (Approval(PLANS), [], ["check --tap --plan pve1.plan", "apply --tap --plan pve1.plan"]),
+        (YES, [], ["plan pve1.plan --tap", "apply --tap --verify-follows --plan pve1.plan"]),
+        (Approval(), [" Yes "], ["plan pve1.plan --tap", "check --tap --verify-follows --plan pve1.plan", "apply --tap --verify-follows --plan pve1.plan"]),
+        (Approval(PLANS), [], ["check --tap --verify-follows --plan pve1.plan", "apply --tap --verify-follows --plan pve1.plan"]),
     ],
 )  # fmt: skip
 def test_plans_are_checked_again_only_after_a_review(
@@ -183,7 +183,10 @@ def test_yes_alone_applies_a_node_with_removals_without_its_plan(site: Site, cap
     site.set_plans(REMOVE)
     site.pve1.set_results("apply", ScriptResult(0, REMOVAL))
     apply(site)
-    assert [ssh.list_script_runs()[1] for ssh in site.nodes[:2]] == ["apply --tap", "apply --tap --plan pve2.plan"]
+    assert [ssh.list_script_runs()[1] for ssh in site.nodes[:2]] == [
+        "apply --tap",
+        "apply --tap --verify-follows --plan pve2.plan",
+    ]
     assert site.list_actions() == "plan apply verify"
     assert message("removals_withheld", names="pool/old") in capsys.readouterr().out
 
@@ -359,7 +362,7 @@ def test_only_the_scripts_that_can_refuse_get_the_overrides(site: Site) -> None:
     apply(site, step="time", take_back=True, verbose=True)
     assert site.pve1.list_script_runs() == [
         "plan pve1.plan --text --only time --take-back",
-        "apply --text --only time --take-back --plan pve1.plan",
+        "apply --text --only time --take-back --verify-follows --plan pve1.plan",
         "verify --text --only time --job-warnings",
     ]
 

@@ -82,7 +82,7 @@ end_declined() {
 # apply_asked_plan: applies $asked_plan, and exits unless that finishes. Status 2 means that access remains.
 apply_asked_plan() {
     printf '\n'
-    run_with_output_options run_with_apply_options apply --plan "$asked_plan"
+    run_with_output_options run_with_apply_options apply --plan "$asked_plan" --verify-follows
     apply_status=$?
     case $apply_status in
         0 | 2) has_changed_node=yes ;;

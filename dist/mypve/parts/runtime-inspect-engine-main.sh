@@ -108,7 +108,15 @@ step() {
         if [ "${last_cluster_step:-}" = "$step" ]; then record_described_objects "$step"; fi
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
-    step=$1 touched='' on_change=''
+    step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+}
+
+# can_leave_test_to_verify: returns whether verify follows this apply, and the current step has changed nothing. Use it
+# only for a test on which no change depends.
+can_leave_test_to_verify() {
+    [ "$call" = apply ] || return 1
+    [ -n "${verify_follows:-}" ] || return 1
+    [ "$changes" = "$changes_of_earlier_steps" ]
 }
 
 # comes_to STEP: returns whether --only or --from select this step.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e9af254c533221eee76966e1359ab41a9ac7cf625ed462af0ae563c8446b6d37'
+digest='8ffc04b502f96826d6302fd239b03bc52add490a1ce7862243a26671b8c60de5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -121,6 +121,8 @@ class Deployment:
         monitor = ProgressMonitor(action, cluster.names, self.advice.convert, codes, self._printed)
         options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
         options += self.request.overrides if action != "verify" else ["--job-warnings"] * job_warnings
+        if action == "apply":
+            options.append("--verify-follows")
         session = Session(
             cluster,
             cluster.select_nodes(self.names),
