@@ -75,4 +75,4 @@ def test_a_plan_explains_the_placeholder_and_the_settings_in_lines_that_are_not_
         removal_commands='pveum userdel a' removal_options=-enable=1 && describe_remove_object"""
     )
     starts = [line.split()[0] for line in output.splitlines()]
-    assert starts == ["removal", "run", "info", "removal", "run", "info", "-enable=1"] and "info <GROUPS> " in output
+    assert starts == ["removal", "effect", "run", "info"] * 2 + ["-enable=1"] and "info <GROUPS> " in output

@@ -87,6 +87,11 @@ def test_what_a_guest_uses_stays_even_in_a_snapshot(cluster: Cluster) -> None:
         **dict.fromkeys(
             ["mapping/pci.cfg/gpu", "mapping/usb.cfg/stick", "mapping/directory.cfg/media"], "in-use guest/100"
         ),
+        **dict.fromkeys(
+            ["sdn/controllers.cfg/evpn", "sdn/dns.cfg/pdns", "sdn/ipams.cfg/box"], "in-use sdn/zones.cfg/z"
+        ),
+        "sdn/zones.cfg/z": "in-use sdn/vnets.cfg/web",
+        "storage/lun": "in-use storage/san",
     }
 
 
