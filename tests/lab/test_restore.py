@@ -17,6 +17,7 @@ from . import states
 from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import PVE, description
+from .guest_support import add_to_ha, running, wait_for_service
 from .node import Node
 from .offboarding import Administrator, get_address
 from .test_node_replacement import apply, follow_change, run
@@ -80,6 +81,10 @@ path = "/vms/102"
 users = ["anna@pve"]
 roles = ["PVEVMUser"]
 """
+# Sends the signal of Ctrl+C to the step and its children as soon as pve2 has left corosync.conf.
+INTERRUPTED_REMOVAL = """setsid -w sh -c '
+    (while grep -q pve2 /etc/corosync/corosync.conf; do sleep 0.1; done; kill -INT 0) &
+    exec sh change.sh 4 anyway'"""
 DELETED_USER = '[[user]]\nname = "eve@pve"\nneeds_password = false\n'
 
 
@@ -91,7 +96,7 @@ def read_guide_commands(heading: str) -> dict[int, list[str]]:
     """Returns the lines of the console blocks in a section of the guide by step, with the lab's names and addresses."""
     guide = (ROOT / "docs/dead-cluster.md").read_text("utf-8")
     section = guide.split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    section = section.replace("10.0.0.251", get_address(1)).replace("office", "mypve").replace("pve2 pve3", "pve2")
+    section = section.replace("10.0.0.251", get_address(1)).replace("office", "mypve")
     steps = re.split(r"(?m)^\d+\. ", section)[1:]
     return {number: re.findall(r"(?m)^ +((?:\$|pve1#) .*)", step) for number, step in enumerate(steps, 1)}
 
@@ -223,16 +228,30 @@ def test_a_single_node_comes_back_from_its_description_and_its_last_copy(lab: Ma
     assert run(pve1, restored_files) == configuration
 
 
-def test_a_cluster_comes_back_from_the_copy_of_another_member(lab: MakeLab, tmp_path: Path) -> None:
-    text = describe(2, "")
-    nodes = lab(text, states.formed_by_pvecm, password_login=True)
+def create_cluster_guests(nodes: Lab) -> None:
+    """Creates the HA guests 100 and 101, and two ordered guests, of which 103 starts before 102."""
+    run(nodes["pve1"], CREATE_GUEST)
+    run(nodes["pve2"], "qm create 101 --kvm 0 --memory 64")
+    for number, order in ((102, 2), (103, 1)):
+        run(nodes["pve3"], f"qm create {number} --kvm 0 --memory 64 --onboot 1 --startup order={order}")
+    add_to_ha(nodes, "vm:100", "vm:101")
+
+
+def test_a_cluster_with_ha_comes_back_from_the_copy_of_another_member(lab: MakeLab, tmp_path: Path) -> None:
+    text = describe(3, "")
+    nodes = lab(description(PVE, 3), states.formed_by_pvecm, password_login=True)
     nodes.until_whole()
     reader = GuideReader(nodes, tmp_path)
+    (tmp_path / "cluster.toml").write_text(text)
     for node in nodes.node.values():
         run(node, MOUNT_DATA_DISK)
     apply(reader, 4)
     reader.run(0, "secret", "copies", given=f"{SECRET}\n")
-    run(nodes["pve1"], CREATE_GUEST)
+    create_cluster_guests(nodes)
+    run(nodes["pve2"], "pvenode config set --description 'New PSU'")
+    run(nodes["pve2"], "pvesh create /nodes/pve2/firewall/rules --type in --action DROP --source 192.0.2.66")
+    print_settings = "cat /etc/pve/local/config /etc/pve/local/host.fw"
+    settings = run(nodes["pve2"], print_settings)
     reader.fetch_new_copy(nodes["pve2"])
 
     for node in nodes.node.values():
@@ -243,12 +262,25 @@ def test_a_cluster_comes_back_from_the_copy_of_another_member(lab: MakeLab, tmp_
     reader.follow(pve1, preparation[2] + preparation[4])
     run(pve1, MOUNT_DATA_DISK)
     reader.follow(pve1, read_guide_commands("Restore a whole cluster")[3])
-    run(pve1, "qm start 100")
+    for number in (2, 3):
+        nodes.reinstall(f"pve{number}", text)
+        reader.run_shell(f"ssh-keygen -R {get_address(number)} && ssh-copy-id root@{get_address(number)}")
+        run(nodes[f"pve{number}"], MOUNT_DATA_DISK)
+    assert "change.sh 4 anyway" in apply(reader, 4)
+    nodes.until(lambda: running(nodes)["pve1"] == ["100", "101"], "HA has started its guests", 400, every=5)
+    print_process_ids = "cat /run/qemu-server/10[01].pid"
+    process_ids = run(pve1, print_process_ids)
 
-    nodes.reinstall("pve2", text)
-    pve2 = nodes["pve2"]
-    reader.run_shell(f"ssh-keygen -R {get_address(2)} && ssh-copy-id root@{get_address(2)}")
-    run(pve2, MOUNT_DATA_DISK)
-    follow_change(nodes, "pve1", apply(reader, 4))
+    assert "+ pvecm expected 1" in run(pve1, INTERRUPTED_REMOVAL)
+    follow_change(nodes, "pve1", run(pve1, "sh change.sh"))
     apply(reader, 0)
+    for command in re.findall(r"(?m)^  (cp .*)", run(pve1, "cat pve2-removed-*/README")):
+        run(pve1, command)
+    assert re.findall(r"Starting VM (\d+)", run(pve1, "pvenode startall")) == ["103", "102"]
     reader.follow(pve1, preparation[9])
+
+    for sid in ("vm:100", "vm:101"):
+        wait_for_service(nodes, sid, state="started", node="pve1")
+    assert run(nodes["pve2"], print_settings) == settings
+    assert running(nodes) == {"pve1": ["100", "101", "102", "103"], "pve2": [], "pve3": []}
+    assert run(pve1, print_process_ids) == process_ids
