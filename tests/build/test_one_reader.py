@@ -64,7 +64,7 @@ SOURCES = {
         r"corosync-(quorumtool|cmapctl)|(?<!: )pvecm (status|nodes)",
         {
             FEEDS: f"""membership/links.sh membership/membership.sh qdevice/qdevice.sh
-                network/carrier.sh {CHANGE}/links.sh""",
+                network/carrier.sh {CHANGE}/links.sh {CHANGE}/votes.sh""",
             "searches the node list for a name or an address": "recovery/quorum.sh",
         },
     ),
@@ -73,7 +73,7 @@ SOURCES = {
         {
             FEEDS: f"""membership/creating.sh membership/joining.sh
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh recovery/restore-checks.sh
-                update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh""",
+                update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh {CHANGE}/votes.sh""",
             HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
@@ -85,7 +85,11 @@ SOURCES = {
     ),
     "the state of HA": Source(
         r"(?<!\w)(manager|lrm)_status|(?<!: )(?<!\()ha-manager (status|config)",
-        {PRINTS: f"{CHANGE}/clean.sh", "leaves it out of a checksum": "pvegen/remote/programs/applied_state.sh"},
+        {
+            PRINTS: f"{CHANGE}/clean.sh",
+            HANDLES: f"{CHANGE}/node_files.sh",
+            "leaves it out of a checksum": "pvegen/remote/programs/applied_state.sh",
+        },
     ),
     "guest configurations": Source(
         r"qemu-server|/lxc/|/etc/pve/(nodes|local)/\S*\.conf\b",
