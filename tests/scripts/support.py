@@ -162,9 +162,7 @@ class Run:
     @property
     def changes(self) -> int:
         """The number of changes that apply or check reports, or 0 if there is nothing to do."""
-        found = re.search(
-            r"^# (?:Done\. )?(?:Changes|Pending changes|Changes to make): (\d+)", self.stdout, re.MULTILINE
-        )
+        found = re.search(r"^# (?:.*\. )?(?:Changes|Pending changes|Changes to make): (\d+)", self.stdout, re.MULTILINE)
         assert found or self.status != 0 or "Nothing to do" in self.stdout, str(self)
         return int(found.group(1)) if found else 0
 
