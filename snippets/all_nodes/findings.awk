@@ -33,7 +33,8 @@ function begin_result() {
 }
 
 function add_detail() {
-    if (TapKey == "diff" && TapText !~ /^[-+]/) return
+    # The finding of an outdated plan already has the content of its diff.
+    if (TapKey == "diff" && (TapText !~ /^[-+]/ || Finding ~ /^FAILED plan: /)) return
     if (++DetailLines <= 6 || TapKey == "help") Finding = Finding "\n  " TapText
     else if (DetailLines == 7) Finding = Finding "\n  ..."
 }

@@ -92,7 +92,7 @@ def test_guards_protect_the_administrators_login_and_not_the_nodes(nodes: Nodes,
 @pytest.mark.weekly
 def test_trials_manual_steps_and_unknown_host_keys_stop_the_run(nodes: Nodes, tmp_path: Path) -> None:
     medium = Medium(nodes["pve2"], tmp_path)
-    medium.carry(describe(format_table("[firewall]", enable=True)))
+    medium.carry(describe(format_table("[firewall]", management=["10.0.0.0/24"])))
     assert "On pve1, run: sh /root/pve1.sh apply --ask" in medium.run(4, f"{ALL_NODES} apply --yes")
     assert "step_firewall" in nodes["pve1"].read("/root/pve1.sh")
     assert not nodes["pve1"].exists("/etc/pve/firewall/cluster.fw")
