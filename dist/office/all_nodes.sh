@@ -362,7 +362,8 @@ is_safe_to_drive() {
     trial='The change is reverted unless a new login confirms it within a minute.' awk '
         /^change / {
             step = $2
-            is_unsafe = $3 !~ /^(file|directory|unit|object|command|record|removal)$/ || step ~ /^(bridge|sdn-running)$/
+            is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
+            is_unsafe = !is_listed || step ~ /^(bridge|sdn-running)$/
         }
         is_unsafe || $0 == "info " ENVIRON["trial"] { print step; exit 1 }'
 }
@@ -431,7 +432,7 @@ withholds_removals() {
 }
 
 can_remove_more() {
-    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e '^point not ok .* # TODO by plan'
+    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e ' # TODO by plan'
 }
 
 are_plans_approved() {
@@ -530,9 +531,9 @@ apply_node() {
     need_new_login "$1"
     fetch_receipt "$1" apply || fail_on_node "$1" 'apply has left no receipt.'
     cp "$results/$1.receipt" "$results/applied/"
-    sed -n '/^    # warning$/ { N; p; }' "$results/$1.output" >"$results/applied/$1.warnings"
+    select_warnings <"$results/$1.output" >"$results/applied/$1.warnings"
     applied_nodes=$(keep_words "$selected_nodes" "$applied_nodes $1")
-    print_wrapped "$1: changes made: $(grep -c -e '^    ok [0-9]* - changed: ' "$results/$1.output")"
+    print_wrapped "$1: changes made: $(count_changes <"$results/$1.output")"
 }
 
 # begin_node_change NODE: notes whether the node accepts a login now. This node need not accept its own.
@@ -673,7 +674,7 @@ conclude_from_receipts() {
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
-    if with_results output "$selected_nodes" grep -q -e '^not ok '; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
+    if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
     if [ -z "$failed_nodes" ]; then
         conclude 0 "$(describe_success)"
     elif [ "$call" = apply ] && has_unforeseen_failure; then
@@ -1054,7 +1055,8 @@ function begin_result() {
 }
 
 function add_detail() {
-    if (TapKey == "diff" && TapText !~ /^[-+]/) return
+    # The finding of an outdated plan already has the content of its diff.
+    if (TapKey == "diff" && (TapText !~ /^[-+]/ || Finding ~ /^FAILED plan: /)) return
     if (++DetailLines <= 6 || TapKey == "help") Finding = Finding "\n  " TapText
     else if (DetailLines == 7) Finding = Finding "\n  ..."
 }
@@ -1126,6 +1128,21 @@ print_announcements() {
             '    # ... '*) print_wrapped "$1: ${tap_line#*... }" ;;
         esac
     done
+}
+
+# count_changes <TAP
+count_changes() {
+    awk "$awk_tap"'TapKind == "point" && TapText ~ /^changed: / { count++ } END { print count + 0 }'
+}
+
+# select_warnings <TAP: prints each warning with the marker before it.
+select_warnings() {
+    awk "$awk_tap"'TapKind == "note" && TapText == "warning" { print; getline; print }'
+}
+
+# has_open_step TAP-FILE...: returns whether a step has failed, or has left a task.
+has_open_step() {
+    awk "$awk_tap"'TapKind == "summary" && !TapIsOk { is_open = 1 } END { exit !is_open }' "$@"
 }
 
 print_last_error() {

@@ -39,7 +39,7 @@ withholds_removals() {
 }
 
 can_remove_more() {
-    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e '^point not ok .* # TODO by plan'
+    ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e ' # TODO by plan'
 }
 
 are_plans_approved() {
@@ -138,9 +138,9 @@ apply_node() {
     need_new_login "$1"
     fetch_receipt "$1" apply || fail_on_node "$1" 'apply has left no receipt.'
     cp "$results/$1.receipt" "$results/applied/"
-    sed -n '/^    # warning$/ { N; p; }' "$results/$1.output" >"$results/applied/$1.warnings"
+    select_warnings <"$results/$1.output" >"$results/applied/$1.warnings"
     applied_nodes=$(keep_words "$selected_nodes" "$applied_nodes $1")
-    print_wrapped "$1: changes made: $(grep -c -e '^    ok [0-9]* - changed: ' "$results/$1.output")"
+    print_wrapped "$1: changes made: $(count_changes <"$results/$1.output")"
 }
 
 # begin_node_change NODE: notes whether the node accepts a login now. This node need not accept its own.

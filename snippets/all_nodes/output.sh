@@ -26,6 +26,21 @@ print_announcements() {
     done
 }
 
+# count_changes <TAP
+count_changes() {
+    awk "$awk_tap"'TapKind == "point" && TapText ~ /^changed: / { count++ } END { print count + 0 }'
+}
+
+# select_warnings <TAP: prints each warning with the marker before it.
+select_warnings() {
+    awk "$awk_tap"'TapKind == "note" && TapText == "warning" { print; getline; print }'
+}
+
+# has_open_step TAP-FILE...: returns whether a step has failed, or has left a task.
+has_open_step() {
+    awk "$awk_tap"'TapKind == "summary" && !TapIsOk { is_open = 1 } END { exit !is_open }' "$@"
+}
+
 print_last_error() {
     tail -n 1 "$results/error" | tr -d '\r' | grep . || echo 'the command has failed without a message'
 }

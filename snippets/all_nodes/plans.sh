@@ -61,7 +61,8 @@ is_safe_to_drive() {
     trial={{ m("plan.firewall_trial") }} awk '
         /^change / {
             step = $2
-            is_unsafe = $3 !~ /^(file|directory|unit|object|command|record|removal)$/ || step ~ /^(bridge|sdn-running)$/
+            is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
+            is_unsafe = !is_listed || step ~ /^(bridge|sdn-running)$/
         }
         is_unsafe || $0 == "info " ENVIRON["trial"] { print step; exit 1 }'
 }

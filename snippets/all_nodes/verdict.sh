@@ -30,7 +30,7 @@ conclude_from_receipts() {
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
-    if with_results output "$selected_nodes" grep -q -e '^not ok '; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
+    if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
     if [ -z "$failed_nodes" ]; then
         conclude 0 "$(describe_success)"
     elif [ "$call" = apply ] && has_unforeseen_failure; then

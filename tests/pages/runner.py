@@ -131,7 +131,9 @@ class Console:
         self._box = box
 
     def run(self, script: str) -> tuple[int, str]:
-        done = self._box.run(script, answers=ANSWERS | {"q: cancel --": "", "Type yes:": "yes"}, timeout=300, cwd="/root")
+        done = self._box.run(
+            script, answers=ANSWERS | {"q: cancel --": "", "Type yes:": "yes"}, timeout=300, cwd="/root"
+        )
         shown = _WAITS.sub("", done.stdout)
         for asked, answer in {"(yes/no/[fingerprint])? ": "yes\n", "password: ": ""}.items():
             shown = shown.replace(asked, f"{asked}{answer}")

@@ -112,3 +112,15 @@ def test_trials_manual_steps_and_unknown_host_keys_stop_the_run(nodes: Nodes, tm
     nodes["pve2"].run("echo >/etc/pve/nodes/pve1/ssh_known_hosts").check()
     output = medium.run(1, f"{ALL_NODES} apply")
     assert f"{ALL_NODES} apply --node pve2" in output and output.endswith("keeps their access to all nodes.")
+
+
+@pytest.mark.weekly
+def test_a_single_node_takes_a_secret_file(tmp_path: Path) -> None:
+    text = describe(format_table("[[file]]", path="/etc/site-secret", secret=True), count=1)
+    with Nodes(text) as nodes:
+        medium = Medium(nodes["pve1"], tmp_path)
+        medium.carry(text)
+        nodes["pve1"].put(f"{MOUNT}/value", f"{PASSWORD}\n\n")
+        medium.run(0, f"{ALL_NODES} apply", {"File with": "value"})
+        assert nodes["pve1"].read("/etc/site-secret") == f"{PASSWORD}\n\n"
+        assert "pve1.receipt" in medium.fetch_report()

@@ -45,7 +45,8 @@ def run(folder: Path, commands: str, files: dict[str, str] | None = None) -> sub
         ("change bridge network interfaces\nmark conditional", False),
         ("change bridge file /etc/network/interfaces", False),
         ("change sdn-running command pvesh", False),
-        ("change qdevice cluster office", False),
+        ("change qdevice cluster office\nmark conditional", True),
+        ("change join cluster office", False),
         ("change files unknown-kind x", False),
     ],
 )
