@@ -6,6 +6,7 @@ import textwrap
 from collections.abc import Iterator, Sequence
 
 from pvegen.bundle import format_bundle_message as _format
+from pvegen.compose.all_nodes import ALL_NODES
 from pvegen.compose.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
 from pvegen.compose.installation import INSTALL
 from pvegen.compose.update import UPDATE
@@ -74,13 +75,16 @@ def _format_running_cluster(manifest: Manifest) -> list[str]:
         return lines
 
     lines = [_format("running_title"), ""]
+    if ALL_NODES not in manifest.runbook:
+        # The build is from before version 0.10.0.
+        return lines + format_step("running_each_node") + format_step("running_membership")
     lines += format_step("running_mount", "mkdir -p /media/usb && mount /dev/sdX1 /media/usb")
     if "bundle" in (manifest.stated or {}):
         lines += format_step("running_launcher", f"pvegen-bundle /media/usb/{cluster}.tar")
         lines += format_step("running_first_bundle")
-    lines += format_step("running_unpack", f"tar -xf {cluster}.tar", f"sh {cluster}/all_nodes.sh apply")
+    lines += format_step("running_unpack", f"tar -xf {cluster}.tar", f"sh {cluster}/{ALL_NODES} apply")
     lines += format_step("running_report", f"pvegen receipts {cluster}.report")
-    return lines + format_step("running_others")
+    return lines + format_step("running_others") + format_step("running_membership")
 
 
 def render_change_start(manifest: Manifest) -> str:

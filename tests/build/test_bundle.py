@@ -153,6 +153,13 @@ def test_a_bundle_does_not_depend_on_the_current_time(
     assert iso.pack_iso(create_bundle_from_folder(build_folder)) == image
 
 
+def test_the_start_page_names_only_the_scripts_that_the_build_has(tar: bytes) -> None:
+    manifest = read_manifest("small.tar", _unpack(tar).files)
+    text = render_start_here(manifest)
+    assert "sh small/all_nodes.sh apply" in text and "pvegen-bundle" not in text
+    assert "all_nodes.sh" not in render_start_here(manifest._replace(runbook={}))
+
+
 def test_the_start_page_mentions_both_runbooks(tar: bytes) -> None:
     bundle = _unpack(tar)
     assert b"RUNBOOK.md" in bundle.files[START] and b"runbook.html" in bundle.files[START]
