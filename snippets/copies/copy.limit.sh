@@ -64,5 +64,6 @@ may_remove_copies() {
 # describe_lower_copy_limit NAME: describes the removal, for a plan. The count is not compared, because the timer may
 # add a copy before the plan is applied.
 describe_lower_copy_limit() {
-    printf '%s\n' "removal $1" "info $copy_removal" "-keep=$earlier_limit" "+keep=$copy_keep"
+    printf '%s\n' "removal $1" "-keep=$earlier_limit" "+keep=$copy_keep"
+    print_effect 1 "$copy_removal"
 }
