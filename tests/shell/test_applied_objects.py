@@ -207,6 +207,7 @@ def test_an_excepted_user_keeps_its_deleted_group_and_role_but_others_leave(
     trimmed = f'{BOB}[exclusive]\ntables = {tables}\nexcept = ["user/tf@pve"]\n'
     assert cluster.decide(trimmed) == {"member/ops:bob@pam": "remove"}
     cluster.delete("member/ops:bob@pam")
+    cluster.run(cluster.load(trimmed), "record_described_objects", "apply")
     named = [line.split()[0] for line in cluster.list_warnings(trimmed)]
     assert named == ["acl//:@ops:Operator", "group/ops", "role/Operator", "role/Own"]
     cluster.apply(trimmed)
