@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c3ef06833a19eae0452658d75fee0f4c0350d3f07de0e64e996e3cfa1a1fa41b'
+digest='3e37aeae8754f62638b6542d0d63175917f7435a8998fb2bce1f44d1e867b1c4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3832,7 +3832,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet dac1a949455390540806083d1e0856d349164369cb356df0ef53f80825ab4268
+# RUNTIME 0.10.0 etcnet 3afcce746e5688487675bcfed2508242d1a98dc0d3e4d73d3706990c992e1000
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13319,7 +13319,7 @@ function is_applied_object(name) {
 function find_objects_of_excepted_users(    name, group, holder, role) {
     for (name in Exists) {
         group = get_group(name)
-        if (!was_applied_earlier(group) || group in IsDescribed || is_revoked(name)) continue
+        if (!is_deleted_group(group) || is_revoked(name)) continue
         if (is_excepted(get_owner(name))) IsLeftToExceptedUser[group] = 1
     }
     for (name in Exists) {
@@ -13330,6 +13330,11 @@ function find_objects_of_excepted_users(    name, group, holder, role) {
         if (holder in IsLeftToExceptedUser) IsLeftToExceptedUser[name] = 1
         if (holder in IsLeftToExceptedUser || is_excepted(holder)) IsLeftToExceptedUser[role] = 1
     }
+}
+
+# A group that is handed over leaves the record at the start of a run. Only the last script then still has it.
+function is_deleted_group(group) {
+    return !(group in IsDescribed) && (was_applied_earlier(group) || group in IsLast)
 }
 
 # Returns the step that applies an object, or "" if the name is not that of a removable object.

@@ -290,7 +290,7 @@ function is_applied_object(name) {
 function find_objects_of_excepted_users(    name, group, holder, role) {
     for (name in Exists) {
         group = get_group(name)
-        if (!was_applied_earlier(group) || group in IsDescribed || is_revoked(name)) continue
+        if (!is_deleted_group(group) || is_revoked(name)) continue
         if (is_excepted(get_owner(name))) IsLeftToExceptedUser[group] = 1
     }
     for (name in Exists) {
@@ -301,6 +301,11 @@ function find_objects_of_excepted_users(    name, group, holder, role) {
         if (holder in IsLeftToExceptedUser) IsLeftToExceptedUser[name] = 1
         if (holder in IsLeftToExceptedUser || is_excepted(holder)) IsLeftToExceptedUser[role] = 1
     }
+}
+
+# A group that is handed over leaves the record at the start of a run. Only the last script then still has it.
+function is_deleted_group(group) {
+    return !(group in IsDescribed) && (was_applied_earlier(group) || group in IsLast)
 }
 
 # Returns the step that applies an object, or "" if the name is not that of a removable object.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6cf848b58d1311ad93fdbb5757fa87c0a97d00bb02c61b9efa1b78a9221f1dbf'
+digest='404f22ad579467de67c6e9eca69ef7548c1dc0867d59ebd761fa4973e9a107e8'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

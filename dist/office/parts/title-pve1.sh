@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8ffc04b502f96826d6302fd239b03bc52add490a1ce7862243a26671b8c60de5'
+digest='0289227aee344eab685c3b8712c319b2293b19367988ec5f6805adaa99a3e873'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
