@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e37aeae8754f62638b6542d0d63175917f7435a8998fb2bce1f44d1e867b1c4'
+digest='098d906da0cbec52641305d93962bbdfecb9fd412306ab510c655df8707e39ad'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1892,7 +1892,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects c6aaf721643cda12170f82aeeb6347f980e030390ec204ee5fefc61f357ace50
+# CHAPTER objects 2710f37441afd352e58455b205184afae409220065ff46da836141b6524b1aed
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -2018,7 +2018,8 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement.
+            # The script that manages the object has already reported this as a failed requirement. On the other
+            # nodes, is_made_here succeeds only in verify.
             if [ -z "$makes" ] && is_made_here; then
                 failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
             fi
@@ -2059,6 +2060,7 @@ want_realm_thing() {
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already. The
 # values in the local /etc/pve prove nothing if a join will replace it, or if pmxcfs has yet to start.
 plan_all_values() {
+    # "conditionally" runs this in a subshell, so the variable needs no reset.
     thing_always=all
     thing_is "$@" || make_thing
 }

@@ -39,6 +39,7 @@ print_all_verdicts() {
 }
 
 # print_inputs_checksum NAME: prints a checksum that changes with any input, or with the permissions of its directory.
+# NAME is a condition, or "restorable" for list_restorable_inputs.
 print_inputs_checksum() {
     "list_$1_inputs" | print_input_attributes | cksum | tr ' ' -
 } 2>/dev/null

@@ -65,7 +65,8 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement.
+            # The script that manages the object has already reported this as a failed requirement. On the other
+            # nodes, is_made_here succeeds only in verify.
             if [ -z "$makes" ] && is_made_here; then
                 failed {{ fault("thing.other", thing=v("$thing"), found=v("$other_is")) }}
             fi
@@ -106,6 +107,7 @@ want_realm_thing() {
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already. The
 # values in the local /etc/pve prove nothing if a join will replace it, or if pmxcfs has yet to start.
 plan_all_values() {
+    # "conditionally" runs this in a subshell, so the variable needs no reset.
     thing_always=all
     thing_is "$@" || make_thing
 }

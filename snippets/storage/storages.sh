@@ -30,11 +30,20 @@ need_no_local_ceph_key() {
         test ! -e /etc/pve/priv/ceph.client.admin.keyring
 }
 
+# has_step_on_storages: returns whether a step may use the files on a storage. It relies on expect_storages, because
+# "pvesm status" also mounts them (storage_info in PVE::Storage).
+has_step_on_storages() {
+    case " $step_names " in
+        *' copy '* | *' downloads '* | *' site-'*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
 # expect_storages ID...: checks that each storage is active on this node, and writable if it holds backups or guest
 # disks. A failure does not stop the remaining steps.
 expect_storages() {
     if [ "$phase" = need ] || [ "$call" = check ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
-    if can_leave_test_to_verify; then return 0; fi
+    if can_leave_test_to_verify && ! has_step_on_storages; then return 0; fi
     if [ "$call" = apply ]; then within 10 storages_are_active "$@"; else storages_are_active "$@"; fi
     for storage_id in "$@"; do expect_usable_storage "$storage_id"; done
 }

@@ -5,25 +5,27 @@ from helpers.runtime_support import read_chapters, run_runtime
 
 
 @pytest.mark.parametrize(
-    ("arguments", "changes", "is_tested"),
+    ("arguments", "changes", "steps", "tested"),
     [
-        ("apply --verify-follows", 3, False),
-        ("apply --verify-follows", 4, True),
-        ("apply", 3, True),
-        ("verify --verify-follows", 3, True),
+        ("apply --verify-follows", 3, "storage", ""),
+        ("apply --verify-follows", 3, "storage downloads", "storages"),
+        ("apply --verify-follows", 3, "storage copy", "storages"),
+        ("apply --verify-follows", 4, "storage", "storages rules"),
+        ("apply", 3, "storage", "storages rules"),
+        ("verify --verify-follows", 3, "storage", "storages rules"),
     ],
 )
 def test_storages_and_rules_are_tested_unless_verify_would_repeat_it(
-    arguments: str, changes: int, is_tested: bool
+    arguments: str, changes: int, steps: str, tested: str
 ) -> None:
     commands = f"""
         storages_are_active() {{ echo storages; }}
         report_loaded_rules() {{ echo rules; exit; }}
         expect_usable_storage() {{ :; }}
         read_call {arguments}
-        node=pve1 maker=pve1 phase=want changes_of_earlier_steps=3 changes={changes}
+        node=pve1 maker=pve1 phase=want changes_of_earlier_steps=3 changes={changes} step_names='{steps}'
         expect_storages data
         report_enabled_firewall
     """
     output = run_runtime(read_chapters("storages", "firewall") + commands)
-    assert output.split() == (["storages", "rules"] if is_tested else [])
+    assert output.split() == tested.split()

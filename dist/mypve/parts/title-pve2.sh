@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='404f22ad579467de67c6e9eca69ef7548c1dc0867d59ebd761fa4973e9a107e8'
+digest='648f0dd375ad76425e3e22eaf0802b3d8b80f0fb6e73c9a600b010d56cd01a4e'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

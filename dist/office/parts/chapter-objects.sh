@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects c6aaf721643cda12170f82aeeb6347f980e030390ec204ee5fefc61f357ace50
+# CHAPTER objects 2710f37441afd352e58455b205184afae409220065ff46da836141b6524b1aed
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -126,7 +126,8 @@ reconcile_thing() {
     thing_before=''
     until thing_is "$@"; do
         if [ -n "$other_is" ]; then
-            # The script that manages the object has already reported this as a failed requirement.
+            # The script that manages the object has already reported this as a failed requirement. On the other
+            # nodes, is_made_here succeeds only in verify.
             if [ -z "$makes" ] && is_made_here; then
                 failed --fault "thing.other|thing=$thing|found=$other_is" "$thing already exists with settings that cannot be changed: $other_is"
             fi
@@ -167,6 +168,7 @@ want_realm_thing() {
 # plan_all_values WORD...: plans to set every described value of $thing, although it seems to have them already. The
 # values in the local /etc/pve prove nothing if a join will replace it, or if pmxcfs has yet to start.
 plan_all_values() {
+    # "conditionally" runs this in a subshell, so the variable needs no reset.
     thing_always=all
     thing_is "$@" || make_thing
 }

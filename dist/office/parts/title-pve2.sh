@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b703a70f3e3ffd3d658ea464342c2ae1e84ff075fc833a6fb0d59c121e9deae4'
+digest='c426c20487232804bc8e0c10377258ee4d76a236dcd843804003fad8d3fc0f2d'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

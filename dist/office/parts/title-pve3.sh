@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9969f961728342efe169ba38bfc2088e3616433cf75deb5dc6b72cd73e835f3d'
+digest='4e5ee113e692b793bbf9ccfda32e92a6cb7a5c4423f7a74b8be416596822758b'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
