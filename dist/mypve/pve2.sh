@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='648f0dd375ad76425e3e22eaf0802b3d8b80f0fb6e73c9a600b010d56cd01a4e'
+digest='6a725a161bd2e8e311de250479f01edd2b91d17b4d82496bdb1fd0d5e4e62b59'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4115,7 +4115,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 3afcce746e5688487675bcfed2508242d1a98dc0d3e4d73d3706990c992e1000
+# RUNTIME 0.10.0 etcnet 790f7a6568dd9fc68e7d3cc98bac1d23d9410593272d749bcdd9863f9d1321f5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8626,12 +8626,15 @@ page_rows() {
         if [ "$typed_answer" = s ]; then break; fi
         unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
     done
+    # The first page is the short one, so that as much as possible is on the screen with the question.
+    next_count=$(((required_count - 1) % page_size + 1))
     unread_rows=$2
     while true; do
-        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
-        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        printf '%s\n' "$unread_rows" | sed -n "1,${next_count}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${next_count}d")
         if [ -z "$unread_rows" ]; then return 0; fi
         ask_for_next_page '-- More. Enter: next page, q: cancel --' || return 1
+        next_count=$page_size
     done
 }
 

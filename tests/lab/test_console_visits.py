@@ -63,8 +63,8 @@ def visit(node: Node, command: str) -> str:
 def carry_bundle(nodes: Lab, text: str, folder: Path) -> str:
     """Puts the bundle's files on each node, and returns its instructions."""
     view = workstation.load_view_from_text(text, folder)
-    build_clusters([view], folder, check=False, lint=False, snippets=None)
-    files = create_bundle_from_folder(folder / view.description.cluster.name).files
+    build_clusters([view], folder / "dist", check=False, lint=False, snippets=None)
+    files = create_bundle_from_folder(folder / "dist" / view.description.cluster.name).files
     for node in nodes.node.values():
         for name, data in files.items():
             node.put(f"/root/{name}", data)

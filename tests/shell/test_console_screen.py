@@ -95,7 +95,7 @@ def test_only_routine_changes_can_be_skipped(tmp_path: Path) -> None:
         terminal.answer("Type yes: ", "\n")
         terminal.answer("Type yes: ", "yes\n")
         assert terminal.finish() == 0
-    assert [row for row, line in enumerate(terminal.lines, 1) if line.startswith("-- More")] == [25, 50]
+    assert [row for row, line in enumerate(terminal.lines, 1) if line.startswith("-- More")] == [25, 38]
     assert sum("Administrator" in line for line in terminal.lines) == 30
     assert terminal.lines[-4:-2] == ["All changes: 31. Access changes: 30.", "Notice"]
 

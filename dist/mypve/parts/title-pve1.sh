@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='098d906da0cbec52641305d93962bbdfecb9fd412306ab510c655df8707e39ad'
+digest='a301a2f16c72cbd461c991a5208c27342a4c1563382361116945ef958271462c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

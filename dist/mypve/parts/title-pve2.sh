@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='648f0dd375ad76425e3e22eaf0802b3d8b80f0fb6e73c9a600b010d56cd01a4e'
+digest='6a725a161bd2e8e311de250479f01edd2b91d17b4d82496bdb1fd0d5e4e62b59'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -323,12 +323,15 @@ page_rows() {
         if [ "$typed_answer" = s ]; then break; fi
         unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
     done
+    # The first page is the short one, so that as much as possible is on the screen with the question.
+    next_count=$(((required_count - 1) % page_size + 1))
     unread_rows=$2
     while true; do
-        printf '%s\n' "$unread_rows" | sed -n "1,${page_size}p"
-        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${page_size}d")
+        printf '%s\n' "$unread_rows" | sed -n "1,${next_count}p"
+        unread_rows=$(printf '%s\n' "$unread_rows" | sed "1,${next_count}d")
         if [ -z "$unread_rows" ]; then return 0; fi
         ask_for_next_page '-- More. Enter: next page, q: cancel --' || return 1
+        next_count=$page_size
     done
 }
 
