@@ -229,9 +229,11 @@ step_manager() {
     check_undescribed_backups # checks the backups in a script without the step "backup"
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described. It changes nothing.
+# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
+# guests. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
 }
 
 # ===========================================================================

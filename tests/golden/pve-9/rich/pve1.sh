@@ -323,7 +323,9 @@ step_repositories() {
 step_install() {
     # Runs "apt-get install" to install the first packages and to remove the second ones. Only the node can find the
     # files and services that this changes. A package's own scripts may restart its service.
-    want_packages 'smartmontools sudo' 'os-prober'
+    # If another repository fails, it uses only those in the last argument.
+    want_packages 'smartmontools sudo' 'os-prober' \
+        'http://10.20.0.9/pve http://10.20.0.9/ceph http://10.20.0.9/mirror http://10.20.0.9/security'
 }
 
 # The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
@@ -484,9 +486,11 @@ END
     settle pveproxy systemctl restart pveproxy spiceproxy
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described. It changes nothing.
+# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
+# guests. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
 }
 
 # A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can
