@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a301a2f16c72cbd461c991a5208c27342a4c1563382361116945ef958271462c'
+digest='f9c7b10b680832e77dbe1c511ff559be3d202a91b63d102975e4edaa085f8663'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3834,7 +3834,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 790f7a6568dd9fc68e7d3cc98bac1d23d9410593272d749bcdd9863f9d1321f5
+# RUNTIME 0.10.0 etcnet 7711d4f1b7663264ce94ed612e08893bf2b37eb9dc9dfa0d00747e54c9748b0e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13622,7 +13622,7 @@ summarize_removals() {
         printf '%s\n' "${described_objects:-}" | sed -n '/^except /p'
         list_origins found | sed 's/^/found /'
         printf '%s\n' "$planned_changes"
-    } | found='found, not created by pvegen' keep='To keep the found objects, set this in [exclusive]. They then keep their access:' awk "$awk_removal_summary"
+    } | found='found, not created by pvegen' keep='To keep the found objects with all their access, set this in [exclusive]:' awk "$awk_removal_summary"
 }
 
 # note_blocked_removal NAME: marks the next result as an undescribed object that no plan can remove, for the receipt.

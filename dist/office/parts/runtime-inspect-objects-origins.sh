@@ -93,7 +93,7 @@ summarize_removals() {
         printf '%s\n' "${described_objects:-}" | sed -n '/^except /p'
         list_origins found | sed 's/^/found /'
         printf '%s\n' "$planned_changes"
-    } | found='found, not created by pvegen' keep='To keep the found objects, set this in [exclusive]. They then keep their access:' awk "$awk_removal_summary"
+    } | found='found, not created by pvegen' keep='To keep the found objects with all their access, set this in [exclusive]:' awk "$awk_removal_summary"
 }
 
 # note_blocked_removal NAME: marks the next result as an undescribed object that no plan can remove, for the receipt.

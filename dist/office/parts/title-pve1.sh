@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='35d30c1f90d929906dd0a4899de0abafc4f4bd96cc1d773879aaa5c86f4069f0'
+digest='9d699ae2c9579364c81e2618f98193ca6d7d7b8cd71e01a99d3094e4460241f9'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

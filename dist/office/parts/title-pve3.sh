@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7cee1cde099308969b5441d188a73eb9d49d7a98a32bef4db271c45280ecbb0d'
+digest='0ee04111f3e24f43065c8bdd718740e0facebba512192b87fefc8ed0a4840737'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

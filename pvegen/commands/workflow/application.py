@@ -207,7 +207,7 @@ class Application:
 
     def _ask(self, removal_count: int = 0) -> None:
         """Raise _Stop unless the user approves the changes that were just shown."""
-        key = {0: "question", 1: "question_one_removal"}.get(removal_count, "question_removals")
+        key = "question_removals" if removal_count else "question"
         try:
             answer = input(workflow_message(key, count=removal_count))
         except (KeyboardInterrupt, EOFError):
