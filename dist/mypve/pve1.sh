@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9c7b10b680832e77dbe1c511ff559be3d202a91b63d102975e4edaa085f8663'
+digest='72bce5101e57075778274fb4e2409bbddb17e1e799a96c543b5db4bcb32b9bba'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3834,7 +3834,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 7711d4f1b7663264ce94ed612e08893bf2b37eb9dc9dfa0d00747e54c9748b0e
+# RUNTIME 0.10.0 etcnet ce5863ae417c7480c5eb1303595a0a0577debc468b04d98996b30c0df0fb84a3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5774,7 +5774,7 @@ main() {
     forget_answers
     find_recorded_steps
     read_call "$@"
-    if [ -n "$asks" ]; then apply_interactively; fi # its prompts take relative paths
+    if [ -n "$asks" ]; then apply_interactively "$@"; fi # its prompts take relative paths
     cd /
     umask 022
     case $call in
@@ -7754,11 +7754,13 @@ read_realm_user_record() {
 
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
 
-# apply_interactively: plans, asks, applies, offers the missing secrets, verifies, and exits.
+# apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
+# command line.
 apply_interactively() {
     if ! has_terminal || [ "$copy" != "$0" ]; then end_call 78 "Nothing was changed: there is no terminal for the question. Run the script's file at the console or through ssh -t. Or save a plan, review it, and apply it: sh $again plan FILE; sh $again apply --plan FILE"; fi
     need_this_host
     make_ask_folder
+    continuing_call=$(as_typed "$@")
     trap 'exit 129' HUP
     trap 'end_ask_early 130' INT
     trap 'end_ask_early 143' TERM
@@ -7910,7 +7912,6 @@ is_join_member() {
 # end_ask_early STATUS: prints the command that continues, and exits. Status 78 would say that nothing has changed.
 end_ask_early() {
     if [ "$1" = 130 ]; then printf '\n'; fi
-    continuing_call="apply --ask$repeated_options${overwrite:+ --overwrite}${fingerprint:+ --fingerprint $fingerprint}"
     say "To continue, run again: sh $again $continuing_call"
     if [ "$1" = 78 ] && [ -n "$has_changed_node" ]; then exit 1; fi
     exit "$1"
@@ -8160,6 +8161,7 @@ function choose_section() {
     if ("irreversible" in HasMark) return "irreversible"
     if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
         return "access"
+    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
     if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
     if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
     return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"

@@ -30,8 +30,8 @@ FURTHER_CHANGE = """plan2='save "change access object b"'"""
 
 def run_ask(folder: Path, setup: str, options: str = "") -> tuple[list[str], int]:
     """Returns the commands and questions, and the exit status."""
-    commands = f"cd {folder}\n{MOCKS}\n{setup}\nread_call apply --ask --receipt receipt {options}\n"
-    status = run_runtime(f"{commands}(apply_interactively) >output 2>&1; echo $?")
+    commands = f"cd {folder}\n{MOCKS}\n{setup}\nset -- apply --ask --receipt receipt {options}\n"
+    status = run_runtime(f'{commands}read_call "$@"; (apply_interactively "$@") >output 2>&1; echo $?')
     return (folder / "calls").read_text().splitlines(), int(status)
 
 
@@ -93,3 +93,8 @@ def test_admit_is_offered_only_if_a_join_needs_it(members: str, blocker: str, se
     calls, _ = run_ask(tmp_path, setup)
     assert [call.split()[0] for call in calls[3:]] == sequence.split()
     assert (tmp_path / "output").read_text().count("  SHA256:") == (2 if members == "pve1" else 0)
+
+
+def test_the_command_that_continues_has_all_options(tmp_path: Path) -> None:
+    run_ask(tmp_path, "apply1=false", "--confirm manual")
+    assert (tmp_path / "output").read_text().endswith(" sh pve1.sh apply --ask --receipt receipt --confirm manual\n")

@@ -71,6 +71,7 @@ def test_equal_changes_are_shown_once_and_critical_ones_last(awk: str, tmp_path:
         ("root-keys file /root/.ssh/authorized_keys\n-ssh-ed25519 A", "Removals"),
         ("root-keys file /root/.ssh/authorized_keys\n+ssh-ed25519 A", "Access changes"),
         ("files file /etc/sudoers.d/site\n+anna ALL=(ALL) ALL", "Access changes"),
+        ("site-ci command pveum\nrun pveum aclmod / --users ci@pve --roles Administrator", "Access changes"),
         ("ha object vm:100\nmark stops-guest", "Interruptions"),
     ],
 )

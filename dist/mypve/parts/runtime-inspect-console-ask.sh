@@ -1,10 +1,12 @@
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
 
-# apply_interactively: plans, asks, applies, offers the missing secrets, verifies, and exits.
+# apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
+# command line.
 apply_interactively() {
     if ! has_terminal || [ "$copy" != "$0" ]; then end_call 78 "Nothing was changed: there is no terminal for the question. Run the script's file at the console or through ssh -t. Or save a plan, review it, and apply it: sh $again plan FILE; sh $again apply --plan FILE"; fi
     need_this_host
     make_ask_folder
+    continuing_call=$(as_typed "$@")
     trap 'exit 129' HUP
     trap 'end_ask_early 130' INT
     trap 'end_ask_early 143' TERM
@@ -156,7 +158,6 @@ is_join_member() {
 # end_ask_early STATUS: prints the command that continues, and exits. Status 78 would say that nothing has changed.
 end_ask_early() {
     if [ "$1" = 130 ]; then printf '\n'; fi
-    continuing_call="apply --ask$repeated_options${overwrite:+ --overwrite}${fingerprint:+ --fingerprint $fingerprint}"
     say "To continue, run again: sh $again $continuing_call"
     if [ "$1" = 78 ] && [ -n "$has_changed_node" ]; then exit 1; fi
     exit "$1"

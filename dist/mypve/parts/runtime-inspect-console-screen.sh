@@ -138,6 +138,7 @@ function choose_section() {
     if ("irreversible" in HasMark) return "irreversible"
     if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
         return "access"
+    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
     if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
     if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
     return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f9c7b10b680832e77dbe1c511ff559be3d202a91b63d102975e4edaa085f8663'
+digest='72bce5101e57075778274fb4e2409bbddb17e1e799a96c543b5db4bcb32b9bba'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 ifupdown2 23b43723c6f16bacd62ab4904755e996c30fa5ef07d4fbf16031481dc09c9f7c
+# RUNTIME 0.10.0 ifupdown2 8d088fd6aa618ae742723ad34de962aea76a7acff2f37ea5047d772f3c72912c
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -16,7 +16,7 @@ main() {
     forget_answers
     find_recorded_steps
     read_call "$@"
-    if [ -n "$asks" ]; then apply_interactively; fi # its prompts take relative paths
+    if [ -n "$asks" ]; then apply_interactively "$@"; fi # its prompts take relative paths
     cd /
     umask 022
     case $call in

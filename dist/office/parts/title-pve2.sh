@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dcd2b7cb9850511a4750ea5ce4e1425037c902b2cf046239a4dc13ee69400a85'
+digest='dd0db811880e2b23ef841a4e5b7c137474ed20c17e4d11998740689e1e3c6966'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
