@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='72bce5101e57075778274fb4e2409bbddb17e1e799a96c543b5db4bcb32b9bba'
+digest='cab808a1c3381586cdb66f7eb594a8cab8de9ff15fd49aab8fa17e8af5e233b9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3834,7 +3834,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet ce5863ae417c7480c5eb1303595a0a0577debc468b04d98996b30c0df0fb84a3
+# RUNTIME 0.10.0 etcnet 1e23d6c1c62438f2194c71b1e77a3085714ba66fe2bb0d4ddc27e8392f95f423
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7509,13 +7509,21 @@ need_same_cluster() {
         report_other_cluster 'Check the name and the addresses in the description, or use the script that was built for that cluster. This script never removes a node.'
     else
         # A join replaces /etc/pve, and the record with it.
-        if is_word join "$step_names"; then return 0; fi
+        if is_about_to_join; then return 0; fi
         find_record_owner
         if is_own_cluster_name "$record_cluster"; then return 0; fi
         report_other_records "$record_cluster"
     fi
     subtest_end
     refuse "requirements not met: $bad; nothing was changed"
+}
+
+# is_about_to_join: returns whether this run includes a join, or is one of those that must precede it.
+is_about_to_join() {
+    is_word join "$step_names" || return 1
+    if [ -n "${secret:-}" ]; then return 0; fi
+    case $only in address | bridge | names | services | ssh | trust) return 0 ;; esac
+    comes_to join
 }
 
 # find_record_owner: sets $record_cluster to the cluster name in the record, or else to that of the node's store.

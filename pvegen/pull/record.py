@@ -34,7 +34,7 @@ class Baseline(NamedTuple):
 class Record(NamedTuple):
     """One node's record. The history starts with the oldest apply.
 
-    `unfinished` is an apply that has failed or was interrupted, so that any part of its settings may be in effect.
+    `unfinished` is an apply that is running or has stopped part way, so that any part of its settings may be in effect.
     """
 
     history: Sequence[Apply] = ()

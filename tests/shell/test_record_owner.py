@@ -13,10 +13,11 @@ pytestmark = pytest.mark.not_quick
 PENDING = "object user/anna@pam\nversion 2\n"
 
 
-def check(folder: Path, cluster: str, steps: str = "host") -> str:
+def check(folder: Path, cluster: str, steps: str = "host", only: str = "") -> str:
     """Returns the output of the check, which is empty if it passes."""
     commands = f"""
         cluster={cluster} state_dir={folder}/stores/{cluster} step_names='{steps}' call=check line_break='\n'
+        only={only}
         refuse() {{ echo REFUSED; }}
         need_same_cluster
     """
@@ -34,6 +35,7 @@ def test_a_single_node_is_refused_until_its_records_are_renamed(
         (tmp_path / "stores/home/index").touch()
     assert check(tmp_path, "home") == check(tmp_path, "office", "host join") == ""
     refusal = check(tmp_path, "office")
+    assert check(tmp_path, "office", "host join accounts", only="accounts") == refusal
     assert "# id: store.renamed|other=home" in refusal and refusal.endswith("REFUSED\n")
     subprocess.run(refusal.split("to the new name: ")[1].splitlines()[0], shell=True, check=True)
     assert check(tmp_path, "office") == "" and record.read_text() == name_line.replace("home", "office") + PENDING

@@ -131,7 +131,7 @@ def test_each_problem_with_a_record_is_only_a_warning(site: Site, capsys: Captur
     assert capsys.readouterr().out.endswith(
         join_lines(*(message("not_recorded", problem=one) for one in sorted(problems)))
     )
-    assert [len(list_written_records(ssh)) for ssh in site.nodes] == [1, 0, 0]
+    assert [len(list_written_records(ssh)) for ssh in site.nodes] == [2, 0, 0]
     with warn_on_failure("not_compared"):
         raise ValueError("odd")
     assert capsys.readouterr().out == join_lines(message("not_compared", problem="ValueError: odd"))
@@ -233,6 +233,19 @@ def test_a_failed_apply_is_recorded_apart_from_the_history_until_one_succeeds(si
     for step, unfinished in (("storage", written.unfinished), (None, None)):
         read_records(site, OLD).add_apply(Path(), step)
         assert list_written_records(site.pve1)[-1].unfinished == unfinished
+
+
+def test_a_refused_apply_is_withdrawn_unless_a_colleague_has_written_since(site: Site) -> None:
+    old = make_record(OLD)
+    for ssh in site.nodes:
+        store_record(ssh, old)
+    found = read_records(site, NEW)
+    found.begin_apply(Path(), None)
+    (begun,) = list_written_records(site.pve1)
+    store_record(site.pve1, begun)
+    store_record(site.pve2, make_record(EVE))
+    found.withdraw_apply()
+    assert (list_written_records(site.pve1), list_written_records(site.pve2)) == ([begun, old], [begun])
 
 
 def test_a_failed_apply_makes_only_other_clones_stale(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:

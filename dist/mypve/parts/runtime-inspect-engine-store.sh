@@ -9,13 +9,21 @@ need_same_cluster() {
         report_other_cluster 'Check the name and the addresses in the description, or use the script that was built for that cluster. This script never removes a node.'
     else
         # A join replaces /etc/pve, and the record with it.
-        if is_word join "$step_names"; then return 0; fi
+        if is_about_to_join; then return 0; fi
         find_record_owner
         if is_own_cluster_name "$record_cluster"; then return 0; fi
         report_other_records "$record_cluster"
     fi
     subtest_end
     refuse "requirements not met: $bad; nothing was changed"
+}
+
+# is_about_to_join: returns whether this run includes a join, or is one of those that must precede it.
+is_about_to_join() {
+    is_word join "$step_names" || return 1
+    if [ -n "${secret:-}" ]; then return 0; fi
+    case $only in address | bridge | names | services | ssh | trust) return 0 ;; esac
+    comes_to join
 }
 
 # find_record_owner: sets $record_cluster to the cluster name in the record, or else to that of the node's store.

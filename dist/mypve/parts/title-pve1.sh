@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='72bce5101e57075778274fb4e2409bbddb17e1e799a96c543b5db4bcb32b9bba'
+digest='cab808a1c3381586cdb66f7eb594a8cab8de9ff15fd49aab8fa17e8af5e233b9'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='59d786098092f61ff2c88c57f05ca54dbfba0f7ab449cdd4735f84195bcae2cb'
+digest='4546daabeffb74073930c77753f5623a0d870003b6b104b312900efd32ed428d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

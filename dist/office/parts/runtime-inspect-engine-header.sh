@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 ifupdown2 8d088fd6aa618ae742723ad34de962aea76a7acff2f37ea5047d772f3c72912c
+# RUNTIME 0.10.0 ifupdown2 84f52dba3226711a46beff3dd0e9820c4bb2077583ee29aa931de12d5eac2f42
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='bd73286cfb7e9530a26b521ea46f1225f9a195fe16b207fc83b7280927e7092f'
+digest='8669e9b0df46d58b5c1fcee4a3a05783e0039701ff87ca69f5e86b5ab8b22ddd'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='dd0db811880e2b23ef841a4e5b7c137474ed20c17e4d11998740689e1e3c6966'
+digest='a91a757a9cb783d1089790f9590d27cdc38a4745d1fe4cdb0f78e9261abe19a6'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

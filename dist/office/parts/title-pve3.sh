@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a0f61a5c043c3474de5919d4a4478aeb1c5e13ebdc0b3734436bb248f40b735b'
+digest='759cc806f95d259b19654f2fff7f40eb6f88dc6a14248930cc6391cd16dde6e6'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -239,40 +239,43 @@ class Application:
         if self._approval.withholds_removals:
             # A script makes every removal in its plan, and none without a plan.
             plans = {node: plan for node, plan in plans.items() if not plan.removals}
+        records, request = self._read_records(), self._deployment.request
+        with warn_on_failure("not_recorded"):
+            records.begin_apply(Path(request.file).parent, request.step)
         had_started, self.has_started = self.has_started, True
+
+        def withdraw() -> None:
+            self.has_started = had_started
+            records.withdraw_apply()
+
         try:
             session = self._deployment.run("apply", plans, checks_plans=checks_plans)
         except UnreachableNodes:
-            self.has_started = had_started
-            raise
-        except KeyboardInterrupt:
-            self._record_apply(is_finished=False)
+            withdraw()
             raise
         except PlansRefused as error:
-            self.has_started = had_started
-            command = self._deployment.request.format_command("plan" if self._approval.plan_folder else "apply")
+            withdraw()
+            command = request.format_command("plan" if self._approval.plan_folder else "apply")
             text = workflow_message("plans_refused", nodes=", ".join(error.nodes), command=command)
             raise _Stop(Outcome(text, errors.EXIT_FAILURE)) from error
         if set(session.statuses.values()) == {REFUSED}:
-            self.has_started = had_started
+            withdraw()
         self._report_manual_steps(session)
         if any(session.statuses.get(name) != 0 for name in self._deployment.names):
             outcome = describe_failure(self._deployment, session, "apply")
-            if self.has_started:
-                self._record_apply(is_finished=False)
             raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, ()))
         self._record_apply()
         return session.parse_receipts()
 
-    def _record_apply(self, *, is_finished: bool = True) -> None:
-        """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
+    def _read_records(self) -> ClusterRecords:
         deployment = self._deployment
-        records = ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
-        add = records.add_apply if is_finished else records.add_unfinished_apply
+        return ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
+
+    def _record_apply(self) -> None:
+        """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
+        records, request = self._read_records(), self._deployment.request
         with warn_on_failure("not_recorded"):
-            add(Path(deployment.request.file).parent, deployment.request.step)
-        if not is_finished:
-            return  # a node that does not answer has already been reported
+            records.add_apply(Path(request.file).parent, request.step)
         for problem in sorted(records.problems):
             print_wrapped(pull_message("not_recorded", problem=problem))
 

@@ -35,6 +35,7 @@ class ClusterRecords:
         self._nodes = [replace(node, ssh=node.ssh.renew()) for node in nodes]
         self._stored: dict[str, StoredRecord] = {}
         self._records: dict[str, Record] = {}
+        self._begun: Apply | None = None
         self.problems: list[str] = []
         self._run_on_nodes(self._download)
         self.history = merge_histories(one for name in sorted(self._records) for one in self._records[name].history)
@@ -51,7 +52,7 @@ class ClusterRecords:
         return None
 
     def find_unfinished_apply(self) -> Apply | None:
-        """Return the latest apply that has stopped part way, unless any node knows of a complete one since."""
+        """Return the latest apply that has not finished, unless any node knows of a complete one since."""
         records = self._records.values()
         completed = max((one.baseline.time for one in records if one.baseline), default=-1)
         later = [one.unfinished for one in records if one.unfinished and one.unfinished.time > completed]
@@ -75,7 +76,6 @@ class ClusterRecords:
             return
         settings, who, facts = list_settings(self._view.description), _name_user(folder), ""
         time = self._choose_time()
-        unfinished = self.find_unfinished_apply() if step else None
         if step:
             settings = add_step_settings(self.history[-1].settings, settings, step)
         elif self._nodes[0].name == self._view.nodes[0].name:
@@ -85,6 +85,9 @@ class ClusterRecords:
             except UserError as error:
                 self.problems += str(error).splitlines()
         history = merge_histories([*self.history, Apply(who, time, [identify_folder(folder)], settings)])
+        unfinished = self.find_unfinished_apply() if step else None
+        if unfinished and unfinished.settings == settings:
+            unfinished = None
 
         def upload(node: Node) -> None:
             if old := self._records.get(node.name):
@@ -94,21 +97,36 @@ class ClusterRecords:
 
         self._run_on_nodes(upload)
 
-    def add_unfinished_apply(self, folder: Path, step: str | None) -> None:
-        """Record that such an apply has stopped part way. The history and the baseline stay as they are."""
+    def begin_apply(self, folder: Path, step: str | None) -> None:
+        """Record such an apply as unfinished before it starts, because the workstation may not see its end."""
         if not self.history:
             return
+        last = self.find_unfinished_apply() or self.history[-1]
         settings = list_settings(self._view.description)
         if step:
-            last = self.find_unfinished_apply() or self.history[-1]
             settings = add_step_settings(last.settings, settings, step)
-        unfinished = Apply(_name_user(folder), self._choose_time(), [identify_folder(folder)], settings)
+        # A return to the last settings leaves the earlier unfinished apply in effect until it succeeds.
+        if settings in (last.settings, self.history[-1].settings):
+            return
+        self._begun = Apply(_name_user(folder), self._choose_time(), [identify_folder(folder)], settings)
 
         def upload(node: Node) -> None:
             if old := self._records.get(node.name):
-                upload_record(node, self._cluster, format_record(old._replace(unfinished=unfinished)))
+                upload_record(node, self._cluster, format_record(old._replace(unfinished=self._begun)))
 
         self._run_on_nodes(upload)
+
+    def withdraw_apply(self) -> None:
+        """Undo `begin_apply` after a run that has changed nothing. A colleague's later record stays."""
+
+        def restore(node: Node) -> None:
+            if old := self._records.get(node.name):
+                self._download(node)
+                if self._records[node.name] == old._replace(unfinished=self._begun):
+                    upload_record(node, self._cluster, format_record(old))
+
+        if self._begun:
+            self._run_on_nodes(restore)
 
     def _choose_time(self) -> int:
         """Return a time after that of all recorded applies, whose order must not depend on the nodes' clocks."""
