@@ -97,7 +97,7 @@ interrupt() {
     print_wrapped '' 'Stopping ...'
     for stopped_node in $reached_nodes; do stop_script "$stopped_node"; done
     wait
-    finish "$1" "Interrupted. To continue, run: $(format_same_command)"
+    finish "$1" "Interrupted. To continue, run:" "  $(format_same_command)"
 }
 
 # finish STATUS LINE...: writes the report, prints the lines and the remaining access, and exits.
@@ -203,7 +203,10 @@ format_same_command() {
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    member_records=$(read_members) || refuse "pve-cluster is not running on $here." "$(advise_own_script)"
+    # The script of a single node starts pve-cluster itself.
+    if ! member_records=$(read_members) && [ -n "$is_cluster" ]; then
+        refuse "pve-cluster is not running on $here." "$(advise_own_script)"
+    fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
         refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
@@ -232,7 +235,8 @@ advise_own_script() {
 # describe_membership: prints how the members differ from the described nodes, if they do.
 describe_membership() {
     for new_node in $new_nodes; do
-        echo "$new_node has yet to join. Unpack the bundle at its console, and run there: sh $new_node.sh apply --ask"
+        echo "$new_node has yet to join. Unpack the bundle at its console, and run there:"
+        echo "  sh $new_node.sh apply --ask"
     done
     for undescribed_member in $undescribed_members; do
         echo "$undescribed_member is a member, but is not described, so it keeps its accounts and keys." \
@@ -252,7 +256,7 @@ reach_selected_nodes() {
     absent_nodes=$(drop_words "$selected_nodes" "$reached_nodes")
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
-    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run: $(format_same_command "$reached_nodes")"; fi
+    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
     if [ "$call" != verify ]; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }
@@ -271,30 +275,39 @@ describe_absent_nodes() {
 # stop_for_manual_steps: ends the run while a step of the bundle's change.sh is due.
 stop_for_manual_steps() {
     is_bundled change.sh || return 0
-    # change.sh tells old machines from reinstalled ones by the date of its first copy.
-    change_folder=/root
-    if ! cmp -s "$folder/change.sh" /root/change.sh; then
-        change_folder=$results
-        cp "$folder/change.sh" "$results/"
-    fi
-    change_progress=$(cd "$change_folder" && sh change.sh </dev/null 2>&1)
+    change_date=$(find_change_date)
+    cp "$folder/change.sh" "$results/"
+    touch -d "@$change_date" "$results/change.sh"
+    change_progress=$(cd "$results" && sh change.sh </dev/null 2>&1)
     change_status=$?
     if [ "$change_status" = 0 ]; then return 0; fi
     print_wrapped "$change_progress" ''
     if [ "$change_status" != 2 ]; then finish 1 'Nothing was changed, because change.sh has failed.'; fi
     if [ "$call" != apply ]; then
-        finish 4 "Manual steps come first. To copy change.sh to /root on the members, run: $own_command apply"
+        finish 4 "Manual steps come first. To copy change.sh to /root on the members, run:" "  $own_command apply"
     fi
     for member_node in $member_nodes; do
         deliver_runbook "$member_node" 2>"$results/error" ||
             print_wrapped "$member_node has not got change.sh: $(print_last_error)"
     done
-    finish 4 "Nothing was applied. Run these manual steps in /root first, and then: $(format_same_command)"
+    finish 4 "Nothing was applied. Run these manual steps in /root first, and then:" "  $(format_same_command)"
+}
+
+# find_change_date: prints when the first member got this change.sh, or else the present time, in seconds since 1970.
+# change.sh distinguishes old machines from reinstalled ones by its own date, and a reinstalled one has no earlier copy.
+find_change_date() {
+    {
+        date +%s
+        for dated_node in $(list_member_nodes online); do
+            on_node "$dated_node" sh -c 'cmp -s - /root/change.sh && date -r /root/change.sh +%s' <"$folder/change.sh"
+        done 2>/dev/null
+    } | grep -x -E -e '[0-9]{10,}' | sort -n | head -n 1 # fewer digits: the bundle's own date, which is in 1980
 }
 
 # deliver_runbook NODE: copies the files that the manual steps use.
 deliver_runbook() {
     put_file "$1" /root/change.sh "$folder/change.sh" || return 1
+    on_node "$1" touch -d "@$change_date" /root/change.sh </dev/null || return 1
     put_file "$1" /root/CHANGE.md "$folder/CHANGE.md" || return 1
     if is_word "$1" "$described_nodes"; then install_script "$1"; fi
 }
@@ -311,7 +324,7 @@ show_plans() {
     if with_results plan "$selected_nodes" has_planned_changes; then
         apply_command=$(format_command apply)
         if [ "$call" = plan ]; then apply_command="$apply_command --plan REPORT"; fi
-        conclude 4 "To apply these changes: $apply_command"
+        conclude 4 "To apply these changes:" "  $apply_command"
     elif [ -n "$(list_nodes_without_status 0 "$selected_nodes")" ]; then
         conclude 4 'Manual tasks are left; see above.'
     fi
@@ -369,8 +382,8 @@ is_safe_to_drive() {
 }
 
 describe_console_change() {
-    echo "apply stops before $console_node, because its step $console_step needs that node's console." \
-        "You then run there: $(format_console_command)"
+    echo "apply stops before $console_node, because its step $console_step needs that node's console. Run there:"
+    echo "  $(format_console_command)"
 }
 
 format_console_command() {
@@ -448,13 +461,14 @@ approve_plans() {
     plan_notices=$(list_plan_notices)
     if [ -n "$reviewed_report" ]; then
         store_approved_plans "$results/reviewed"
-        recheck_plans plan
+        recheck_plans "$driven_nodes"
     else
         store_approved_plans "$results"
     fi
     if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
-        with_results plan "$driven_nodes" confirm_plans "$plan_notices" || finish 4 "Not confirmed. $(describe_progress)"
-        recheck_plans apply
+        with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
+            finish 4 "Not confirmed. $(describe_progress)"
+        recheck_plans "$driven_nodes"
     else
         with_results plan "$driven_nodes" print_plans
         if [ -n "$plan_notices" ]; then print_wrapped "$plan_notices"; fi
@@ -486,14 +500,16 @@ store_approved_plans() {
     done
 }
 
-# recheck_plans COMMAND: ends the run if any node has changed during the review. COMMAND makes new plans.
+# recheck_plans NODES: ends the run if one of them has changed since its plan was made.
 recheck_plans() {
-    run_in_parallel recheck_plan "$driven_nodes"
-    stale_nodes=$(list_nodes_without_status '0 2' "$driven_nodes")
+    run_in_parallel recheck_plan "$1"
+    stale_nodes=$(list_nodes_without_status '0 2' "$1")
     if [ -z "$stale_nodes" ]; then return 0; fi
     print_findings "$stale_nodes"
+    planning_command=$(format_same_command)
+    if [ -n "$reviewed_report" ]; then planning_command=$(format_command plan); fi
     finish 1 "These nodes have refused their plans: $(join_words "$stale_nodes"). $(describe_progress)" \
-        "For new plans, run: $(format_command "$1")"
+        "For new plans, run:" "  $planning_command"
 }
 
 recheck_plan() {
@@ -506,7 +522,9 @@ apply_plans() {
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
         was_exposed=$exposed_nodes
-        if may_lock_out "$driven_plan"; then exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node"); fi
+        if may_lock_out "$driven_plan"; then
+            exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node")
+        fi
         if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
         rm -f "$driven_plan"
@@ -519,7 +537,10 @@ apply_node() {
     install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
-    if withholds_removals && has_planned_removals "$results/$1.plan"; then bound_plan=''; fi
+    if withholds_removals && has_planned_removals "$results/$1.plan"; then
+        recheck_plans "$1"
+        bound_plan=''
+    fi
     begin_node_change "$1"
     rm -f "$results/$1.receipt"
     run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
@@ -552,7 +573,7 @@ need_new_login() {
 
 # fail_on_node NODE WHY
 fail_on_node() {
-    finish 1 "Stopped at $1: $2" "Fix the problem, then run: $(format_same_command)"
+    finish 1 "Stopped at $1: $2" "Fix the problem, then run:" "  $(format_same_command)"
 }
 
 # pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
@@ -560,7 +581,7 @@ pause_for_login() {
     if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. Correct the description, or continue with: $(format_same_command)"
+        finish 4 "Stopped after $1. Correct the description, or continue with:" "  $(format_same_command)"
 }
 
 describe_progress() {
@@ -664,7 +685,7 @@ verify_node() {
 stop_at_console_node() {
     install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
     conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
-        "On $console_node, run: $(format_console_command)" "Then, here: $(format_same_command)"
+        "On $console_node, run:" "  $(format_console_command)" "Then, here:" "  $(format_same_command)"
 }
 
 conclude_from_receipts() {
@@ -672,6 +693,10 @@ conclude_from_receipts() {
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
+    store=/var/lib/pvegen/$cluster
+    if with_results output "$selected_nodes" grep -q -F -e "This script is older than the last one applied. To verify with that one: sh $store/newest.sh verify"; then
+        conclude 4 'This build is older than the last one applied. Verify with the newest bundle.'
+    fi
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
     if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
@@ -734,7 +759,10 @@ describe_remaining_access() {
             if (!has_node[node]++) nodes = nodes ", " node
             if (/^(user|token|acl|root-key)\//) is_everywhere = 1
         }
-        END { if (names != "") print "Access remains on", (is_everywhere ? "all nodes" : substr(nodes, 3)) ":", substr(names, 3) }'
+        END {
+            place = is_everywhere ? "all nodes" : substr(nodes, 3)
+            if (names != "") print "Access remains on " place ": " substr(names, 3)
+        }'
 }
 
 # list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.
@@ -828,7 +856,7 @@ extract_reviewed_plans() {
         if [ -s "$reported_plan" ]; then continue; fi
         rm -f "$reported_plan"
         if is_word "$reported_node" "$selected_nodes"; then
-            refuse "$reviewed_report has no plan for $reported_node. For new plans, run: $(format_command plan)"
+            refuse "$reviewed_report has no plan for $reported_node. For new plans, run:" "  $(format_command plan)"
         fi
     done
 }
@@ -880,7 +908,7 @@ prepare_node() {
         put_file "$1" "$run_folder/$1.sh" "$folder/$1.sh"
 }
 
-# put_file NODE PATH SOURCE: replaces the node's file atomically. An unchanged file keeps its date.
+# put_file NODE PATH SOURCE: replaces the node's file atomically.
 put_file() {
     source_checksum=$(sha256sum <"$3")
     # shellcheck disable=SC2016
@@ -889,7 +917,7 @@ put_file() {
         umask 077
         trap "rm -f $new" EXIT
         cat >"$new" && [ "$(sha256sum <"$new")" = "$checksum" ] || exit 1
-        cmp -s "$new" "$path" || mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
+        mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
 }
 
 install_script() {
@@ -909,8 +937,8 @@ fetch_file() {
     sed -n "/^pvegen-$3 /,\$p" "$results/$1.fetched" >"$results/$1.new" && mv "$results/$1.new" "$results/$1.$3"
 }
 
-# fetch_receipt NODE COMMAND: fetches the receipt of the script that has just ended. After any other status, such as that
-# of a failed login, the file may be from an earlier run.
+# fetch_receipt NODE COMMAND: fetches the receipt of the script that has just ended. After any other status, such as
+# that of a failed login, the file may be from an earlier run.
 fetch_receipt() {
     rm -f "$results/$1.receipt"
     has_status "$1" '0 1 2 78' && fetch_file "$1" "$(print_receipt_path "$1" "$2")" receipt

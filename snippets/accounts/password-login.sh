@@ -72,6 +72,8 @@ are_passwords_disabled() {
 
 # can_log_in_again_by_key: returns whether this run was started without SSH, or by a login that needs only a key.
 can_log_in_again_by_key() {
+    # A key that only this run adds does not count, because its plan could not know it.
+    if [ -n "${lacks_key_login:-}" ]; then return 1; fi
     print_login | {
         while read -r login_kind login_name login_method login_key login_authority; do
             if [ "$login_kind" != ssh ]; then continue; fi
@@ -79,16 +81,20 @@ can_log_in_again_by_key() {
             login_settings=$(print_sshd_settings "$login_name" "$(print_login_address | grep . || echo 0.0.0.0)")
             printf '%s\n' "$login_settings" | grep -q -E -e '^authenticationmethods (.* )?(any|publickey)( |$)' ||
                 ! printf '%s\n' "$login_settings" | grep -q -e '^authenticationmethods .' || exit 1
-            if [ "$login_name$login_authority" = root ]; then is_root_key_in_use "$login_key" "$login_settings" || exit 1; fi
+            # Another node may have removed root's key since, and the login of all_nodes.sh was made to another node.
+            if [ "$login_name$login_authority" = root ] || [ -n "${PVEGEN_LOGIN:-}" ]; then
+                is_key_in_use "$login_name" "${login_authority:-$login_key}" "$login_settings" || exit 1
+            fi
         done
-    }
+    } && return 0
+    lacks_key_login=${PVEGEN_LOGIN:+yes}
+    return 1
 }
 
-# is_root_key_in_use FINGERPRINT SSHD-SETTINGS: returns whether sshd still finds this key of root. Another node may have
-# removed it since the login.
-is_root_key_in_use() {
-    if printf '%s\n' "$2" | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
-    printf '%s\n' "$2" | expand_key_settings root | while read -r root_key_kind root_key_file; do
-        if [ "$root_key_kind" != unseen ]; then print_key_file root "$root_key_file"; fi
-    done | read_authorized_keys | grep -q -F -e "$1 "
+# is_key_in_use ACCOUNT FINGERPRINT SSHD-SETTINGS: returns whether sshd finds this key of the account.
+is_key_in_use() {
+    if printf '%s\n' "$3" | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
+    printf '%s\n' "$3" | expand_key_settings "$1" | while read -r used_key_kind used_key_file; do
+        if [ "$used_key_kind" != unseen ]; then print_key_file "$1" "$used_key_file"; fi
+    done | read_authorized_keys | grep -q -F -e "$2 "
 }

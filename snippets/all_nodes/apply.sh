@@ -55,13 +55,14 @@ approve_plans() {
     plan_notices=$(list_plan_notices)
     if [ -n "$reviewed_report" ]; then
         store_approved_plans "$results/reviewed"
-        recheck_plans plan
+        recheck_plans "$driven_nodes"
     else
         store_approved_plans "$results"
     fi
     if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
-        with_results plan "$driven_nodes" confirm_plans "$plan_notices" || finish 4 "Not confirmed. $(describe_progress)"
-        recheck_plans apply
+        with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
+            finish 4 "Not confirmed. $(describe_progress)"
+        recheck_plans "$driven_nodes"
     else
         with_results plan "$driven_nodes" print_plans
         if [ -n "$plan_notices" ]; then print_wrapped "$plan_notices"; fi
@@ -93,14 +94,16 @@ store_approved_plans() {
     done
 }
 
-# recheck_plans COMMAND: ends the run if any node has changed during the review. COMMAND makes new plans.
+# recheck_plans NODES: ends the run if one of them has changed since its plan was made.
 recheck_plans() {
-    run_in_parallel recheck_plan "$driven_nodes"
-    stale_nodes=$(list_nodes_without_status '0 2' "$driven_nodes")
+    run_in_parallel recheck_plan "$1"
+    stale_nodes=$(list_nodes_without_status '0 2' "$1")
     if [ -z "$stale_nodes" ]; then return 0; fi
     print_findings "$stale_nodes"
+    planning_command=$(format_same_command)
+    if [ -n "$reviewed_report" ]; then planning_command=$(format_command plan); fi
     finish 1 "These nodes have refused their plans: $(join_words "$stale_nodes"). $(describe_progress)" \
-        "For new plans, run: $(format_command "$1")"
+        "For new plans, run:" "  $planning_command"
 }
 
 recheck_plan() {
@@ -113,7 +116,9 @@ apply_plans() {
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
         was_exposed=$exposed_nodes
-        if may_lock_out "$driven_plan"; then exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node"); fi
+        if may_lock_out "$driven_plan"; then
+            exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node")
+        fi
         if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
         rm -f "$driven_plan"
@@ -126,7 +131,10 @@ apply_node() {
     install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
-    if withholds_removals && has_planned_removals "$results/$1.plan"; then bound_plan=''; fi
+    if withholds_removals && has_planned_removals "$results/$1.plan"; then
+        recheck_plans "$1"
+        bound_plan=''
+    fi
     begin_node_change "$1"
     rm -f "$results/$1.receipt"
     run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
@@ -159,7 +167,7 @@ need_new_login() {
 
 # fail_on_node NODE WHY
 fail_on_node() {
-    finish 1 "Stopped at $1: $2" "Fix the problem, then run: $(format_same_command)"
+    finish 1 "Stopped at $1: $2" "Fix the problem, then run:" "  $(format_same_command)"
 }
 
 # pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
@@ -167,7 +175,7 @@ pause_for_login() {
     if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. Correct the description, or continue with: $(format_same_command)"
+        finish 4 "Stopped after $1. Correct the description, or continue with:" "  $(format_same_command)"
 }
 
 describe_progress() {

@@ -62,7 +62,7 @@ interrupt() {
     print_wrapped '' 'Stopping ...'
     for stopped_node in $reached_nodes; do stop_script "$stopped_node"; done
     wait
-    finish "$1" "Interrupted. To continue, run: $(format_same_command)"
+    finish "$1" "Interrupted. To continue, run:" "  $(format_same_command)"
 }
 
 # finish STATUS LINE...: writes the report, prints the lines and the remaining access, and exits.

@@ -2,7 +2,10 @@
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    member_records=$(read_members) || refuse "pve-cluster is not running on $here." "$(advise_own_script)"
+    # The script of a single node starts pve-cluster itself.
+    if ! member_records=$(read_members) && [ -n "$is_cluster" ]; then
+        refuse "pve-cluster is not running on $here." "$(advise_own_script)"
+    fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
         refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
@@ -31,7 +34,8 @@ advise_own_script() {
 # describe_membership: prints how the members differ from the described nodes, if they do.
 describe_membership() {
     for new_node in $new_nodes; do
-        echo "$new_node has yet to join. Unpack the bundle at its console, and run there: sh $new_node.sh apply --ask"
+        echo "$new_node has yet to join. Unpack the bundle at its console, and run there:"
+        echo "  sh $new_node.sh apply --ask"
     done
     for undescribed_member in $undescribed_members; do
         echo "$undescribed_member is a member, but is not described, so it keeps its accounts and keys." \
@@ -51,7 +55,7 @@ reach_selected_nodes() {
     absent_nodes=$(drop_words "$selected_nodes" "$reached_nodes")
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
-    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run: $(format_same_command "$reached_nodes")"; fi
+    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
     if [ "$call" != verify ]; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }
@@ -70,30 +74,39 @@ describe_absent_nodes() {
 # stop_for_manual_steps: ends the run while a step of the bundle's change.sh is due.
 stop_for_manual_steps() {
     is_bundled change.sh || return 0
-    # change.sh tells old machines from reinstalled ones by the date of its first copy.
-    change_folder=/root
-    if ! cmp -s "$folder/change.sh" /root/change.sh; then
-        change_folder=$results
-        cp "$folder/change.sh" "$results/"
-    fi
-    change_progress=$(cd "$change_folder" && sh change.sh </dev/null 2>&1)
+    change_date=$(find_change_date)
+    cp "$folder/change.sh" "$results/"
+    touch -d "@$change_date" "$results/change.sh"
+    change_progress=$(cd "$results" && sh change.sh </dev/null 2>&1)
     change_status=$?
     if [ "$change_status" = 0 ]; then return 0; fi
     print_wrapped "$change_progress" ''
     if [ "$change_status" != 2 ]; then finish 1 'Nothing was changed, because change.sh has failed.'; fi
     if [ "$call" != apply ]; then
-        finish 4 "Manual steps come first. To copy change.sh to /root on the members, run: $own_command apply"
+        finish 4 "Manual steps come first. To copy change.sh to /root on the members, run:" "  $own_command apply"
     fi
     for member_node in $member_nodes; do
         deliver_runbook "$member_node" 2>"$results/error" ||
             print_wrapped "$member_node has not got change.sh: $(print_last_error)"
     done
-    finish 4 "Nothing was applied. Run these manual steps in /root first, and then: $(format_same_command)"
+    finish 4 "Nothing was applied. Run these manual steps in /root first, and then:" "  $(format_same_command)"
+}
+
+# find_change_date: prints when the first member got this change.sh, or else the present time, in seconds since 1970.
+# change.sh distinguishes old machines from reinstalled ones by its own date, and a reinstalled one has no earlier copy.
+find_change_date() {
+    {
+        date +%s
+        for dated_node in $(list_member_nodes online); do
+            on_node "$dated_node" sh -c 'cmp -s - /root/change.sh && date -r /root/change.sh +%s' <"$folder/change.sh"
+        done 2>/dev/null
+    } | grep -x -E -e '[0-9]{10,}' | sort -n | head -n 1 # fewer digits: the bundle's own date, which is in 1980
 }
 
 # deliver_runbook NODE: copies the files that the manual steps use.
 deliver_runbook() {
     put_file "$1" /root/change.sh "$folder/change.sh" || return 1
+    on_node "$1" touch -d "@$change_date" /root/change.sh </dev/null || return 1
     put_file "$1" /root/CHANGE.md "$folder/CHANGE.md" || return 1
     if is_word "$1" "$described_nodes"; then install_script "$1"; fi
 }

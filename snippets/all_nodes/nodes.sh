@@ -40,7 +40,7 @@ prepare_node() {
         put_file "$1" "$run_folder/$1.sh" "$folder/$1.sh"
 }
 
-# put_file NODE PATH SOURCE: replaces the node's file atomically. An unchanged file keeps its date.
+# put_file NODE PATH SOURCE: replaces the node's file atomically.
 put_file() {
     source_checksum=$(sha256sum <"$3")
     # shellcheck disable=SC2016
@@ -49,7 +49,7 @@ put_file() {
         umask 077
         trap "rm -f $new" EXIT
         cat >"$new" && [ "$(sha256sum <"$new")" = "$checksum" ] || exit 1
-        cmp -s "$new" "$path" || mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
+        mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
 }
 
 install_script() {
@@ -69,8 +69,8 @@ fetch_file() {
     sed -n "/^pvegen-$3 /,\$p" "$results/$1.fetched" >"$results/$1.new" && mv "$results/$1.new" "$results/$1.$3"
 }
 
-# fetch_receipt NODE COMMAND: fetches the receipt of the script that has just ended. After any other status, such as that
-# of a failed login, the file may be from an earlier run.
+# fetch_receipt NODE COMMAND: fetches the receipt of the script that has just ended. After any other status, such as
+# that of a failed login, the file may be from an earlier run.
 fetch_receipt() {
     rm -f "$results/$1.receipt"
     has_status "$1" '0 1 2 78' && fetch_file "$1" "$(print_receipt_path "$1" "$2")" receipt

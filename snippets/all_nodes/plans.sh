@@ -10,7 +10,7 @@ show_plans() {
     if with_results plan "$selected_nodes" has_planned_changes; then
         apply_command=$(format_command apply)
         if [ "$call" = plan ]; then apply_command="$apply_command --plan REPORT"; fi
-        conclude 4 "To apply these changes: $apply_command"
+        conclude 4 "To apply these changes:" "  $apply_command"
     elif [ -n "$(list_nodes_without_status 0 "$selected_nodes")" ]; then
         conclude 4 'Manual tasks are left; see above.'
     fi
@@ -68,8 +68,8 @@ is_safe_to_drive() {
 }
 
 describe_console_change() {
-    echo "apply stops before $console_node, because its step $console_step needs that node's console." \
-        "You then run there: $(format_console_command)"
+    echo "apply stops before $console_node, because its step $console_step needs that node's console. Run there:"
+    echo "  $(format_console_command)"
 }
 
 format_console_command() {

@@ -76,7 +76,7 @@ extract_reviewed_plans() {
         if [ -s "$reported_plan" ]; then continue; fi
         rm -f "$reported_plan"
         if is_word "$reported_node" "$selected_nodes"; then
-            refuse "$reviewed_report has no plan for $reported_node. For new plans, run: $(format_command plan)"
+            refuse "$reviewed_report has no plan for $reported_node. For new plans, run:" "  $(format_command plan)"
         fi
     done
 }

@@ -20,7 +20,7 @@ verify_node() {
 stop_at_console_node() {
     install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
     conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
-        "On $console_node, run: $(format_console_command)" "Then, here: $(format_same_command)"
+        "On $console_node, run:" "  $(format_console_command)" "Then, here:" "  $(format_same_command)"
 }
 
 conclude_from_receipts() {
@@ -28,6 +28,10 @@ conclude_from_receipts() {
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
+    store=/var/lib/pvegen/$cluster
+    if with_results output "$selected_nodes" grep -q -F -e {{ m("older.end", state=v("$store")) }}; then
+        conclude 4 'This build is older than the last one applied. Verify with the newest bundle.'
+    fi
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
     if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
@@ -90,7 +94,10 @@ describe_remaining_access() {
             if (!has_node[node]++) nodes = nodes ", " node
             if (/^(user|token|acl|root-key)\//) is_everywhere = 1
         }
-        END { if (names != "") print "Access remains on", (is_everywhere ? "all nodes" : substr(nodes, 3)) ":", substr(names, 3) }'
+        END {
+            place = is_everywhere ? "all nodes" : substr(nodes, 3)
+            if (names != "") print "Access remains on " place ": " substr(names, 3)
+        }'
 }
 
 # list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.

@@ -76,7 +76,7 @@ def test_the_launcher_changes_all_nodes_and_the_report_comes_back(lab: MakeLab, 
     nodes["pve3"].run("pvesh set /pools/web --comment edited").check()
     medium.run(4, f"{LAUNCHER} verify")
     medium.fetch_report()
-    medium.pvegen(0, "pull", "--facts", "mypve.report", "--yes")
+    medium.pull_one_value()
     assert 'comment = "edited"' in (tmp_path / "cluster.toml").read_text()
 
 

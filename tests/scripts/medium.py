@@ -8,10 +8,12 @@ import sys
 import tarfile
 from pathlib import Path
 
+from helpers.terminal import Terminal
 from sandbox.machine import Machine
 
 from .support import ROOT
 
+_PVEGEN = (sys.executable, "-m", "pvegen")
 MOUNT = "/media/usb"
 REPORT = f"{MOUNT}/mypve.report"
 ALL_NODES = "sh mypve/all_nodes.sh"
@@ -37,11 +39,12 @@ class Medium:
 
     def __init__(self, console: Machine, folder: Path) -> None:
         self.console, self.folder = console, folder
+        self._env = {**os.environ, "PYTHONPATH": str(ROOT)}
         self.signer = create_key(folder / "signer")
 
     def pvegen(self, status: int, *arguments: str) -> str:
         done = subprocess.run(
-            [sys.executable, "-m", "pvegen", *arguments], cwd=self.folder, env={**os.environ, "PYTHONPATH": str(ROOT)},
+            [*_PVEGEN, *arguments], cwd=self.folder, env=self._env,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
         )  # fmt: skip
         assert done.returncode == status, done.stdout
@@ -73,3 +76,10 @@ class Medium:
         (self.folder / "mypve.report").write_bytes(content)
         with tarfile.open(self.folder / "mypve.report") as archive:
             return archive.getnames()
+
+    def pull_one_value(self) -> None:
+        """Takes the only differing value of the fetched report into the description."""
+        with Terminal([*_PVEGEN, "pull", "--facts", "mypve.report"], self.folder, self._env, timeout=300) as terminal:
+            terminal.answer(r"\[y/N\] ", "y\n")
+            terminal.answer("among them: ", "yes\n")
+            assert terminal.finish() == 0, terminal.lines

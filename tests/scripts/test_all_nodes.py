@@ -124,3 +124,17 @@ def test_a_single_node_takes_a_secret_file(tmp_path: Path) -> None:
         medium.run(0, f"{ALL_NODES} apply", {"File with": "value"})
         assert nodes["pve1"].read("/etc/site-secret") == f"{PASSWORD}\n\n"
         assert "pve1.receipt" in medium.fetch_report()
+
+
+@pytest.mark.weekly
+def test_a_key_login_to_another_node_is_no_proof_for_this_one(tmp_path: Path) -> None:
+    key = create_key(tmp_path / "anna")
+    tables = format_table("[ssh]", disable_password_login=True, root_keys=[key]) + declare_account("anna", keys=[key])
+    with Nodes(describe(tables, count=1)) as nodes:
+        node = nodes["pve1"]
+        fingerprint = node.run("ssh-keygen -l -f -", stdin=key).stdout.split()[1]
+        login = {"PVEGEN_LOGIN": f"account anna\nssh anna publickey {fingerprint}"}
+        # The first run adds her key.
+        for is_disabled in (False, True):
+            node.run("sh /root/pve1.sh apply", env=login, timeout=300).check()
+            assert ("mypve: password login" in node.read("/etc/ssh/sshd_config")) == is_disabled

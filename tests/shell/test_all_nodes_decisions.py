@@ -120,6 +120,24 @@ def test_a_driven_script_sees_the_administrators_login_at_its_own_address(tmp_pa
     assert run(tmp_path, commands).stdout == "ssh anna publickey SHA256:x\n192.0.2.7 5000 10.0.0.1 22\n"
 
 
+def test_an_older_build_is_never_called_healthy(tmp_path: Path) -> None:
+    remark = Messages().format_plain_message("older.end", state="/var/lib/pvegen/office")
+    files = {f"{node}.receipt": "call verify\nstatus 0\n" for node in ("pve1", "pve2")}
+    assert run(tmp_path, "conclude_from_receipts", files | {"pve2.output": f"# {remark}\n"}).stdout.startswith("4 ")
+
+
+def test_a_reinstalled_node_runs_the_change_script_with_the_date_of_the_first_copy(tmp_path: Path) -> None:
+    commands = """
+        folder=bundle call=check
+        is_bundled() { true; }
+        list_member_nodes() { echo pve1 pve2; }
+        on_node() { [ "$1" = pve1 ] && echo 1700000000; }
+        stop_for_manual_steps
+    """
+    done = run(tmp_path, commands, {"bundle/change.sh": 'date -r "$0" +%s; exit 2'})
+    assert done.stdout.split()[:2] == ["1700000000", "4"]
+
+
 def test_a_node_that_rejects_a_new_login_ends_the_run(tmp_path: Path) -> None:
     commands = """
         parse_arguments apply --yes

@@ -63,7 +63,7 @@ def test_whatever_the_login_may_depend_on_is_protected(traces: str, log: str, pr
         "password": "eval '! can_log_in_again_by_key'",
     }
     mocks = mock_output("list_login_traces", traces) + mock_output("read_sshd_log", log)
-    mocks += "print_sshd_settings() { echo authenticationmethods any; }\nis_root_key_in_use() { true; }\n"
+    mocks += "print_sshd_settings() { echo authenticationmethods any; }\nis_key_in_use() { true; }\n"
     commands = read_chapters("password-login") + SETUP + mocks + "".join(f"ask {one}\n" for one in questions.values())
     answers = zip(questions, run_runtime(commands).split(), strict=True)
     assert [name for name, answer in answers if answer == "yes"] == protected.split()
