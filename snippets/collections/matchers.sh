@@ -19,7 +19,6 @@ want_matcher() {
     done
     want_after "$@"
     if [ -z "$described_conditions" ]; then return 0; fi
-    actual=''
     leave_to_people {{ check("matcher.conditions", name=v("$matcher_name")) }} {{ m("matcher.conditions_todo") }} \
         {{ m("matcher.conditions_do", name=v("$matcher_name")) }} \
         has_matcher_conditions "$matcher_expression" "$described_conditions"
@@ -27,6 +26,7 @@ want_matcher() {
 
 # has_matcher_conditions EXPRESSION WORDS: returns whether the expression means these options, one KEY=VALUE a line.
 has_matcher_conditions() {
+    actual=''
     present_conditions=$(printf '%s\n' "$1" | convert_matcher_expression) || return 1
     # shellcheck disable=SC2016 # for perl
     perl -e '

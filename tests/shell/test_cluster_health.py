@@ -6,9 +6,12 @@ import json
 from pathlib import Path
 
 import pytest
+from helpers import workstation
 from helpers.awk_support import AWKS
 from helpers.library_support import run_library, write_files
 from helpers.runtime_support import read_chapters, run_runtime
+
+from pvegen.tables.collections.plan_ha import list_placements
 
 Files = dict[str, str]
 
@@ -169,3 +172,32 @@ def test_a_member_that_answers_only_small_packets_fails(
     }
     peer = f'ssh_to() {{ echo {peer_mtu} >net/nic1/mtu; sh -c "$2"; }}'
     assert judge(tmp_path, files, f"{peer}; find_jumbo_networks; expect_jumbo_frames pve2=a") == ["health.mtu"] * fails
+
+
+@pytest.mark.parametrize("awk", AWKS)
+@pytest.mark.parametrize(("affinity", "expected"), [("positive", []), ("negative", ["health.ha_disk"])])
+def test_guests_that_must_stay_together_share_their_node_rule(
+    affinity: str, expected: list[str], awk: str, tmp_path: Path
+) -> None:
+    rules = (
+        "node-affinity: home\n\tresources vm:102\n\tnodes pve1\n\tstrict 1\n\n"
+        "resource-affinity: first\n\tresources vm:100,ct:101\n\taffinity positive\n\n"
+        f"resource-affinity: second\n\tresources ct:101,vm:102\n\taffinity {affinity}\n"
+    )
+    assert judge(tmp_path, LOCAL | {"ha/rules.cfg": rules}, "expect_working_ha", awk) == expected
+
+
+def test_the_plan_gets_the_described_rules_and_jobs_of_each_resource(tmp_path: Path) -> None:
+    tables = """
+        [ha]
+        resource = [{ sid = "vm:100" }, { sid = "vm:101" }, { sid = "vm:102" }, { sid = "vm:103", state = "ignored" }]
+        rule = [
+            { rule = "home", type = "node-affinity", resources = ["vm:100"], nodes = ["pve1"], strict = true },
+            { rule = "pair", type = "resource-affinity", resources = ["vm:100", "vm:101"], affinity = "positive" },
+        ]
+        [[replication]]
+        id = "102-0"
+        target = "pve2"
+    """
+    view = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
+    assert list(list_placements(view)) == ["100/pve2,pve3", "101/pve2,pve3", "102//pve2"]

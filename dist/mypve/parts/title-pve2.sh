@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4546daabeffb74073930c77753f5623a0d870003b6b104b312900efd32ed428d'
+digest='984b5e54a8821d1eda6eaf659a439fad5ecbcd57ef287ff65b6ebf28c140817f'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

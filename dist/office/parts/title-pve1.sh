@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8669e9b0df46d58b5c1fcee4a3a05783e0039701ff87ca69f5e86b5ab8b22ddd'
+digest='f39cdcee81f48330878139541c287b79979cc3c5c3925a7ef14cd01e608835fc'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -39,7 +39,21 @@ def _may_node_run_ha_resource(view: View, node: NodeView, resource: Any) -> bool
     rules = [one for one in list_described_objects(view.description, "ha.rule") if one.strict and not one.disable]
     if any(node.name not in _strip_ha_node_priorities(group.nodes) for group in groups):
         return False
-    return all(_does_rule_allow_node(rule, node) for rule in rules if resource.sid in rule.resources)
+    companions = _list_companions(view, resource.sid)
+    return all(_does_rule_allow_node(rule, node) for rule in rules if companions.intersection(rule.resources))
+
+
+def _list_companions(view: View, sid: str) -> set[str]:
+    """Return the resource and those that must run on the same node. They share their node affinity rule."""
+    groups = [
+        set(rule.resources)
+        for rule in list_described_objects(view.description, "ha.rule")
+        if rule.type == "resource-affinity" and rule.affinity == "positive" and not rule.disable
+    ]
+    companions = {sid}
+    while further := [group for group in groups if group & companions and group - companions]:
+        companions.update(*further)
+    return companions
 
 
 def _does_rule_allow_node(rule: Any, node: NodeView) -> bool:
