@@ -51,6 +51,7 @@ unit=pvegen-update log=/var/log/pvegen-update.log
 # This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
 installation_failed=/run/pvegen-update.failed
 stop_unit=pvegen-stop stop_log=/var/log/pvegen-stop.log stop_unfinished=/run/pvegen-stop.unfinished
+saved_script=/root/update.sh
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions

@@ -43,6 +43,7 @@ unit=pvegen-update log=/var/log/pvegen-update.log
 # This marker is local, because /etc/pve may be read-only after an installation has restarted corosync.
 installation_failed=/run/pvegen-update.failed
 stop_unit=pvegen-stop stop_log=/var/log/pvegen-stop.log stop_unfinished=/run/pvegen-stop.unfinished
+saved_script=/root/update.sh
 node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions
@@ -375,9 +376,15 @@ shut_down_guest() {
     fi
 }
 
-# start_local_guests: starts the guests that have not left, as far as the maintenance mode allows.
+# start_local_guests: starts the guests that have not left. HA guests wait for the end of the maintenance mode. That
+# mode ends now if other guests come after them in the order, because the checks of "back" may need those.
 start_local_guests() {
     start_in_order "$(list_early_guests)"
+    if [ -z "$off" ] && has_postponed_guests; then
+        restore_failback
+        leave_maintenance
+        start_in_order "$(list_noted_guests | filter_guests is_local_guest)"
+    fi
 }
 
 # bring_guests_back: starts or migrates every guest that was running here. A migration may need a guest that has stayed.
@@ -513,6 +520,12 @@ take_stop_lock() {
     add_notes node "$1"
 }
 
+# save_script: this script may be on a medium or in a temporary folder, which "start" would not find after the boot.
+save_script() {
+    cmp -s "$0" "$saved_script" && return 0
+    { cp "$0" "$saved_script.new" && mv "$saved_script.new" "$saved_script"; } || refuse "cannot write $saved_script."
+}
+
 # fail_to_stop CAUSE
 fail_to_stop() {
     repeat_command='sh update.sh stop --all'
@@ -559,6 +572,7 @@ stop_this_node() {
         refuse 'guests have started since HA was suspended. Run first: sh update.sh start'
     fi
     confirm_node_stop "$stop_plan" "$assessment"
+    save_script
     take_stop_lock "$here"
     add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
     # A card that is added or removed can change the names of the others.
@@ -606,13 +620,14 @@ stop_cluster() {
         require_no_obstacles "$assessment"
         confirm_cluster_stop "$assessment"
         require_no_shutdown
+        save_script
         if is_quorate; then
             take_stop_lock "$(list_nodes online)"
         fi
         : >"$stop_log"
         : >"$stop_unfinished"
         run systemd-run -q --collect --unit="$stop_unit" --setenv=PVEGEN_MARKERS="${PVEGEN_MARKERS:-}" \
-            /bin/sh "$(realpath "$0")" shutdown || exit 1
+            /bin/sh "$saved_script" shutdown || exit 1
     fi
     print_marker 'done' detach
     say_as routine "Ctrl+C ends only this output. To interrupt the stop: systemctl stop $stop_unit"
@@ -689,9 +704,12 @@ power_off_nodes() {
 # run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
 run_start() {
     # Without quorum, this node's copy of the notes may be outdated.
-    wait_for 900 quorum is_quorate ||
+    quorum_timeout=900
+    [ -z "$force" ] || quorum_timeout=60
+    wait_for "$quorum_timeout" quorum is_quorate ||
         fail "The cluster has no quorum. Offline nodes: $(list_offline_nodes)" \
-            'Power them on, then run: sh update.sh start'
+            'Power them on, then run: sh update.sh start' \
+            'If they are lost, first regain quorum: sh dead_cluster.sh quorum NODE...'
     require_no_shutdown
     stopped_node=$(get_stopped_node)
     if [ -e "$lock_dir/all_nodes.stop" ]; then
@@ -1541,6 +1559,13 @@ list_early_guests() (
     done
 )
 
+# has_postponed_guests: whether list_early_guests omits a stopped guest that HA does not manage.
+has_postponed_guests() {
+    list_noted_guests | filter_guests is_local_guest |
+        grep -v -x -F -e "$(list_early_guests)" -e "$(list_noted_guests | filter_guests is_managed_by_ha)" |
+        filter_guests needs_start | grep . >/dev/null
+}
+
 # list_guest_storages TOOL ID: prints the storages that the guest needs in order to start.
 list_guest_storages() {
     print_guest_lines "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" | parse_guest_disks | awk '
@@ -1609,9 +1634,12 @@ answer_running() {
         { print "guest", $1, $2 }'
 }
 
-answer_failures() {
+# answer_failures: the script that was applied last is on every node, wherever it was run from.
+answer_failures() (
+    applied_script=/var/lib/pvegen/$cluster/newest.sh
+    [ ! -r "$applied_script" ] || node_script=$applied_script
     list_verify_failures | cut -f 1 | sed "s/^/failure $here: /"
-}
+)
 
 # answer_assessment: prints this node's running guests, and the reasons not to power it off.
 answer_assessment() (
@@ -1672,7 +1700,7 @@ warn_of_forced_stop() {
 }
 
 print_start_command() {
-    say "After power-on, run on the console of $here: sh $(realpath "$0") start"
+    say "After power-on, run on the console of $here: sh $saved_script start"
 }
 
 # confirm_node_stop PLAN ANSWERS
@@ -1993,6 +2021,10 @@ can_use_maintenance() {
 
 # can_disarm_ha: all nodes must support it, since each one releases its own watchdog.
 can_disarm_ha() {
+    # HA defers it until a failed node's guests are recovered, which may never be (handle_disarm in PVE::HA::Manager).
+    if read_ha_services | grep -q -E '^[^ ]+ [^ ]+ (fence|recovery) '; then
+        return 1
+    fi
     for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done

@@ -76,12 +76,27 @@ def test_one_order_covers_vms_containers_and_ha_guests(node: ScriptedNode) -> No
     ]
 
 
-def test_later_groups_wait_for_an_ha_guest_during_the_maintenance_mode(node: ScriptedNode) -> None:
+def test_later_groups_follow_an_ha_guest_before_the_checks(node: ScriptedNode) -> None:
     for number, order in ((100, 1), (101, 2), (102, 2), (103, 3)):
-        node.add_guest(number, config=f"startup: {order}\n")
-    node.set_ha("vm: 101\n", node_status={"pve1": "maintenance"})
-    node.write(LOCK, "qm 100\nqm 101\nqm 102\nqm 103\n")
-    assert node.call("list_early_guests").stdout == "qm 100\nqm 102\n"
+        node.add_guest(number, config=f"startup: {order}\n", status="stopped")
+    node.set_ha("vm: 101\n\tstate stopped\n", node_status={"pve1": "maintenance"})
+    node.write(LOCK, "changed maintenance\nqm 100\nqm 101\nqm 102\nqm 103\n")
+    assert node.run("is_online_for_ha() { :; }; start_local_guests").returncode == 0
+    assert node.list_calls("(?<=qm start ).*|disable") == ["100", "102", "disable", "101", "103"]
+
+
+@pytest.mark.parametrize(("state", "status"), [("started", 0), ("recovery", 1)])
+def test_ha_is_not_disarmed_while_a_guest_awaits_recovery(node: ScriptedNode, state: str, status: int) -> None:
+    node.set_ha("vm: 7\n", service_status={"vm:7": {"node": "pve3", "state": state}})
+    for program in ("ssh", "ha-manager"):
+        node.mock(program, "echo disarm-ha")
+    assert node.call("can_disarm_ha").returncode == status
+
+
+def test_start_verifies_with_the_script_that_was_applied_last(node: ScriptedNode) -> None:
+    node.write("var/lib/pvegen/small/newest.sh", "printf '# Subtest: names\\n    not ok 1 - broken\\n'; exit 1")
+    done = node.call("main", "start")
+    assert done.returncode == 1 and "pve1: names: broken" in done.stderr
 
 
 @pytest.mark.parametrize("words", ["stop", "stop --node", "stop --all --node pve1", "start --all", "stop --all force"])
@@ -95,6 +110,7 @@ def test_a_node_is_stopped_despite_a_degraded_ceph_and_only_its_own_flags_change
     assert node.call("main", "stop", "--node", "pve1").returncode == 78 and not (node.root / NODE_NOTES).exists()
     done = node.call("main", "stop", "--node", "pve1", answer="yes\n")
     assert done.returncode == 0 and "Warning: Ceph" in done.stdout
+    assert (node.root / "root/update.sh").read_text().startswith(node.script)
     for action in ("guests", "back"):
         assert "planned stop" in node.call("main", action).stderr
     add_ceph(node, 0, 1, 2)

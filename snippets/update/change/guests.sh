@@ -86,9 +86,15 @@ shut_down_guest() {
     fi
 }
 
-# start_local_guests: starts the guests that have not left, as far as the maintenance mode allows.
+# start_local_guests: starts the guests that have not left. HA guests wait for the end of the maintenance mode. That
+# mode ends now if other guests come after them in the order, because the checks of "back" may need those.
 start_local_guests() {
     start_in_order "$(list_early_guests)"
+    if [ -z "$off" ] && has_postponed_guests; then
+        restore_failback
+        leave_maintenance
+        start_in_order "$(list_noted_guests | filter_guests is_local_guest)"
+    fi
 }
 
 # bring_guests_back: starts or migrates every guest that was running here. A migration may need a guest that has stayed.

@@ -1,9 +1,12 @@
 # run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
 run_start() {
     # Without quorum, this node's copy of the notes may be outdated.
-    wait_for 900 quorum is_quorate ||
+    quorum_timeout=900
+    [ -z "$force" ] || quorum_timeout=60
+    wait_for "$quorum_timeout" quorum is_quorate ||
         fail "The cluster has no quorum. Offline nodes: $(list_offline_nodes)" \
-            'Power them on, then run: sh update.sh start'
+            'Power them on, then run: sh update.sh start' \
+            'If they are lost, first regain quorum: sh dead_cluster.sh quorum NODE...'
     require_no_shutdown
     stopped_node=$(get_stopped_node)
     if [ -e "$lock_dir/all_nodes.stop" ]; then

@@ -23,6 +23,12 @@ take_stop_lock() {
     add_notes node "$1"
 }
 
+# save_script: this script may be on a medium or in a temporary folder, which "start" would not find after the boot.
+save_script() {
+    cmp -s "$0" "$saved_script" && return 0
+    { cp "$0" "$saved_script.new" && mv "$saved_script.new" "$saved_script"; } || refuse "cannot write $saved_script."
+}
+
 # fail_to_stop CAUSE
 fail_to_stop() {
     repeat_command='sh update.sh stop --all'
@@ -69,6 +75,7 @@ stop_this_node() {
         refuse 'guests have started since HA was suspended. Run first: sh update.sh start'
     fi
     confirm_node_stop "$stop_plan" "$assessment"
+    save_script
     take_stop_lock "$here"
     add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
     # A card that is added or removed can change the names of the others.
@@ -118,13 +125,14 @@ stop_cluster() {
         require_no_obstacles "$assessment"
         confirm_cluster_stop "$assessment"
         require_no_shutdown
+        save_script
         if is_quorate; then
             take_stop_lock "$(list_nodes online)"
         fi
         : >"$stop_log"
         : >"$stop_unfinished"
         run systemd-run -q --collect --unit="$stop_unit" --setenv=PVEGEN_MARKERS="${PVEGEN_MARKERS:-}" \
-            /bin/sh "$(realpath "$0")" shutdown || exit 1
+            /bin/sh "$saved_script" shutdown || exit 1
     fi
     print_marker 'done' detach
     say_as routine "Ctrl+C ends only this output. To interrupt the stop: systemctl stop $stop_unit"

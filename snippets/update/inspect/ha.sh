@@ -30,6 +30,10 @@ can_use_maintenance() {
 
 # can_disarm_ha: all nodes must support it, since each one releases its own watchdog.
 can_disarm_ha() {
+    # HA defers it until a failed node's guests are recovered, which may never be (handle_disarm in PVE::HA::Manager).
+    if read_ha_services | grep -q -E '^[^ ]+ [^ ]+ (fence|recovery) '; then
+        return 1
+    fi
     for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done

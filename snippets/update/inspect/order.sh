@@ -83,6 +83,13 @@ list_early_guests() (
     done
 )
 
+# has_postponed_guests: whether list_early_guests omits a stopped guest that HA does not manage.
+has_postponed_guests() {
+    list_noted_guests | filter_guests is_local_guest |
+        grep -v -x -F -e "$(list_early_guests)" -e "$(list_noted_guests | filter_guests is_managed_by_ha)" |
+        filter_guests needs_start | grep . >/dev/null
+}
+
 # list_guest_storages TOOL ID: prints the storages that the guest needs in order to start.
 list_guest_storages() {
     print_guest_lines "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" | parse_guest_disks | awk '

@@ -48,9 +48,12 @@ answer_running() {
         { print "guest", $1, $2 }'
 }
 
-answer_failures() {
+# answer_failures: the script that was applied last is on every node, wherever it was run from.
+answer_failures() (
+    applied_script=/var/lib/pvegen/$cluster/newest.sh
+    [ ! -r "$applied_script" ] || node_script=$applied_script
     list_verify_failures | cut -f 1 | sed "s/^/failure $here: /"
-}
+)
 
 # answer_assessment: prints this node's running guests, and the reasons not to power it off.
 answer_assessment() (
@@ -111,7 +114,7 @@ warn_of_forced_stop() {
 }
 
 print_start_command() {
-    say "After power-on, run on the console of $here: sh $(realpath "$0") start"
+    say "After power-on, run on the console of $here: sh $saved_script start"
 }
 
 # confirm_node_stop PLAN ANSWERS
