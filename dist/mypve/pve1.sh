@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d18985958f9fbbde8b7bcb107a83c21bc69a81cb496b6fb1bba9cfa9e871da8f'
+digest='39fd28d28d14a2f730608e30a791d1cfe506a71be0dc0c940e4343af66ff67cd'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1217,7 +1217,7 @@ remove_file() {
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 13abe527cb7f7410736c9f79576af8b493c38f4c22a5d484dc990545b6bc130c
+# CHAPTER ha-health f5d77006d01d70b832cf2dd44cf5ade0a35ebb5ca91d54c3bea966e0fdd0d2dd
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -1227,11 +1227,11 @@ awk_disk_nodes='
 #   job RECORD        from read_sections for replication.cfg
 #   disk RECORD       from list_attached_disks
 #
-# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s, and
-# HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
+# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s,
+# and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
 # Job[ID, KEY] has the options of the jobs, such as target, source, disable and remove_job.
 
-# After a failover, the target has the guest, and the job'\''s next run reverses it (job_status in PVE::ReplicationState).
+# After a failover, the target has the guest, and the next run reverses the job (job_status in PVE::ReplicationState).
 function is_replicated_to(node,    id) {
     for (id in IsJob) {
         if (index(id, Guest "-") != 1 || Job[id, "disable"] == 1 || Job[id, "remove_job"] != "") continue

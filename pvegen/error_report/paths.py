@@ -28,5 +28,7 @@ def convert_path_to_uri(name: str) -> str:
     """Converts a file name to a URI. A relative path stays relative."""
     path = PureWindowsPath(name)
     if os.name == "nt" and path.is_absolute():
-        return path.as_uri()
+        # A UNC path already starts with two slashes and its host.
+        prefix = "file:" if path.as_posix().startswith("//") else "file:///"
+        return prefix + urllib.parse.quote(path.as_posix(), safe="/:", errors="surrogatepass")
     return urllib.parse.quote(use_forward_slashes(name), errors="surrogateescape")

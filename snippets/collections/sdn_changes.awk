@@ -8,6 +8,7 @@
 #   /KIND/ids/ID/KEY VALUE      the active configuration, from flatten_json
 #
 # It prints "own NAME" for an object whose change the description asks for, and "draft NAME" for any other.
+# IsDescribed[NAME, OPTION] has the described options. Every described object has the option type.
 
 # Values are compared as sets of words, because Proxmox VE reorders lists.
 function add_value(side, name, key, value,    words, count) {

@@ -3,11 +3,11 @@
 #   job RECORD        from read_sections for replication.cfg
 #   disk RECORD       from list_attached_disks
 #
-# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest's, and
-# HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
+# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest's,
+# and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
 # Job[ID, KEY] has the options of the jobs, such as target, source, disable and remove_job.
 
-# After a failover, the target has the guest, and the job's next run reverses it (job_status in PVE::ReplicationState).
+# After a failover, the target has the guest, and the next run reverses the job (job_status in PVE::ReplicationState).
 function is_replicated_to(node,    id) {
     for (id in IsJob) {
         if (index(id, Guest "-") != 1 || Job[id, "disable"] == 1 || Job[id, "remove_job"] != "") continue

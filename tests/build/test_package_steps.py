@@ -35,8 +35,8 @@ def test_a_node_adds_to_the_cluster_and_wins_a_conflict() -> None:
         '[node.packages]\ninstall = ["cc", "dd"]\nremove = ["aa"]\nbackports = false\n'
         '[packages]\ninstall = ["bb", "aa"]\nremove = ["cc"]\nbackports = true\n',
     )
-    assert first["install"] == {"install": ["aa", "bb"], "remove": ["cc"]}
-    assert second["install"] == {"install": ["bb", "cc", "dd"], "remove": ["aa"]}
+    assert first["install"] == {"install": ["aa", "bb"], "remove": ["cc"], "sources": []}
+    assert second["install"] == {"install": ["bb", "cc", "dd"], "remove": ["aa"], "sources": []}
     assert first["repositories"]["backports"] == "trixie-backports" and "repositories" not in second
 
 

@@ -55,9 +55,9 @@ def test_show_reads_standard_input_and_keeps_path_and_content(repository: Path) 
 
 
 def test_bundle_needs_no_source_file_and_lists_the_secret(repository: Path, tmp_path: Path) -> None:
-    from pvegen.bundle.start import _list_node_setup_commands
+    from pvegen.bundle.start import render_start_here
     from pvegen.comparison.built_folder import open_built_folder
 
-    tasks = _list_node_setup_commands(open_built_folder(repository / "dist/small").manifest)["pve1"]
-    assert "sh pve1.sh secret file/etc/relay --data-file FILE" in [task.command for task in tasks]
+    start_page = render_start_here(open_built_folder(repository / "dist/small").manifest)
+    assert "sh pve1.sh apply --ask" in start_page and "file/etc/relay" in start_page.split()
     assert workstation.run_pvegen("bundle", repository / "dist/small", "-o", tmp_path, cwd=tmp_path).returncode == 0

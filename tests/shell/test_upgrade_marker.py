@@ -17,6 +17,7 @@ SETUP = """
 line_break='
 ' call=verify phase=want step=access only='' again=pve1.sh log='' tap='' text='' quiet='' stage='' subtest='' top=0
 bad=0 shown=0 changes=0 changes_left=0 others_changes=0 deferred_changes=0 maker=pve1 receipt_to='' state_dir=/nonexistent
+from='' repeated_options='' plan_to='' plan_from='' digest=mine
 """
 # The members' versions are in $VERSIONS; "-" stands for a member that has published none.
 CLUSTER_MODULE = """package PVE::Cluster;

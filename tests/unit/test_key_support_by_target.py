@@ -81,7 +81,7 @@ def format_example_table(kind: type[Table]) -> str:
 
 REPOSITORY = '[[packages.repository]]\nname = "vendor"\nurl = "https://packages.example.org/debian"\n'
 TARGET_DEPENDENT = {
-    "bundle.signers": [
+    "bundlesigning.signers": [
         KeyCase("format = 1", f"[bundle]\nsigners = {LOGIN_KEY_EXAMPLE} {HERE}", "PVE846", lambda one: one.name in ("pve-7", "pve-8", "pve-9", "alt-p11"))
     ],
     "cluster.token_coefficient": [

@@ -187,6 +187,7 @@ def test_windows_paths_are_converted_for_ci_services(monkeypatch: pytest.MonkeyP
     assert paths.use_forward_slashes(r"clusters\a.toml") == "clusters/a.toml"
     assert paths.convert_path_to_uri(r"clusters\a b.toml") == "clusters/a%20b.toml"
     assert paths.convert_path_to_uri(r"C:\desk\a.toml") == "file:///C:/desk/a.toml"
+    assert paths.convert_path_to_uri(r"\\nas\share\a b.toml") == "file://nas/share/a%20b.toml"
 
 
 def test_github_format_logs_the_full_report_above_ten_errors() -> None:

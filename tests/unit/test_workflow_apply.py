@@ -184,7 +184,7 @@ def test_yes_alone_applies_a_node_with_removals_without_its_plan(site: Site, cap
     site.pve1.set_results("apply", ScriptResult(0, REMOVAL))
     apply(site)
     assert [ssh.list_script_runs()[1] for ssh in site.nodes[:2]] == [
-        "apply --tap",
+        "apply --tap --verify-follows",
         "apply --tap --verify-follows --plan pve2.plan",
     ]
     assert site.list_actions() == "plan apply verify"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d18985958f9fbbde8b7bcb107a83c21bc69a81cb496b6fb1bba9cfa9e871da8f'
+digest='39fd28d28d14a2f730608e30a791d1cfe506a71be0dc0c940e4343af66ff67cd'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='984b5e54a8821d1eda6eaf659a439fad5ecbcd57ef287ff65b6ebf28c140817f'
+digest='a8260d9a726480b8355ae915831016d4138f5df3ed4f573dda5994b913b264d1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health 13abe527cb7f7410736c9f79576af8b493c38f4c22a5d484dc990545b6bc130c
+# CHAPTER ha-health f5d77006d01d70b832cf2dd44cf5ade0a35ebb5ca91d54c3bea966e0fdd0d2dd
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
@@ -11,11 +11,11 @@ awk_disk_nodes='
 #   job RECORD        from read_sections for replication.cfg
 #   disk RECORD       from list_attached_disks
 #
-# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s, and
-# HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
+# For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s,
+# and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
 # Job[ID, KEY] has the options of the jobs, such as target, source, disable and remove_job.
 
-# After a failover, the target has the guest, and the job'\''s next run reverses it (job_status in PVE::ReplicationState).
+# After a failover, the target has the guest, and the next run reverses the job (job_status in PVE::ReplicationState).
 function is_replicated_to(node,    id) {
     for (id in IsJob) {
         if (index(id, Guest "-") != 1 || Job[id, "disable"] == 1 || Job[id, "remove_job"] != "") continue

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
 # also activates any pending interfaces.new, and does not report its result.
-# CHAPTER sdn e0eaa831417f7a1d9deae3ecfc6419aacd119a7215d6638e08f54a2da8567a57
+# CHAPTER sdn 76cfe14796ad63b323ce1051e3d8e2c3675fa512026d701a41ed3de8c48ab3a2
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -131,6 +131,7 @@ awk_sdn_changes='
 #   /KIND/ids/ID/KEY VALUE      the active configuration, from flatten_json
 #
 # It prints "own NAME" for an object whose change the description asks for, and "draft NAME" for any other.
+# IsDescribed[NAME, OPTION] has the described options. Every described object has the option type.
 
 # Values are compared as sets of words, because Proxmox VE reorders lists.
 function add_value(side, name, key, value,    words, count) {

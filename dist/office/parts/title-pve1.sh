@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f39cdcee81f48330878139541c287b79979cc3c5c3925a7ef14cd01e608835fc'
+digest='b929cbdee1eeffa7b0d5f02fbe81c9ed32cebfdc4dc208179761cdc14043664c'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
