@@ -62,7 +62,7 @@ class Medium:
             self.console.put(f"{MOUNT}/{name}", (self.folder / name).read_bytes())
         self.console.run("tar -xf mypve.tar", cwd=MOUNT).check()
 
-    def run(self, status: int, command: str, answers: dict[str, str] | None = None) -> str:
+    def run(self, status: int, command: str, answers: dict[str, str | None] | None = None) -> str:
         """Types a command at the console, and returns its output without line breaks."""
         done = self.console.run(command, answers=ANSWERS | (answers or {}), cwd=MOUNT, timeout=900)
         print(f"# {command}\n{done.stdout}", flush=True)

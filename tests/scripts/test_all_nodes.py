@@ -56,7 +56,10 @@ def test_reviewed_plans_are_rechecked_and_a_shared_secret_is_typed_once(nodes: N
     medium = Medium(nodes["pve2"], tmp_path)
     medium.carry(describe(MOTD + declare_account("bob", needs_password=True)))
     medium.run(4, f"{ALL_NODES} apply", {"Type yes": "no"})
-    assert f"Report: {REPORT} Interrupted." in medium.run(130, f"exec {ALL_NODES} apply", {"Type yes": "\x03"})
+    # A typed Ctrl+C would also end the program that enters the sandbox.
+    interrupter = "(until [ -e /run/pvegen/all-nodes/approved/pve2.plan ]; do sleep 0.1; done; kill -s INT $$)"
+    output = medium.run(130, f"{interrupter} & exec {ALL_NODES} apply", {"Type yes": None})
+    assert f"Report: {REPORT} Interrupted." in output
     medium.run(4, f"{ALL_NODES} plan")
     nodes["pve2"].put("/etc/site-motd", "Edited\n")
     assert "refused their plans: pve2" in medium.run(1, f"{ALL_NODES} apply --plan {REPORT}")
