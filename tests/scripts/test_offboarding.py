@@ -24,6 +24,7 @@ ACCOUNTS, ROOT_KEYS = ("--only", "accounts"), ("--only", "root-keys")
 RESTART = "systemctl reset-failed ssh; systemctl restart ssh"
 RESET = f"""
 rm -rf /var/lib/pvegen /var/lib/systemd/linger /etc/sudoers.d/pvegen-* /etc/keys {SECOND_FILE}
+rm -f /etc/pve/pvegen-described
 for name in $(ls /home); do userdel -f -r "$name"; done
 cp /root/sshd_config /etc/ssh/sshd_config && cp /root/keys {CLUSTER_KEYS}
 {RESTART}
