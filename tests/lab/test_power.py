@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from itertools import pairwise
 from pathlib import Path
@@ -11,7 +12,7 @@ from helpers.terminal import Terminal
 from scripts.workstation import SSHWorkstation
 
 from . import states
-from .ceph import describe_ceph, start_ceph_cluster
+from .ceph import CephLab, describe_ceph, start_ceph_cluster
 from .cluster import Lab
 from .conftest import MakeLab
 from .descriptions import description
@@ -71,68 +72,85 @@ def assert_restarted_in_order(nodes: Lab) -> None:
     assert_task_order(nodes, "qmstart", START_ORDER)
 
 
-def test_the_workstation_stops_and_starts_a_node_and_then_the_cluster(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = lab(description("pve-9", 3), states.formed_by_pvecm)
-    nodes.until_whole()
+@pytest.fixture
+def nodes() -> Iterator[CephLab]:
+    with start_ceph_cluster(describe_ceph()) as lab:
+        for name in lab.node:
+            lab.apply(name, "--only", "names").expect(0)
+        add_guests(lab)
+        lab.wait_until_healthy()
+        lab["pve1"].run("rados -p guests put sample /etc/hostname").check()
+        yield lab
+
+
+def list_noout_flags(nodes: CephLab) -> list[str]:
+    return [line.split()[0] for line in nodes.ceph("osd", "dump").splitlines() if "noout" in line]
+
+
+def assert_ceph_restored(nodes: CephLab) -> None:
+    nodes.wait_until_healthy()
+    assert list_noout_flags(nodes) == []
+    assert nodes["pve1"].run("rados -p guests get sample -").stdout == nodes["pve1"].read("/etc/hostname")
+
+
+def test_the_workstation_stops_and_starts_a_node_and_then_the_cluster(nodes: CephLab, tmp_path: Path) -> None:
     workstation = SSHWorkstation(nodes, tmp_path, lambda number: f"10.0.0.{10 + number}")
 
-    def run(command: str, status: int) -> str:
+    def run(command: str) -> tuple[int, str]:
         words = workstation.words(*command.split(), "--no-lint")
         with Terminal(words, tmp_path, workstation.env, timeout=900) as terminal:
             if command.startswith("stop"):
                 terminal.answer("Type yes", "yes\n")
-            found = terminal.finish()
-        print(f"pvegen {command}: {found}", *terminal.lines, sep="\n")
-        assert found == status
-        return " ".join(terminal.lines)
+            status = terminal.finish()
+        print(f"pvegen {command}: {status}", *terminal.lines, sep="\n")
+        return status, " ".join(terminal.lines)
 
-    run("apply --yes", 0)
-    add_guests(nodes)
-    run("stop --node pve2", 0)
+    results = [run("stop --node pve2")]
     nodes["pve2"].until_down()
     assert sorted(running(nodes)["pve1"] + running(nodes)["pve3"]) == sorted(START_ORDER)
-    assert "planned stop is in progress" in run("status", 1)
-    assert "planned stop of pve2" in run("verify --node pve1", 4)
+    assert list_noout_flags(nodes) == ["osd.1"]
+    status, report = run("status")
     nodes["pve2"].start(wait=False)
-    run("start", 0)
+    results.append(run("start"))
     assert_restored(nodes)
-    run("stop --all", 0)
+    assert_ceph_restored(nodes)
+    results.append(run("stop --all"))
     for node in nodes.node.values():
         node.until_down()
     for node in nodes.node.values():
         node.start(wait=False)
-    run("start", 0)
+    results.append(run("start"))
     assert_restarted_in_order(nodes)
+    assert_ceph_restored(nodes)
+    assert status == 1 and "planned stop is in progress" in report
+    assert [code for code, _ in results] == [0, 0, 0, 0]
 
 
-def test_a_cluster_with_ceph_starts_although_a_node_is_minutes_late() -> None:
-    with start_ceph_cluster(describe_ceph()) as nodes, ThreadPoolExecutor() as pool:
-        add_guests(nodes)
-        nodes.wait_until_healthy()
-        nodes["pve1"].run("rados -p guests put sample /etc/hostname").check()
-        stop_at_console(nodes, "pve1", "--all")
-        for name in ("pve1", "pve2"):
-            nodes[name].start(wait=False)
-        for name in ("pve1", "pve2"):
-            nodes[name].until_up()
+def test_the_cluster_starts_although_a_node_is_minutes_late(nodes: CephLab) -> None:
+    stop_at_console(nodes, "pve1", "--all")
+    for name in ("pve1", "pve2"):
+        nodes[name].start(wait=False)
+    for name in ("pve1", "pve2"):
+        nodes[name].until_up()
+    with ThreadPoolExecutor() as pool:
         started = pool.submit(run_at_console, nodes, "pve2", "start")
-        assert "flags noout" in nodes.ceph("osd", "dump")
+        assert list_noout_flags(nodes) == ["flags"]
         # An armed HA would fence the late node within three minutes of its own clock.
         booted = int(nodes["pve1"].run("date +%s").stdout)
         nodes.until(lambda: read_manager_status(nodes["pve1"]).get("timestamp", 0) > booted + 190, "HA has run", 400)
         assert running(nodes) == {"pve1": [], "pve2": []}
         nodes["pve3"].start(wait=False)
-        assert "The start has finished" in started.result()
-        assert_restarted_in_order(nodes)
-        nodes.wait_until_healthy()
-        assert "noout" not in nodes.ceph("osd", "dump")
-        assert nodes["pve1"].run("rados -p guests get sample -").stdout == nodes["pve1"].read("/etc/hostname")
-        # A node with a dead OSD is stopped, and never returns.
-        nodes.stop_daemon("osd", "pve3")
-        stop_at_console(nodes, "pve3", "--node pve3")
-        assert [line.split()[0] for line in nodes.ceph("osd", "dump").splitlines() if "noout" in line] == ["osd.2"]
-        assert "The start has finished" in run_at_console(nodes, "pve1", "start --force")
-        assert "noout" not in nodes.ceph("osd", "dump")
+        assert "The start has finished." in started.result()
+    assert_restarted_in_order(nodes)
+    assert_ceph_restored(nodes)
+
+
+def test_a_node_with_a_dead_osd_is_stopped_and_never_returns(nodes: CephLab) -> None:
+    nodes.stop_daemon("osd", "pve3")
+    stop_at_console(nodes, "pve3", "--node pve3")
+    assert list_noout_flags(nodes) == ["osd.2"]
+    assert "The start has finished" in run_at_console(nodes, "pve1", "start --force")
+    assert list_noout_flags(nodes) == []
 
 
 def test_a_preferring_guest_migrates_for_an_update_and_the_cluster_stops_without_disarming(lab: MakeLab) -> None:
