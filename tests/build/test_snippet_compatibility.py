@@ -84,6 +84,9 @@ def views(release: Path) -> list[View]:
             'format = 1\n[cluster]\nname = "alone"\ntarget = "pve-9"\n'
             '[network]\nnameservers = ["10.0.0.53"]\n[[node]]\nname = "pve1"\naddress = "10.0.0.11/24"\n'
         )
+    if (release / "snippets/steps/deleted_objects.sh").exists():
+        # The examples have format 3, which uses this variant of the step "exclusive".
+        texts["exclusive.toml"] = texts["resolver.toml"] + '[exclusive]\ntables = ["role"]\n'
     for name, text in texts.items():
         (release / name).write_text(text, "utf-8")
     paths = [path for path in sorted(release.rglob("*.toml")) if "snippets" not in path.relative_to(release).parts]
