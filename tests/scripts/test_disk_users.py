@@ -21,7 +21,8 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("disk-users")]
 
 SYSTEM_DISK, PARTITION = "/dev/disk/by-id/nvme-A", "/dev/disk/by-id/nvme-A-part3"
 CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
-NODE = support.ONE.format(target="pve-9")
+# The node also gets descriptions of two nodes, and refuses those of another cluster name.
+NODE = support.ONE.format(target="pve-9").replace('"alone"', '"mypve"')
 
 
 @pytest.fixture(scope="module")
