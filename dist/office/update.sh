@@ -550,6 +550,7 @@ wait_for_watchdogs() {
 power_off_this_node() {
     say_as routine "Powering off $here."
     print_marker 'done' stop
+    sleep 5 # tail may read the log of the unit only once a second
     run systemctl poweroff || fail_to_stop "$here could not be powered off."
 }
 
@@ -2266,7 +2267,7 @@ require_ceph_ok_to_stop() {
             'Check size and min_size: ceph osd pool ls detail'
     fi
     if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
-        ! call_ceph mon ok-to-stop "$here" >/dev/null; then
+        ! call_ceph mon ok-to-stop "$here" >/dev/null 2>&1; then
         refuse_for_ceph 'the Ceph monitors would lose their quorum without this node' 'Add monitors: pveceph mon create'
     fi
     metadata_servers=$(list_ceph_daemons | select_value "mds $here")

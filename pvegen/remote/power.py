@@ -20,10 +20,10 @@ power_message = partial(catalogue.format_message, "power")
 
 
 def is_stop_in_progress(nodes: Sequence[Node]) -> bool:
-    """Return whether the first node that answers has the notes of a stop."""
+    """Return whether the first node that answers has the notes of a stop. A session may have disconnected it."""
     for node in nodes:
         with contextlib.suppress(subprocess.TimeoutExpired):
-            result = node.ssh.run(build_remote_command("planned_stops"), timeout=30)
+            result = node.ssh.renew().run(build_remote_command("planned_stops"), timeout=30)
             if result.status == 0:
                 return "pvegen-stopped" in result.out.splitlines()
     return False

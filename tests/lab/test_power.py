@@ -102,7 +102,7 @@ def test_the_workstation_stops_and_starts_a_node_and_then_the_cluster(nodes: Cep
             if command.startswith("stop"):
                 terminal.answer("Type yes", "yes\n")
             status = terminal.finish()
-        print(f"pvegen {command}: {status}", *terminal.lines, sep="\n")
+        print(f"pvegen {command}: {status}")
         return status, " ".join(terminal.lines)
 
     results = [run("stop --node pve2")]

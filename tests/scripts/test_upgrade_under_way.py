@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import parse_receipt
+from pvegen.remote.power import power_message
 
 from .nodes import Nodes, plain_description
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check
+from .workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
 
@@ -55,13 +58,16 @@ def test_cluster_objects_are_left_alone_during_an_upgrade(cluster: Nodes) -> Non
         assert cluster.call("pve1", "check", "--only", "access").expect(2).changes == 1
 
 
-def test_a_planned_stop_fails_verify_but_apply_still_revokes_a_privilege(cluster: Nodes) -> None:
+def test_a_planned_stop_fails_verify_but_apply_still_revokes_a_privilege(cluster: Nodes, tmp_path: Path) -> None:
     box, folder = cluster["pve1"], "/etc/pve/pvegen-update"
     with inject_drift(box, f"mkdir {folder}; touch {folder}/pve2.stop", f"rm -r {folder}"):
         box.run(ROLE_DRIFT[0]).check()
         cluster.apply("pve1").expect(0)
         assert "Sys.Audit" not in box.read("/etc/pve/user.cfg")
-        assert "# id: stop.node|name=pve2" in cluster.call("pve1", "verify").expect(1).stdout
+        workstation = SSHWorkstation(cluster, tmp_path)
+        for command, status in (("status", 1), ("verify", 4)):
+            done = workstation.pvegen(command, "--node", "pve1", "--no-lint")
+            assert done.returncode == status and power_message("in_progress") in done.stdout, done
 
 
 def test_a_node_with_the_other_release_names_the_upgrade(cluster: Nodes) -> None:

@@ -53,6 +53,7 @@ wait_for_watchdogs() {
 power_off_this_node() {
     say_as routine "Powering off $here."
     print_marker 'done' stop
+    sleep 5 # tail may read the log of the unit only once a second
     run systemctl poweroff || fail_to_stop "$here could not be powered off."
 }
 

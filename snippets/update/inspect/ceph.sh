@@ -79,7 +79,7 @@ require_ceph_ok_to_stop() {
             'Check size and min_size: ceph osd pool ls detail'
     fi
     if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
-        ! call_ceph mon ok-to-stop "$here" >/dev/null; then
+        ! call_ceph mon ok-to-stop "$here" >/dev/null 2>&1; then
         refuse_for_ceph 'the Ceph monitors would lose their quorum without this node' 'Add monitors: pveceph mon create'
     fi
     metadata_servers=$(list_ceph_daemons | select_value "mds $here")
