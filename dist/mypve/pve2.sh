@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a8260d9a726480b8355ae915831016d4138f5df3ed4f573dda5994b913b264d1'
+digest='7a7a10b03dfe23f927d9ddb5b956887aea8cc7e252b36d91f755133f9a77d943'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -2143,7 +2143,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 2710f37441afd352e58455b205184afae409220065ff46da836141b6524b1aed
+# CHAPTER objects ca61d2465e248f671a5f9b73a6097c96c558cb8edc149d71966b50d151bde75e
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -2434,17 +2434,6 @@ list_removable_objects() {
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums='
-# --- shared/checksum.awk
-# A checksum that shows whether a setting has been edited. It is not cryptographic.
-
-# All intermediate results are below 2^53, so every awk computes them exactly.
-function compute_checksum(text,    i, sum) {
-    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
-    sum = 0
-    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
-    return sprintf("%d", sum)
-}
-
 # --- objects/key_checksums.awk
 # Prints "OBJECT OPTION[.PART] CHECKSUM" for each key. The input has the output of cluster_values, and then the keys as
 # "key OBJECT OPTION[.PART]".
@@ -2563,7 +2552,7 @@ print_key_checksums() {
     {
         for key_source in $key_sources; do cluster_values "$key_source"; done
         printf '%s\n' "$1" | sed 's/^/key /'
-    } | awk "$awk_key_checksums"
+    } | awk "$awk_checksum$awk_key_checksums"
 }
 
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.
@@ -4127,7 +4116,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 1e23d6c1c62438f2194c71b1e77a3085714ba66fe2bb0d4ddc27e8392f95f423
+# RUNTIME 0.10.0 etcnet 4585407f4fa0fdfe9ec5323969a1a915b7778a818ed323919e1612c73dfa4364
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13704,6 +13693,19 @@ function judge_origin(name) {
 function is_found(name) {
     if (was_applied_earlier(name)) return name in IsRecordedAsFound && !is_absent(name)
     return name in Exists && !(name in IsRecordedAsNew)
+}
+'
+# shellcheck disable=SC2016,SC2034 # awk text; used by the chapters that record applied values
+awk_checksum='
+# --- shared/checksum.awk
+# A checksum that shows whether a setting has been edited. It is not cryptographic.
+
+# All intermediate results are below 2^53, so every awk computes them exactly.
+function compute_checksum(text,    i, sum) {
+    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
+    sum = 0
+    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
+    return sprintf("%d", sum)
 }
 '
 

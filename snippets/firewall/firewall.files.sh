@@ -8,7 +8,7 @@ awk_addresses={{ awk("shared/words", "shared/addresses") }}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services", "firewall/overlap") }}
 # shellcheck disable=SC2016 # awk text
-awk_firewall_merge={{ awk("shared/checksum", "firewall/merge", "firewall/groups", "firewall/removal", "firewall/record", "firewall/effects") }}
+awk_firewall_merge={{ awk("firewall/merge", "firewall/groups", "firewall/removal", "firewall/record", "firewall/effects") }}
 
 # read_firewall_state: sets $enabled to the cluster's option "enable", or to nothing if the option is unset.
 read_firewall_state() {
@@ -37,7 +37,7 @@ merge_firewall() {
     if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
     firewall_records=$(print_firewall_input |
         awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
-            "$awk_addresses$awk_firewall_model$awk_firewall_merge") ||
+            "$awk_addresses$awk_firewall_model$awk_checksum$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
 }
 

@@ -5,6 +5,8 @@
 awk_object_names={{ awk("shared/object_names") }}
 # shellcheck disable=SC2016 # awk text
 awk_dropped_objects={{ awk("objects/dropped", "objects/applied", "objects/origins") }}
+# shellcheck disable=SC2016,SC2034 # awk text; used by the chapters that record applied values
+awk_checksum={{ awk("shared/checksum") }}
 
 # set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
 # apply removes the other objects with this prefix, and "except PATTERN" leaves objects to another tool.

@@ -2,7 +2,7 @@
 # and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
 
 # shellcheck disable=SC2016 # awk text
-awk_key_checksums={{ awk("shared/checksum", "objects/key_checksums") }}
+awk_key_checksums={{ awk("objects/key_checksums") }}
 
 # set_resettable_options: sets $resettable_options to the options of $thing that are unset when their keys are deleted.
 set_resettable_options() {
@@ -89,7 +89,7 @@ print_key_checksums() {
     {
         for key_source in $key_sources; do cluster_values "$key_source"; done
         printf '%s\n' "$1" | sed 's/^/key /'
-    } | awk "$awk_key_checksums"
+    } | awk "$awk_checksum$awk_key_checksums"
 }
 
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.

@@ -88,7 +88,7 @@ def test_a_script_has_only_the_code_that_it_uses(second: str, tables: str, share
     scripts = build(describe(second, tables))
     found = {node: set(re.findall(r"(?m)^# CHAPTER (acme\S*)", text)) for node, text in scripts.items()}
     assert found == {"pve1": shared, "pve2": shared | own}
-    assert ("--data-file" in scripts["pve1"]) == (tables == PLUGIN)
+    assert ("\noption_data_file() {" in scripts["pve1"]) == (tables == PLUGIN)
 
 
 @pytest.mark.parametrize(

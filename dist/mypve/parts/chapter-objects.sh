@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 2710f37441afd352e58455b205184afae409220065ff46da836141b6524b1aed
+# CHAPTER objects ca61d2465e248f671a5f9b73a6097c96c558cb8edc149d71966b50d151bde75e
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -291,17 +291,6 @@ list_removable_objects() {
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums='
-# --- shared/checksum.awk
-# A checksum that shows whether a setting has been edited. It is not cryptographic.
-
-# All intermediate results are below 2^53, so every awk computes them exactly.
-function compute_checksum(text,    i, sum) {
-    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
-    sum = 0
-    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
-    return sprintf("%d", sum)
-}
-
 # --- objects/key_checksums.awk
 # Prints "OBJECT OPTION[.PART] CHECKSUM" for each key. The input has the output of cluster_values, and then the keys as
 # "key OBJECT OPTION[.PART]".
@@ -420,7 +409,7 @@ print_key_checksums() {
     {
         for key_source in $key_sources; do cluster_values "$key_source"; done
         printf '%s\n' "$1" | sed 's/^/key /'
-    } | awk "$awk_key_checksums"
+    } | awk "$awk_checksum$awk_key_checksums"
 }
 
 # note_applied_keys: adds $thing, which is as described now, and its keys to those that the step will record.

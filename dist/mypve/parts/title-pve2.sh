@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a8260d9a726480b8355ae915831016d4138f5df3ed4f573dda5994b913b264d1'
+digest='7a7a10b03dfe23f927d9ddb5b956887aea8cc7e252b36d91f755133f9a77d943'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

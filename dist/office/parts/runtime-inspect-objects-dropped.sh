@@ -369,6 +369,19 @@ function is_found(name) {
     return name in Exists && !(name in IsRecordedAsNew)
 }
 '
+# shellcheck disable=SC2016,SC2034 # awk text; used by the chapters that record applied values
+awk_checksum='
+# --- shared/checksum.awk
+# A checksum that shows whether a setting has been edited. It is not cryptographic.
+
+# All intermediate results are below 2^53, so every awk computes them exactly.
+function compute_checksum(text,    i, sum) {
+    if (!("a" in ByteValue)) for (i = 1; i < 256; i++) ByteValue[sprintf("%c", i)] = i
+    sum = 0
+    for (i = 1; i <= length(text); i++) sum = (sum * 1000003 + ByteValue[substr(text, i, 1)]) % 2147483647
+    return sprintf("%d", sum)
+}
+'
 
 # set_described_objects <<END: reads the names of this script's cluster-wide objects. A line "all PREFIX" says that
 # apply removes the other objects with this prefix, and "except PATTERN" leaves objects to another tool.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1a00b322f80f85a8f2d3cae04a08af71c6416fd73bf991dfcd67e640c54f07b3'
+digest='09ce24632faf6e30a05aa3b2fa3acb0b4243bc3ab33f0c9503b1172e72e954e2'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
