@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7a7a10b03dfe23f927d9ddb5b956887aea8cc7e252b36d91f755133f9a77d943'
+digest='c5a3f5accbbf3a6d72968d7942d24a9e5cff86bfc0c22dcd9e1d182d2ccb906d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -939,7 +939,16 @@ read_utf8_locale() {
 
 # ---------------------------------------------------------------------------
 # Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node.
-# CHAPTER cluster-state 511f8d3c5977352f5b5cbbe7e4792000b9244031e6dc88aecfc383b996f3f244
+# CHAPTER cluster-state 19a265f7ae27649375fd8a487310b970a14f42e4f1b3549caa34e0f77a858aa4
+
+# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
+# wrong clock, and count as old.
+sort_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
+    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+
+# --- Making a copy
 
 # copy_cluster_state FOLDER: copies the pmxcfs database and, on a member, corosync's key and configuration.
 copy_cluster_state() {
@@ -962,13 +971,6 @@ copy_database() {
         sleep 1
     done
     return 1
-}
-
-# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
-# wrong clock, and count as old.
-sort_copies_by_age() {
-    # A temporary prefix sorts them: 0 for those, 1 for all others.
-    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 
 # ---------------------------------------------------------------------------
@@ -1940,7 +1942,7 @@ remove_key_backup() {
 
 # ---------------------------------------------------------------------------
 # Jumbo frames between the members. If a switch drops them, pings and logins may work while every large transfer hangs.
-# CHAPTER jumbo-frames f13204d1fc6d7d784289822edebee30ef631d59cde7648eafcf4fe79261064c5
+# CHAPTER jumbo-frames a1ac2b64ac945d80293d3b744238088da722966b438b5caa1bf68f0c58ba7caf
 
 # find_jumbo_networks: sets $jumbo_networks to ADDRESS/PREFIX=MTU for each address of this node with an MTU above 1500.
 # Without such an interface it starts no process.
@@ -1985,8 +1987,8 @@ expect_packet_size() {
     fi
 }
 
-# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any other
-# traffic, the kernel splits it if the route has a smaller MTU.
+# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any
+# other traffic, the kernel splits it if the route has a smaller MTU.
 answers_ping() {
     ping=ping ping_headers=28
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ping_headers=48 ;; esac
@@ -2143,7 +2145,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects ca61d2465e248f671a5f9b73a6097c96c558cb8edc149d71966b50d151bde75e
+# CHAPTER objects 55490bd1f915dd8bdbbbea6ccbdbc687394911aeb6c1c792b98082d6261c55b7
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -2429,8 +2431,8 @@ list_removable_objects() {
     if [ -n "${undoes_deletions:-}" ]; then read_described_lines object | tr '\n' ' '; fi
 }
 
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
-# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been
+# applied, and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums='

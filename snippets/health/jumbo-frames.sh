@@ -45,8 +45,8 @@ expect_packet_size() {
     fi
 }
 
-# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any other
-# traffic, the kernel splits it if the route has a smaller MTU.
+# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any
+# other traffic, the kernel splits it if the route has a smaller MTU.
 answers_ping() {
     ping=ping ping_headers=28
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ping_headers=48 ;; esac

@@ -1,6 +1,4 @@
-# ---------------------------------------------------------------------------
-# Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node.
-# CHAPTER cluster-state {{ digest }}
+# --- Making a copy
 
 # copy_cluster_state FOLDER: copies the pmxcfs database and, on a member, corosync's key and configuration.
 copy_cluster_state() {
@@ -23,11 +21,4 @@ copy_database() {
         sleep 1
     done
     return 1
-}
-
-# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
-# wrong clock, and count as old.
-sort_copies_by_age() {
-    # A temporary prefix sorts them: 0 for those, 1 for all others.
-    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }

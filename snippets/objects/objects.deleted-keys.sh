@@ -1,5 +1,5 @@
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
-# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been
+# applied, and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums={{ awk("objects/key_checksums") }}

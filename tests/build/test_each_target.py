@@ -193,7 +193,7 @@ FACTS_WITHOUT_SCRIPT_EFFECT = {
     "corosync.links", "network.vlan_aware", "network.bond", "network.any_nic", "pve.newest", "pvecm.priority", "pvecm.api",
     # Only ifreload matters among these commands; the snippets of 0.2.0 require all of them.
     "release.commands",
-    "packages.ceph", "release.answers_from", "release.answer_keys", "release.pins_nics_from",
+    "packages.ceph", "release.answers_from", "release.answer_keys", "release.pins_nics_from", "ssh.signatures",
 }  # fmt: skip
 
 

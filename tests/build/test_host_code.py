@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -85,7 +86,7 @@ def test_in_format_2_exactly_the_examples_with_a_host_table_have_the_host_code()
         assert view is not None
         if any(script.runtime.host_functions for script in workstation.render_scripts(view)):
             found.add(path.stem)
-    tables = {"account", "file", "kernel", "linux_group", "packages", "service", "step", "sysctl", "values"}
+    tables = {"account", "bundle", "file", "kernel", "linux_group", "packages", "service", "step", "sysctl", "values"}
     assert found == {*tables, "ssh", "node"}  # these two have root_keys and zfs_arc_max
 
 
@@ -124,4 +125,6 @@ def test_diff_shows_that_an_empty_table_changes_the_scripts(old: str, new: str, 
     workstation.write_build(BARE + old, tmp_path)
     (tmp_path / "cluster.toml").write_text(BARE + new, "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
-    assert "Scripts to run, in this order: pve1.sh" in shown and ("runtime-" in shown) == bool(new)
+    assert "Scripts to run, in this order: pve1.sh" in shown
+    added = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["chapters_added"]
+    assert any(name.startswith("runtime-") for name in added) == bool(new)

@@ -409,7 +409,8 @@ def render_trio_with_text(text: str) -> tuple[ParsedPage, list[str]]:
 def test_hostile_text_cannot_change_the_structure_of_a_runbook(text: str) -> None:
     """With every string replaced, the HTML has the same kinds of tags and the Markdown has the same kinds of lines."""
     (plain_page, plain_lines), (hard_page, hard_lines) = render_trio_with_text("harmless"), render_trio_with_text(text)
-    assert set(hard_page.tags) == set(plain_page.tags)
+    # Only a long word gets break points, and a text with spaces leaves none.
+    assert {*hard_page.tags, ("wbr",)} == set(plain_page.tags)
     assert hard_page.external_urls == plain_page.external_urls
     assert hard_lines == plain_lines
 

@@ -1,6 +1,15 @@
 # ---------------------------------------------------------------------------
 # Copies of /etc/pve and of corosync's files, from which dead_cluster.sh restores a node.
-# CHAPTER cluster-state 511f8d3c5977352f5b5cbbe7e4792000b9244031e6dc88aecfc383b996f3f244
+# CHAPTER cluster-state 19a265f7ae27649375fd8a487310b970a14f42e4f1b3549caa34e0f77a858aa4
+
+# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
+# wrong clock, and count as old.
+sort_copies_by_age() {
+    # A temporary prefix sorts them: 0 for those, 1 for all others.
+    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
+}
+
+# --- Making a copy
 
 # copy_cluster_state FOLDER: copies the pmxcfs database and, on a member, corosync's key and configuration.
 copy_cluster_state() {
@@ -23,12 +32,5 @@ copy_database() {
         sleep 1
     done
     return 1
-}
-
-# sort_copies_by_age NEW <NAMES: prints the names, newest first. Copies that are dated later than NEW were made with a
-# wrong clock, and count as old.
-sort_copies_by_age() {
-    # A temporary prefix sorts them: 0 for those, 1 for all others.
-    awk -v new="$1" '{ print ($0 <= new) $0 }' | sort -r | cut -c 2-
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects ca61d2465e248f671a5f9b73a6097c96c558cb8edc149d71966b50d151bde75e
+# CHAPTER objects 55490bd1f915dd8bdbbbea6ccbdbc687394911aeb6c1c792b98082d6261c55b7
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -286,8 +286,8 @@ list_removable_objects() {
     if [ -n "${undoes_deletions:-}" ]; then read_described_lines object | tr '\n' ' '; fi
 }
 
-# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been applied,
-# and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+# --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been
+# applied, and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums='

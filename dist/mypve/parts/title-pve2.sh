@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7a7a10b03dfe23f927d9ddb5b956887aea8cc7e252b36d91f755133f9a77d943'
+digest='c5a3f5accbbf3a6d72968d7942d24a9e5cff86bfc0c22dcd9e1d182d2ccb906d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Jumbo frames between the members. If a switch drops them, pings and logins may work while every large transfer hangs.
-# CHAPTER jumbo-frames f13204d1fc6d7d784289822edebee30ef631d59cde7648eafcf4fe79261064c5
+# CHAPTER jumbo-frames a1ac2b64ac945d80293d3b744238088da722966b438b5caa1bf68f0c58ba7caf
 
 # find_jumbo_networks: sets $jumbo_networks to ADDRESS/PREFIX=MTU for each address of this node with an MTU above 1500.
 # Without such an interface it starts no process.
@@ -45,8 +45,8 @@ expect_packet_size() {
     fi
 }
 
-# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any other
-# traffic, the kernel splits it if the route has a smaller MTU.
+# answers_ping ADDRESS BYTES SECONDS: sends one packet of this size each second, until one is answered. As with any
+# other traffic, the kernel splits it if the route has a smaller MTU.
 answers_ping() {
     ping=ping ping_headers=28
     case $1 in *:*) ping=$(command -v ping6 || command -v ping) ping_headers=48 ;; esac

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='09ce24632faf6e30a05aa3b2fa3acb0b4243bc3ab33f0c9503b1172e72e954e2'
+digest='39c9caffe09d360535d2e59351698b5cf6ef05d065ec6462d5c32c896a604aef'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
