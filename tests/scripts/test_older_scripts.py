@@ -72,7 +72,7 @@ def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -
     # After "git revert" a new build is identical to the old script.
     refusal = support.apply(box, "--only", "time", path=OLD).expect(78).stdout
     assert f"sh {OLD} apply --only time --take-back" in refusal and "build" not in refusal
-    assert f"sh {OLD} apply --take-back" in support.run(box, "check", "--take-back", path=OLD).expect(2).stdout
+    assert f"sh {OLD} apply --ask --take-back" in support.run(box, "check", "--take-back", path=OLD).expect(2).stdout
     support.apply(box, "--take-back", path=OLD).expect(0)
     assert box.read("/etc/localtime") == box.read("/usr/share/zoneinfo/Europe/Moscow")
     # The old script now counts as the newest.
@@ -85,7 +85,7 @@ def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> N
     box.put(OLD, support.build(ONE)["pve1"])
     [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("warning undescribed: ")]
     assert "user/petr@pve" in note
-    support.apply(box, "--take-back", path=OLD).expect(0)
+    assert "Access remains on pve1 for: user/petr@pve." in support.apply(box, "--take-back", path=OLD).expect(2).stdout
     assert "petr@pve" in box.read("/etc/pve/user.cfg")
 
 
