@@ -1638,8 +1638,8 @@ answer_running() {
 # answer_failures: the script that was applied last is on every node, wherever it was run from.
 answer_failures() (
     applied_script=/var/lib/pvegen/$cluster/newest.sh
-    [ ! -r "$applied_script" ] || node_script=$applied_script
-    list_verify_failures | cut -f 1 | sed "s/^/failure $here: /"
+    [ -r "$applied_script" ] || applied_script=$node_script
+    list_verify_failures "$applied_script" | cut -f 1 | sed "s/^/failure $here: /"
 )
 
 # answer_assessment: prints this node's running guests, and the reasons not to power it off.
@@ -2288,16 +2288,17 @@ has_noout_flag() {
     list_osd_map | select_value flags | grep -q -w noout
 }
 
-# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure,
-# followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the last field,
-# because the update may change it.
+# list_verify_failures [SCRIPT]: runs the node's own script, by default the one beside this script. Prints "STEP: TEXT"
+# for each failure, followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the
+# last field, because the update may change it.
 list_verify_failures() {
-    if [ ! -r "$node_script" ]; then
-        say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
+    verified_script=${1:-$node_script}
+    if [ ! -r "$verified_script" ]; then
+        say "Warning: $verified_script is missing, so this node is not verified. Copy it beside update.sh." >&2
         return 0
     fi
-    say_as progress "Running: sh $node_script verify" >&2
-    report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
+    say_as progress "Running: sh $verified_script verify" >&2
+    report=$(sh "$verified_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk "$awk_tap"'
         TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
             sub(/; found: .*/, "", TapText)

@@ -1,13 +1,14 @@
-# list_verify_failures: runs the node's own script, if it is beside this one. Prints "STEP: TEXT" for each failure,
-# followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the last field,
-# because the update may change it.
+# list_verify_failures [SCRIPT]: runs the node's own script, by default the one beside this script. Prints "STEP: TEXT"
+# for each failure, followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the
+# last field, because the update may change it.
 list_verify_failures() {
-    if [ ! -r "$node_script" ]; then
-        say "Warning: $node_script is missing, so this node is not verified. Copy it beside update.sh." >&2
+    verified_script=${1:-$node_script}
+    if [ ! -r "$verified_script" ]; then
+        say "Warning: $verified_script is missing, so this node is not verified. Copy it beside update.sh." >&2
         return 0
     fi
-    say_as progress "Running: sh $node_script verify" >&2
-    report=$(sh "$node_script" verify </dev/null 2>&1) && return 0
+    say_as progress "Running: sh $verified_script verify" >&2
+    report=$(sh "$verified_script" verify </dev/null 2>&1) && return 0
     say "$report" | awk "$awk_tap"'
         TapKind == "point" && !TapIsOk && TapDirective != "TODO" {
             sub(/; found: .*/, "", TapText)

@@ -51,8 +51,8 @@ answer_running() {
 # answer_failures: the script that was applied last is on every node, wherever it was run from.
 answer_failures() (
     applied_script=/var/lib/pvegen/$cluster/newest.sh
-    [ ! -r "$applied_script" ] || node_script=$applied_script
-    list_verify_failures | cut -f 1 | sed "s/^/failure $here: /"
+    [ -r "$applied_script" ] || applied_script=$node_script
+    list_verify_failures "$applied_script" | cut -f 1 | sed "s/^/failure $here: /"
 )
 
 # answer_assessment: prints this node's running guests, and the reasons not to power it off.
