@@ -57,9 +57,9 @@ def assert_task_order(nodes: Lab, kind: str, order: list[str]) -> None:
     assert all(ends[first] <= starts[second] for first, second in pairwise(order)), tasks
 
 
-def assert_restored(nodes: Lab) -> None:
+def assert_restored(nodes: Lab, places: dict[str, list[str]] = PLACES) -> None:
     status = read_manager_status(nodes["pve1"])
-    assert running(nodes) == PLACES and not nodes["pve1"].exists("/etc/pve/pvegen-update")
+    assert running(nodes) == places and not nodes["pve1"].exists("/etc/pve/pvegen-update")
     assert "disarm" not in status and set(status["node_status"].values()) == {"online"}
     for node in nodes.node.values():
         journal = node.run("journalctl -q -t pve-ha-crm -t pve-ha-lrm -t watchdog-mux").check().stdout
@@ -153,22 +153,50 @@ def test_a_node_with_a_dead_osd_is_stopped_and_never_returns(nodes: CephLab) -> 
     assert list_noout_flags(nodes) == []
 
 
-def test_a_preferring_guest_migrates_for_an_update_and_the_cluster_stops_without_disarming(lab: MakeLab) -> None:
+def add_guest_that_only_pve3_can_take(nodes: Lab, number: int) -> None:
+    nodes["pve2"].run("pvesm add dir media --path /srv/media --content iso --shared 1 --nodes pve2,pve3").check()
+    for name in ("pve2", "pve3"):
+        nodes[name].put("/srv/media/template/iso/empty.iso", bytes(2048))
+    guest(nodes, "pve2", number, "ide2: media:iso/empty.iso,media=cdrom\n", memory=MEMORY, start=False)
+
+
+def test_guests_that_prefer_their_node_migrate_for_an_update(lab: MakeLab) -> None:
+    nodes = lab(description("pve-9", 3), states.formed_by_pvecm)
+    nodes.until_whole()
+    pve2 = nodes["pve2"]
+    guest(nodes, "pve2", 101, memory=MEMORY)
+    add_guest_that_only_pve3_can_take(nodes, 102)
+    add_to_ha(nodes, "vm:101", "vm:102")
+    pve2.run("ha-manager rules add node-affinity home --resources vm:101,vm:102 --nodes pve2").check()
+    carry(nodes)
+    offer_packages(pve2)
+    pve2.run("rm -f /root/pve2.sh; touch /run/reboot-required").check()
+
+    output = run_at_console(nodes, "pve2", "guests")
+    assert "VM 101: live migration to a node that HA selects" in output
+    assert "VM 102: live migration to pve3" in output
+    assert sorted(running(nodes)["pve1"] + running(nodes)["pve3"]) == ["101", "102"]
+
+    run_at_console(nodes, "pve2", "back")
+    assert_restored(nodes, {"pve1": [], "pve2": ["101", "102"], "pve3": []})
+    assert "failback 0" not in pve2.read("/etc/pve/ha/resources.cfg")
+
+
+def test_the_cluster_stops_and_starts_without_disarming(lab: MakeLab) -> None:
     nodes = lab(description("pve-9", 3), states.formed_by_pvecm)
     nodes.until_whole()
     add_guests(nodes)
-    for name, node in nodes.node.items():
-        offer_packages(node)
-        node.run(f"rm -f /root/{name}.sh; touch /run/reboot-required").check()
-    assert "VM 101: live migration" in run_at_console(nodes, "pve2", "guests")
-    assert sorted(running(nodes)["pve1"] + running(nodes)["pve3"]) == sorted(START_ORDER)
-    run_at_console(nodes, "pve2", "back")
-    assert_restored(nodes)
+    nodes["pve2"].run("qm set 102 --onboot 1").check()
     # The script takes the path for releases that lack this command.
     nodes["pve1"].run("sed -i 's/output_contains disarm-ha/false/' /root/update.sh").check()
     stop_at_console(nodes, "pve1", "--all")
     for node in nodes.node.values():
         node.start(wait=False)
     nodes["pve3"].until_up()
-    assert "The start has finished" in run_at_console(nodes, "pve3", "start")
-    assert_restarted_in_order(nodes)
+
+    output = run_at_console(nodes, "pve3", "start")
+    assert "The start has finished" in output and "systemctl start pve-ha-crm" in output
+    assert "qm start 102" not in output
+    assert_restored(nodes)
+    assert_task_order(nodes, "qmshutdown", START_ORDER[::-1])
+    assert_task_order(nodes, "qmstart", ["103", "101", "100"])
