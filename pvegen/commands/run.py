@@ -26,7 +26,7 @@ from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options, list_login_options
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
-from pvegen.remote.power import is_stop_in_progress, power_message
+from pvegen.remote.planned_stop import is_stop_in_progress, power_message
 from pvegen.remote.receipt_files import get_receipt_path, list_outdated_nodes, save_receipts
 from pvegen.remote.session import Session
 from pvegen.remote.ssh import DryRunSsh, Ssh

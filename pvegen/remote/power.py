@@ -1,32 +1,15 @@
-"""Finds the nodes that are on during a planned stop, and asks them whether one is in progress."""
+"""Finds the nodes that are on during a planned stop."""
 
 from __future__ import annotations
 
-import contextlib
-import subprocess
 import time
 from collections.abc import Sequence
-from functools import partial
 
-from pvegen.messages import catalogue
 from pvegen.remote.login import check_login, log_in_to_nodes
 from pvegen.remote.nodes import Node
-from pvegen.remote.shell import build_remote_command
+from pvegen.remote.planned_stop import power_message
 from pvegen.remote.update import BOOT_TIMEOUT, PAUSE
 from pvegen.support.wrapping import print_wrapped
-
-power_message = partial(catalogue.format_message, "power")
-"""Format a [power] message from its key and placeholder values."""
-
-
-def is_stop_in_progress(nodes: Sequence[Node]) -> bool:
-    """Return whether the first node that answers has the notes of a stop. A session may have disconnected it."""
-    for node in nodes:
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            result = node.ssh.renew().run(build_remote_command("planned_stops"), timeout=30)
-            if result.status == 0:
-                return "pvegen-stopped" in result.out.splitlines()
-    return False
 
 
 def list_reachable_nodes(nodes: Sequence[Node]) -> list[Node]:

@@ -11,8 +11,8 @@ from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_error, run_message
 from pvegen.remote.boot import Boot, query_boot_state
-from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.nodes import Cluster, Node
+from pvegen.remote.planned_stop import require_all_nodes
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_printer import UpdatePrinter
 from pvegen.remote.update_protocol import Step
@@ -40,7 +40,7 @@ def prepare_update(cluster: Cluster, arguments: Sequence[str]) -> UpdateRun:
     `arguments` are passed to each run of update.sh, such as the folder of an update medium.
     """
     run = create_update_run(cluster, arguments)
-    log_in_to_nodes(cluster.nodes)
+    require_all_nodes(cluster.nodes)
     upload_scripts(cluster.nodes, run)
     return run
 

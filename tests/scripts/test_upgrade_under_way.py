@@ -9,7 +9,7 @@ import pytest
 
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import parse_receipt
-from pvegen.remote.power import power_message
+from pvegen.remote.planned_stop import power_message
 
 from .nodes import Nodes, plain_description
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check

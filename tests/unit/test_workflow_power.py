@@ -13,9 +13,11 @@ from helpers.scripted_ssh_support import DENIED, NO_ROUTE, Clock, fail, greet, m
 from pvegen.commands import stop
 from pvegen.commands.workflow.power import start_nodes, stop_nodes
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
+from pvegen.messages.errors import UserError
 from pvegen.remote import power
-from pvegen.remote.power import is_stop_in_progress, power_message
+from pvegen.remote.planned_stop import is_stop_in_progress, power_message
 from pvegen.remote.ssh import LOST
+from pvegen.remote.update import prepare_update
 
 
 @pytest.fixture
@@ -72,3 +74,12 @@ def test_any_node_that_answers_reports_the_stop(cluster: Any) -> None:
     cluster.nodes[0].ssh.answer("planned_stops", fail(NO_ROUTE))
     cluster.nodes[1].ssh.answer("planned_stops", succeed("\npvegen-stopped\n"))
     assert is_stop_in_progress(cluster.nodes)
+
+
+def test_an_update_names_the_stop_as_the_reason_why_a_node_is_off(cluster: Any) -> None:
+    cluster.nodes[0].ssh.answer("greet", fail(NO_ROUTE))
+    with pytest.raises(UserError, match="No route to host"):
+        prepare_update(cluster, [])
+    cluster.nodes[1].ssh.answer("planned_stops", succeed("\npvegen-stopped\n"))
+    with pytest.raises(UserError, match="pvegen start"):
+        prepare_update(cluster, [])

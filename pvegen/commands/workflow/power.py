@@ -13,7 +13,8 @@ from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.outcome import Outcome
-from pvegen.remote.power import list_reachable_nodes, power_message, wait_for_any_node
+from pvegen.remote.planned_stop import power_message
+from pvegen.remote.power import list_reachable_nodes, wait_for_any_node
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update import create_update_run, translate_update_exit_status, upload_scripts
 from pvegen.remote.update_printer import UpdatePrinter

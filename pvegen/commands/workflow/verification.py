@@ -20,7 +20,7 @@ from pvegen.node_output.receipts.text_report import (
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.outcome import Outcome, add_deleted_access
-from pvegen.remote.power import power_message
+from pvegen.remote.planned_stop import power_message
 from pvegen.remote.receipt_files import list_outdated_nodes
 from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
 from pvegen.support.wrapping import print_wrapped
