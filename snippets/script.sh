@@ -10,7 +10,7 @@ digest={{ digest | string }}
 {{ usage_text | comment }}
 #
 {{ t("head.made", version=version) | comment }}
-{!# A full disk truncates a file at a block boundary, so everything up to "set -u" must fit into 4096 bytes. That is
+{!# A full disk truncates a file at a block boundary, so everything up to the trap must fit into 4096 bytes. That is
     why most comments in this part are template comments, which the script does not contain. "help" prints the
     comments above. The code below checks the line endings and descriptors, and restarts in a clean /bin/sh. #!}
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
@@ -26,16 +26,14 @@ if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78;
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
+{!# A named pipe, as in "sh <(cat FILE)", can be read only once. #!}
+if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
+{!# If a pipe breaks, or a file ends before the test of its digest, the shell exits early. main removes this trap. #!}
+trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
 copy=$0
 case $- in
-    *s*)
-        {!# The script is read from a pipe. If the pipe breaks, the shell exits early, and this trap reports it. #!}
-        copy=/proc/$$/fd/0
-        trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
-        ;;
+    *s*) copy=/proc/$$/fd/0 ;;
     *)
-        {!# A named pipe, as in "sh <(cat FILE)", can be read only once. #!}
-        if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
         {!# Restart with an empty environment: the caller's variables and functions could clash with ours. #!}
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \

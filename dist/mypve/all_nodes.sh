@@ -1694,8 +1694,8 @@ read_hidden_line() {
     trap 'stty "$terminal_settings"; echo >/dev/tty' EXIT
     trap 'exit 1' HUP INT TERM
     stty -echo susp undef quit undef || exit 1
-    printf '%s' "$1" >/dev/tty
-    head -n 1
+    # The reader itself prompts. A signal just before its start would leave the trap waiting for a line.
+    sh -c 'printf %s "$1" >/dev/tty && exec head -n 1' sh "$1"
     exit
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d35bf2370f34ee8d5cd9660a4536a9402bc9d4fe1aaa7fd44b26712c495116f6'
+digest='e61ac1f51dc0fa487f1f5e2d26e618976d01882daea22e23b6c53d4e1d073bbb'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -42,14 +42,12 @@ if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78;
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
+if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
+trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
 copy=$0
 case $- in
-    *s*)
-        copy=/proc/$$/fd/0
-        trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
-        ;;
+    *s*) copy=/proc/$$/fd/0 ;;
     *)
-        if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
@@ -3837,7 +3835,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 4585407f4fa0fdfe9ec5323969a1a915b7778a818ed323919e1612c73dfa4364
+# RUNTIME 0.10.0 etcnet 1d322c736d95b3f34ef27bdd2d3f17d12796699a1c328e308b962c7a17e750ff
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8027,8 +8025,8 @@ read_hidden_line() {
     trap 'stty "$terminal_settings"; echo >/dev/tty' EXIT
     trap 'exit 1' HUP INT TERM
     stty -echo susp undef quit undef || exit 1
-    printf '%s' "$1" >/dev/tty
-    head -n 1
+    # The reader itself prompts. A signal just before its start would leave the trap waiting for a line.
+    sh -c 'printf %s "$1" >/dev/tty && exec head -n 1' sh "$1"
     exit
 }
 

@@ -34,9 +34,10 @@ print_secret() (
         trap 'stty "$terminal_settings"; echo >&2' EXIT
         trap 'exit 1' HUP INT QUIT TERM
         stty -echo
-        printf 'Secret of the copies: ' >&2
+        # The reader itself prompts. A signal just before its start would leave the trap waiting for a line.
+        sh -c 'printf "Secret of the copies: " >&2 && exec head -n 1'
     else
         say 'Reading the secret from standard input.' >&2
+        head -n 1
     fi
-    head -n 1
 )

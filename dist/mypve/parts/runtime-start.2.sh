@@ -32,14 +32,12 @@ if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78;
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
+if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
+trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
 copy=$0
 case $- in
-    *s*)
-        copy=/proc/$$/fd/0
-        trap 'echo "This script was truncated in transfer. Nothing was done." >&2; exit 78' EXIT
-        ;;
+    *s*) copy=/proc/$$/fd/0 ;;
     *)
-        if [ -p "$0" ]; then printf '%s\n' 'Run this script from a file (sh FILE COMMAND) or from standard input (sh -s COMMAND <FILE). Nothing was done.' >&2; exit 78; fi
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \

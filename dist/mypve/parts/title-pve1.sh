@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d35bf2370f34ee8d5cd9660a4536a9402bc9d4fe1aaa7fd44b26712c495116f6'
+digest='e61ac1f51dc0fa487f1f5e2d26e618976d01882daea22e23b6c53d4e1d073bbb'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
