@@ -142,3 +142,26 @@ def test_a_key_login_to_another_node_is_no_proof_for_this_one(tmp_path: Path) ->
         for is_disabled in (False, True):
             node.run("sh /root/pve1.sh apply", env=login, timeout=300).check()
             assert ("mypve: password login" in node.read("/etc/ssh/sshd_config")) == is_disabled
+
+
+@pytest.mark.weekly
+def test_the_options_reach_the_node_scripts(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(MOTD + EVE))
+    assert "eve@pve" in medium.run(4, f"{ALL_NODES} check")
+    assert not nodes["pve2"].exists(REPORT) and not nodes["pve1"].exists("/etc/site-motd")
+
+    only_files = f"{ALL_NODES} apply --yes --only files"
+    medium.run(0, only_files)
+    assert all(node.read("/etc/site-motd") == "Hello\n" for node in nodes.node.values())
+    assert nodes["pve1"].run("grep -s eve@pve /etc/pve/user.cfg").stdout == ""
+
+    nodes["pve1"].put("/etc/site-motd", "Edited\n")
+    assert "--overwrite" in medium.run(1, only_files)
+    medium.run(0, f"{only_files} --overwrite")
+    assert nodes["pve1"].read("/etc/site-motd") == "Hello\n"
+
+    medium.carry(describe())
+    assert "--take-back" in medium.run(1, f"{ALL_NODES} apply --yes")
+    medium.run(0, f"{ALL_NODES} apply --yes --take-back")
+    assert not any(node.exists("/etc/site-motd") for node in nodes.node.values())
