@@ -100,8 +100,8 @@ def apply_plan(node: Machine, *options: str, path: str = support.PLACE, **more: 
     return support.run(node, "apply", "--plan", PLAN, *options, path=path, **more)  # type: ignore[arg-type]
 
 
-def apply_exactly(node: Machine, *options: str, **more: Any) -> Run:
+def apply_exactly(node: Machine, *options: str, status: int = 0, **more: Any) -> Run:
     """Runs apply with the saved plan, and asserts that it makes exactly the planned changes."""
-    done = apply_plan(node, *options, **more).expect(0)
+    done = apply_plan(node, *options, **more).expect(status)
     assert find_mismatches(node.read(PLAN), done.stdout) == [], f"{node.read(PLAN)}\n{done}"
     return done

@@ -28,12 +28,14 @@ def install_script(box: Sandbox, description: Path) -> None:
     box.put(support.PLACE, (description.parent / "dist" / description.stem / f"{box.hostname}.sh").read_text())
 
 
-def apply_people(box: Sandbox) -> list[PlannedChange]:
+def apply_people(box: Sandbox, *, has_deleted_user: bool = False) -> list[PlannedChange]:
     """Plans and applies the users and the accounts. Returns the planned changes."""
     changes = []
     for step in STEPS:
         changes += parse_changes(make_plan(box, "--only", step))
-        apply_exactly(box, "--only", step)
+        # A deleted user keeps its access until the step "exclusive".
+        leaves_access = has_deleted_user and step == "access"
+        apply_exactly(box, "--only", step, status=2 if leaves_access else 0)
     return changes
 
 
@@ -69,7 +71,7 @@ def test_deleting_a_person_from_the_shared_file_changes_the_plan(cluster: str, t
 
         offboard_boris(folder)
         install_script(box, description)
-        planned = apply_people(box)
+        planned = apply_people(box, has_deleted_user=True)
         assert {change.step for change in planned} == {"accounts", "exclusive"}
         assert all("boris" in change.title for change in planned)
         assert list_people(box) == {"anna@pve", "anna"}

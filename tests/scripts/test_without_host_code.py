@@ -21,6 +21,7 @@ pytestmark = pytest.mark.sandbox
 BARE = describe_node([], 2)
 WITH_ADVICE = BARE + "[sysctl]\n"
 KEYS_AFTER_0_6 = (
+    "bundle.signers",
     "kernel.pin",
     "node.description",
     "node.wakeonlan",
