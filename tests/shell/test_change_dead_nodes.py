@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
-from helpers.change_support import describe_cluster
+from helpers.change_support import QDEVICE, SECOND_LINK, describe_cluster
 from helpers.library_support import write_files
 
 pytestmark = pytest.mark.not_quick
 
+FIVE_NODES = describe_cluster(1, 2, 3, 4, 5)
 POWER_OFF, REMOVE, CLEAN = "3", "4", "5"
 STOP_HA, START_HA = ["stop pve-ha-lrm here", "stop pve-ha-crm here"], ["start pve-ha-crm here", "start pve-ha-lrm here"]
 
@@ -107,6 +108,41 @@ def test_a_node_stays_on_if_the_quorum_needs_it(tmp_path: Path, count: int, dead
     for number in dead:
         cluster.set_offline(f"pve{number}")
     assert cluster.call("pve2", POWER_OFF)[0] == status
+
+
+def run_until_refused(cluster: MockCluster) -> str:
+    """Runs the due steps, and returns the output of the one that refuses."""
+    while True:
+        number, node = cluster.get_due_step().split()
+        status, output = cluster.call(node, number, "anyway")
+        if status:
+            assert status == 78, output
+            return output
+
+
+def test_all_dead_members_and_the_qdevice_go_before_a_replacement_joins(tmp_path: Path) -> None:
+    text = describe_cluster(1, 2, 3, 4, more=QDEVICE)
+    cluster = create_mock_cluster(tmp_path, text, text, "pve3", "pve4")
+    cluster.conf.write_text(cluster.conf.read_text().replace("quorum {", "quorum {\n  device {"))
+    cluster.set_offline("pve3")
+    cluster.set_offline("pve4")
+    assert "On pve3: sh pve3.sh apply" in run_until_refused(cluster)
+    assert cluster.calls == ["delnode pve3", "delnode pve4", "qdevice remove"]
+
+
+@pytest.mark.parametrize(
+    "new",
+    [describe_cluster(1, 2, 3, 4, 5, more=SECOND_LINK), FIVE_NODES.replace("10.0.0.2/", "10.0.0.52/")],
+    ids=["link", "address"],
+)
+def test_corosync_keeps_its_addresses_while_members_are_dead(tmp_path: Path, new: str) -> None:
+    cluster = create_mock_cluster(tmp_path, FIVE_NODES, new)
+    cluster.set_offline("pve4")
+    cluster.set_offline("pve5")
+    (tmp_path / "answers").write_text("".join(f"10.1.0.{number}\n" for number in range(1, 6)))
+    before = cluster.conf.read_text()
+    assert "offline: pve4 pve5" in run_until_refused(cluster).lower()
+    assert cluster.conf.read_text() == before
 
 
 def remove_replaced_node(folder: Path, files: dict[str, str]) -> MockCluster:
