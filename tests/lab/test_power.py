@@ -169,7 +169,8 @@ def test_guests_that_prefer_their_node_migrate_for_an_update(lab: MakeLab) -> No
     add_to_ha(nodes, "vm:101", "vm:102")
     pve2.run("ha-manager rules add node-affinity home --resources vm:101,vm:102 --nodes pve2").check()
     carry(nodes)
-    offer_packages(pve2)
+    for node in nodes.node.values():
+        offer_packages(node)
     pve2.run("rm -f /root/pve2.sh; touch /run/reboot-required").check()
 
     output = run_at_console(nodes, "pve2", "guests")
@@ -200,3 +201,18 @@ def test_the_cluster_stops_and_starts_without_disarming(lab: MakeLab) -> None:
     assert_restored(nodes)
     assert_task_order(nodes, "qmshutdown", START_ORDER[::-1])
     assert_task_order(nodes, "qmstart", ["103", "101", "100"])
+
+
+def test_the_remaining_node_of_two_is_not_fenced_while_the_other_is_stopped(lab: MakeLab) -> None:
+    nodes = lab(description("pve-9", 2), states.formed_by_pvecm)
+    nodes.until_whole()
+    guest(nodes, "pve2", 101, memory=MEMORY)
+    add_to_ha(nodes, "vm:101")
+    carry(nodes)
+    stop_at_console(nodes, "pve2", "--node pve2")
+    assert running(nodes) == {"pve1": ["101"]}
+    assert not nodes["pve1"].exists("/run/watchdog-mux.active")
+
+    nodes["pve2"].start(wait=False)
+    assert "The start has finished" in run_at_console(nodes, "pve1", "start")
+    assert_restored(nodes, {"pve1": [], "pve2": ["101"]})
