@@ -28,7 +28,7 @@ if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
 {!# A named pipe, as in "sh <(cat FILE)", can be read only once. #!}
 if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
-{!# If a pipe breaks, or a file ends before the test of its digest, the shell exits early. main removes this trap. #!}
+{!# If a pipe breaks, or a file ends before the test of its digest, the shell exits early. #!}
 trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
 copy=$0
 case $- in
@@ -50,6 +50,8 @@ if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null 
     printf '%s\n' "$damaged" "$damaged_do" >&2
     exit 78
 fi
+{!# A file is now known to be complete. For standard input, main removes the trap. #!}
+if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
 {{ t("head.words") | comment(116) }}

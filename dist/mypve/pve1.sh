@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e61ac1f51dc0fa487f1f5e2d26e618976d01882daea22e23b6c53d4e1d073bbb'
+digest='d1beadeba8de017e70b62073471c2e4fba90321e38496cca42cad2eb5484e672'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -62,6 +62,7 @@ if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null 
     printf '%s\n' "$damaged" "$damaged_do" >&2
     exit 78
 fi
+if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7fc120ea095a0a8737ccb81bb0987c217f45e36fa579dd08578eb0f9c0102f63'
+digest='df6be24a0549c7e8e0b6905a84bfb160aaf4fb86191c2faefa5170ad5d036999'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -60,6 +60,7 @@ if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null 
     printf '%s\n' "$damaged" "$damaged_do" >&2
     exit 78
 fi
+if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 
 # Every step runs twice. The "need" phase tests the need_... lines: if any of these requirements fails, nothing is

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e61ac1f51dc0fa487f1f5e2d26e618976d01882daea22e23b6c53d4e1d073bbb'
+digest='d1beadeba8de017e70b62073471c2e4fba90321e38496cca42cad2eb5484e672'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -52,5 +52,6 @@ if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null 
     printf '%s\n' "$damaged" "$damaged_do" >&2
     exit 78
 fi
+if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 

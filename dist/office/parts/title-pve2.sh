@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c829ccb71dea3427f9f56ab23085b2805645da01b2e23f0824cfe03dd6bb2170'
+digest='b48f44dd95eb948674edc344a7c1ad04727d85e1da4726f7091ca3469dbb97dd'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
