@@ -23,6 +23,7 @@ RELEASED_VERSIONS = {
     "08d23c54": "0.7.0",
     "f806bde4": "0.8.0",
     "92457771": "0.9.0",
+    "2902bdbf": "0.10.0",
 }
 """Every released commit, oldest first, with the version that its runtime states."""
 RELEASES = tuple(RELEASED_VERSIONS)
