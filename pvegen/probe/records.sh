@@ -13,7 +13,7 @@ print_records() {
     done
     print_last_applied_script | sed -n 's/^    want_root_login \([a-z-]*\)$/applied-root-login \1/p'
     print_described_objects | sort -u | sed 's/^/described-access /'
-    [ ! -r /etc/pve/pvegen-guests ] || print_guest_references </etc/pve/pvegen-guests
+    [ ! -r /etc/pve/pvegen-guests ] || print_guest_references
 }
 
 # print_last_applied_script: prints the node script that was applied last, if the node has a copy.
@@ -25,7 +25,7 @@ print_last_applied_script() {
 
 # print_guest_references: prints the references in the record on standard input, and which of them have lost their guest.
 print_guest_references() {
-    while read -r reference guest identity applied_value; do
+    awk NF /etc/pve/pvegen-guests | while read -r reference guest identity applied_value; do
         case $reference in deleted:*) continue ;; esac
         [ -n "$applied_value" ] || continue
         printf 'guest-reference %s %s\n' "$reference" "$guest"

@@ -60,7 +60,7 @@ while sleep 1; do
             status=$?
             printf '%s\n' "$errors" >"$trial/draft.$node" && mv -f "$trial/draft.$node" "$trial/error.$node"
             tolerated=0
-            if [ "$now" -ge "$settled" ]; then read -r tolerated <"$trial/before.$node"; fi
+            if [ "$now" -ge "$settled" ]; then tolerated=$(cat "$trial/before.$node"); fi
             if [ "$status" -le "$tolerated" ]; then touch "$trial/loaded.$node"; else sleep 2; fi
         fi
     elif [ -e "$trial/reverting" ]; then

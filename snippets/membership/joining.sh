@@ -220,9 +220,7 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    lock_owner=''
-    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
-    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    if grep -q -s -x -F -e "$node" /etc/pve/priv/pvegen-join/node; then return 0; fi
     [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
         $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
         END { exit !found }' /etc/pve/user.cfg

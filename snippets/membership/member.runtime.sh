@@ -34,7 +34,7 @@ need_database_log() {
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else parse_corosync_conf ''; fi
     member_cluster=$corosync_cluster member_nodes=$corosync_nodes
 }
 

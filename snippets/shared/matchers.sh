@@ -38,7 +38,7 @@ convert_matcher_expression() {
 # print_notifications_config: prints notifications.cfg, with those options for each expression that has them.
 print_notifications_config() {
     [ -r /etc/pve/notifications.cfg ] || return 0
-    while IFS= read -r config_line || [ -n "$config_line" ]; do
+    awk 1 /etc/pve/notifications.cfg | while IFS= read -r config_line; do
         case $config_line in
             '	expression '*)
                 if converted_options=$(printf '%s\n' "$config_line" | convert_matcher_expression); then
@@ -49,5 +49,5 @@ print_notifications_config() {
             *) ;;
         esac
         printf '%s\n' "$config_line"
-    done </etc/pve/notifications.cfg
+    done
 }

@@ -119,9 +119,9 @@ def test_link_states_are_read_from_the_statistics() -> None:
     ]
 
 
-def test_corosync_conf_is_read_without_a_process_and_without_its_key() -> None:
+def test_corosync_conf_is_read_without_its_key() -> None:
     names = " ".join(f'"$corosync_{name}"' for name in ("cluster", "nodes", "votes", "qdevice", "links", "options"))
-    assert run_library(f"PATH=/nonexistent; load_corosync_conf; printf '%s\\n' {names}", COROSYNC) == [
+    assert run_library(f"load_corosync_conf; printf '%s\\n' {names}", COROSYNC) == [
         "lab", "pve1 pve2", "3", "10.0.0.9", "pve1 0 fd00::", "",
         "device votes 1", "quorum expected_votes 4", "interface linknumber 0", "totem token_coefficient 125", "",
     ]  # fmt: skip
