@@ -24,8 +24,6 @@ is_cluster={{ ("yes" if is_cluster else "") | string }}
 # In the order of applying. Only the first node changes cluster-wide objects.
 described_nodes={{ nodes | join(" ") | string }}
 first_node=${described_nodes%% *}
-# The steps that can lock an administrator out, apart from the site's own steps.
-host_steps={{ host_steps | join(" ") | string }}
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.

@@ -5,11 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
-from pvegen.tables import list_undo_steps
 
 ALL_NODES = "all_nodes.sh"
-# These steps have no undo, but can lock an administrator out like those of the host tables.
-_LOGIN_STEPS = ("linux-groups", "root-login", "ssh", "web")
 
 
 def plan_all_nodes_script(view: View) -> dict[str, dict[str, Any]]:
@@ -18,6 +15,5 @@ def plan_all_nodes_script(view: View) -> dict[str, dict[str, Any]]:
         "cluster": view.description.cluster.name,
         "is_cluster": view.is_cluster,
         "nodes": [node.name for node in sort_nodes_in_run_order(view.nodes)],
-        "host_steps": sorted([*list_undo_steps(), *_LOGIN_STEPS]),
     }
     return {ALL_NODES: values}

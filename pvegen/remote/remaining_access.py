@@ -11,7 +11,7 @@ from pvegen.node_output.receipts.parser import Receipt
 _API_LOGINS = ("user/", "token/")
 # A user or token that a script of pvegen 0.5.0 cannot remove has no message ID. A missing password looks similar.
 _RELEASED_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
-_LOGIN_STEPS = {"accounts", "root-keys", "bundle", "exclusive"}
+LOGIN_STEPS = {"accounts", "root-keys", "bundle", "exclusive"}
 
 
 def list_nodes_with_access(receipts: Mapping[str, Receipt], nodes: Sequence[str]) -> list[str]:
@@ -40,7 +40,7 @@ def list_members_left_behind(receipts: Mapping[str, Receipt], outdated: Sequence
     `outdated` are the nodes outside the run that are not known to have the current build. One that is offline always
     counts, because nothing can be learned about it. The others count if the run has changed logins.
     """
-    has_changed_logins = any(receipt.changed_steps & _LOGIN_STEPS for receipt in receipts.values())
+    has_changed_logins = any(receipt.changed_steps & LOGIN_STEPS for receipt in receipts.values())
     members = {
         name
         for receipt in receipts.values()

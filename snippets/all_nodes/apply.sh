@@ -73,7 +73,7 @@ approve_plans() {
 list_plan_notices() {
     describe_membership
     if [ -n "$console_node" ]; then describe_console_change; fi
-    if with_results plan "$driven_nodes" may_lock_out; then
+    if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
     fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
@@ -113,16 +113,14 @@ recheck_plan() {
 
 # apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
 apply_plans() {
+    first_exposed_node=''
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
-        was_exposed=$exposed_nodes
-        if may_lock_out "$driven_plan"; then
-            exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node")
-        fi
-        if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
+        if has_mark can-lock-out "$driven_plan"; then expose_node "$driven_node"; fi
+        if has_mark changes-logins "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
         rm -f "$driven_plan"
-        if [ -z "$was_exposed" ] && [ -n "$exposed_nodes" ]; then pause_for_login "$driven_node"; fi
+        pause_for_login "$driven_node" 'If a login fails, correct the description.'
     done
 }
 
@@ -170,12 +168,20 @@ fail_on_node() {
     finish 1 "Stopped at $1: $2" "Fix the problem, then run:" "  $(format_same_command)"
 }
 
-# pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
+# expose_node NODE: notes that the node is about to get a change that can lock out.
+expose_node() {
+    exposed_nodes=$(keep_words "$selected_nodes" "$exposed_nodes $1")
+    first_exposed_node=${first_exposed_node:-$1}
+}
+
+# pause_for_login NODE REPAIR: lets the administrator test the first node that a round of plans, or a secret, has
+# exposed, while the others lack that change.
 pause_for_login() {
-    if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
+    if [ "$1" != "$first_exposed_node" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
+    if [ -n "$yes" ] || ! has_terminal; then return 0; fi
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. Correct the description, or continue with:" "  $(format_same_command)"
+        finish 4 "Stopped after $1. $2" 'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {

@@ -2,7 +2,7 @@
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted=''
+    has_changed_logins='' is_interrupted='' is_other_site=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -42,6 +42,7 @@ begin_run() {
     mkdir -p "$results/reviewed" "$results/approved" "$results/applied" || refuse 'Cannot write to /run/pvegen.'
     trap 'rm -rf "$results"' EXIT
     if [ -n "$reviewed_report" ]; then extract_reviewed_plans; fi
+    withdraw_earlier_results
     own_login=$(print_login)
     trap : PIPE # the report is written even if nobody reads the output
     trap 'interrupt 129' HUP
@@ -51,6 +52,7 @@ begin_run() {
 
 # refuse LINE...: ends a run before it has contacted any node.
 refuse() {
+    withdraw_earlier_results >&2
     print_wrapped "$@" 'Nothing was changed.' >&2
     exit 1
 }

@@ -8,8 +8,10 @@ find_members() {
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
+        is_other_site=${running_cluster:+yes}
         refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
     elif [ -z "$is_cluster" ] && [ "$here" != "$first_node" ]; then
+        is_other_site=yes
         refuse "This build is for the node $first_node, not for $here."
     fi
     member_nodes=$(list_member_nodes | paste -s -d ' ' -)

@@ -56,36 +56,22 @@ find_console_node() {
 }
 
 # is_safe_to_drive <PLAN: returns whether all changes are of a safe kind, and otherwise prints the step of one that is
-# not. A change of the network or the membership can cut this script off, and a node's login must not confirm a trial.
+# not. A node's script can also demand its own console for a change of such a kind.
 is_safe_to_drive() {
-    trial={{ m("plan.firewall_trial") }} awk '
+    awk '
         /^change / {
             step = $2
             is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
-            is_unsafe = !is_listed || step ~ /^(bridge|sdn-running)$/
         }
-        is_unsafe || $0 == "info " ENVIRON["trial"] { print step; exit 1 }'
+        step != "" && !is_listed || $0 == "mark needs-console" { print step; exit 1 }'
 }
 
 describe_console_change() {
+    echo "Left for later: $(join_words "$(drop_words "$selected_nodes" "$driven_nodes")")."
     echo "apply stops before $console_node, because its step $console_step needs that node's console. Run there:"
     echo "  $(format_console_command)"
 }
 
 format_console_command() {
     echo "sh /root/$console_node.sh apply --ask${only:+ --only $only}$overrides"
-}
-
-# changes_steps STEPS PLAN...: returns whether a plan changes one of the steps. "site" stands for the site's own steps.
-changes_steps() {
-    wanted_steps=$1
-    shift
-    awk -v steps=" $wanted_steps " '
-        /^change / && index(steps, " " ($2 ~ /^site-/ ? "site" : $2) " ") { is_found = 1 }
-        END { exit !is_found }' "$@"
-}
-
-# may_lock_out PLAN...: returns whether a plan changes something on which access from outside depends.
-may_lock_out() {
-    changes_steps "$host_steps site" "$@"
 }

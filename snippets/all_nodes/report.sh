@@ -32,11 +32,40 @@ print_bundle_folder() {
     fi
 }
 
-# save_report FOLDER: replaces $report_path atomically, unless another user could plant a file or a link there.
+# withdraw_earlier_results: keeps an earlier report from passing for the result of this run, which may be refused or
+# killed, or find no room for its own. A bundle that was started at another site by mistake keeps its report.
+withdraw_earlier_results() {
+    if [ "$call" = check ] || [ -n "$is_other_site" ]; then return 0; fi
+    for report_folder in "$(print_bundle_folder)" /root; do
+        earlier_report=$report_folder/$cluster.report
+        has_verify_receipt "$earlier_report" || continue
+        # This needs no free space, and keeps the plans for apply --plan.
+        if is_safe_for_report "$report_folder"; then
+            tar --delete --force-local --wildcards -f "$earlier_report" '*.receipt' '*.facts'
+        fi
+        if has_verify_receipt "$earlier_report"; then rm -f "$earlier_report"; fi
+        sync "$earlier_report" "$report_folder"
+        if has_verify_receipt "$earlier_report"; then
+            print_wrapped "$earlier_report is from an earlier run, and cannot be removed. Do not rely on it."
+        fi
+    done 2>/dev/null
+}
+
+# has_verify_receipt REPORT: only such a report can say that the cluster is complete.
+has_verify_receipt() {
+    [ -f "$1" ] && tar -x -O --wildcards -f - '*.receipt' <"$1" | grep -q -x -e 'call verify'
+}
+
+# is_safe_for_report FOLDER: returns whether no other user could plant a file or a link in the report's place.
+is_safe_for_report() {
+    [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
+    [ -z "$(find "$1/$cluster.report" -prune ! -type f)" ]
+}
+
+# save_report FOLDER: replaces $report_path atomically.
 save_report() {
     report_path=$1/$cluster.report
-    [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
-    [ -z "$(find "$report_path" -prune ! -type f)" ] || return 1
+    is_safe_for_report "$1" || return 1
     rm -f "$report_path.new"
     # The medium may be pulled out right afterwards.
     if pack_report >"$report_path.new" && sync "$report_path.new" && mv -f "$report_path.new" "$report_path"; then

@@ -32,7 +32,9 @@ offer_secret() {
 
 # set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
+    first_exposed_node=''
     for receiving_node in $2; do
+        if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
         encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
@@ -41,6 +43,8 @@ set_secret() {
             print_findings "$receiving_node"
             return 1
         fi
+        secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
+        pause_for_login "$receiving_node" "If a login fails, set another value at its console: $secret_command"
     done
 }
 

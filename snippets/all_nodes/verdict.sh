@@ -28,19 +28,33 @@ conclude_from_receipts() {
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
-    store=/var/lib/pvegen/$cluster
-    if with_results output "$selected_nodes" grep -q -F -e {{ m("older.end", state=v("$store")) }}; then
-        conclude 4 'This build is older than the last one applied. Verify with the newest bundle.'
-    fi
+    age_notice=$(describe_older_build)
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
     if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
     if [ -z "$failed_nodes" ]; then
-        conclude 0 "$(describe_success)"
-    elif [ "$call" = apply ] && has_unforeseen_failure; then
-        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes"). See above."
+        conclude 0 "$(describe_success)" ${age_notice:+"$age_notice"}
     fi
-    conclude 4 "Something is left to do on: $(join_words "$failed_nodes"). See above."
+    next_step=${age_notice:-$(advise_next_apply)}
+    if [ "$call" = apply ] && has_unforeseen_failure; then
+        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes")." "$next_step"
+    fi
+    conclude 4 "Something is left to do on: $(join_words "$failed_nodes")." "$next_step"
+}
+
+# advise_next_apply: the command has neither --yes nor --plan, which may be why removals or changes are left.
+advise_next_apply() {
+    printf '%s\n' 'Follow the advice above. Then run, on a terminal:' "  $(format_command apply)"
+}
+
+# describe_older_build: prints a notice if a node has applied another build since this one. As for the node's script,
+# that alone is no failure: a description from which a change is deleted again gives the earlier build.
+describe_older_build() {
+    store=/var/lib/pvegen/$cluster
+    with_results output "$selected_nodes" grep -q -F -e {{ m("older.end", state=v("$store")) }} || return 0
+    echo 'This build is older than the last one applied. Verify with the newest bundle. If this is the newest,' \
+        'because you have withdrawn a change, run:'
+    echo "  $own_command apply --take-back"
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any

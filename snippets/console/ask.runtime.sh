@@ -70,7 +70,7 @@ review_asked_plan() {
 # print_ask_notice: prints what the user must know before approving $asked_plan.
 print_ask_notice() {
     if [ -n "$reviewed_plan" ]; then printf '%s\n' {{ m("ask.further_changes") }}; fi
-    if grep -q -x -F -e "info "{{ m("plan.firewall_trial") }} "$asked_plan"; then
+    if has_mark on-trial "$asked_plan"; then
         printf '%s\n' {{ m("ask.firewall_trial") }} "    sh $again confirm"
     fi
 }

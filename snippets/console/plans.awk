@@ -1,6 +1,6 @@
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME.
+# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -8,7 +8,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
-/^node / { Node = $2 }
+/^node / { Node = $2; AllNodes = AllNodes ", " Node }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -20,9 +20,9 @@ END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
     else {
-        print_sections("interruption access irreversible removal warning")
+        print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
-        print_counts("interruption access irreversible removal")
+        print_counts("reboot interruption access irreversible removal")
     }
 }
 
@@ -68,7 +68,6 @@ function begin_change() {
     Title = Marks = Commands = Details = ""
     IsDeletedFile = 0
     split("", HasMark)
-    split("", LastSign)
 }
 
 function read_detail(    text) {
@@ -77,21 +76,28 @@ function read_detail(    text) {
     if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
     if ($0 ~ /^[-+ ]/) read_diff_line()
     else if ($1 == "title") Title = text
-    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "mark") read_mark($2)
     else if ($1 == "run") Commands = Commands "    " text "\n"
     else if ($1 == "info") Details = Details "      " text "\n"
     else Details = Details "      " translate($1) " " text "\n"
 }
 
 function read_mark(mark) {
-    # The section says that a change is irreversible.
-    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    if (!(mark in HasMark) && !is_silent(mark)) add_remark(mark)
     HasMark[mark] = 1
 }
 
+# Returns whether a section, a notice or the question stands for the mark.
+function is_silent(mark) {
+    if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
+    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+}
+
+function add_remark(mark) {
+    Marks = Marks " (" translate(mark) ")"
+}
+
 function read_diff_line() {
-    # An upgraded package has a line with each sign.
-    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
     if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
     Details = Details "      " $0 "\n"
 }
@@ -106,14 +112,17 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    rank) {
+function finish_change(    rank, section) {
     if (Step == "") return
+    section = choose_section()
+    if ("interrupts" in HasMark && section != "interruption") add_remark("interrupts")
+    if ("needs-reboot" in HasMark && section != "reboot") add_remark("needs-reboot")
     if (Kind == "removal" && Object in RemovalRank) {
         rank = RemovalRank[Object]
         delete RemovalRank[Object]
         RankedStep[rank] = Step
         RankedText[rank] = format_change(RemovalTitle[rank])
-    } else add_item(choose_section(), Step, format_change(Title))
+    } else add_item(section, Step, format_change(Title))
     Step = ""
 }
 
@@ -129,22 +138,12 @@ function format_change(title,    text, at) {
 }
 
 function choose_section() {
-    if (is_removal()) return "removal"
-    if ("irreversible" in HasMark) return "irreversible"
-    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
-        return "access"
-    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
-    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
-    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
-    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
-}
-
-function is_removal(    name) {
-    if (Kind == "removal" || IsDeletedFile) return 1
-    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
-    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
-    for (name in LastSign) if (LastSign[name] == "-") return 1
-    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+    if ("irreversible" in HasMark && Kind != "removal") return "irreversible"
+    if ("removes" in HasMark) return "removal"
+    if ("changes-access" in HasMark) return "access"
+    if ("interrupts" in HasMark) return "interruption"
+    if ("needs-reboot" in HasMark) return "reboot"
+    return "routine"
 }
 
 # Adds the item, or this node to an equal one of another plan.
@@ -185,7 +184,8 @@ function print_section(section,    i, heading, last_heading) {
 }
 
 function print_counts(names,    sections, count, i, line) {
-    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    if (ChangeCount) line = translate("total") ": " ChangeCount "."
+    else line = translate("nothing") ": " substr(AllNodes, 3) "."
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."

@@ -39,6 +39,7 @@ format_plans() {
             text_manual={{ m("console.manual") }} \
             text_secret={{ m("console.secrets") }} \
             text_interruption={{ m("console.interruptions") }} \
+            text_reboot={{ m("console.reboots") }} \
             text_access={{ m("console.access") }} \
             text_irreversible={{ m("console.irreversible") }} \
             text_removal={{ m("console.removals") }} \
@@ -49,6 +50,8 @@ format_plans() {
             text_may_run={{ m("console.conditional") }}: \
             text_needs_secret={{ m("console.needs_secret") }} \
             text_stops_guest={{ m("console.stops_guest") }} \
+            text_interrupts={{ m("console.interrupts") }} \
+            text_needs_reboot={{ m("console.needs_reboot") }} \
             text_grants_access={{ m("console.grants") }} \
             text_grants={{ m("console.grants") }}: \
             text_remove={{ m("exclusive.remove") }} \
@@ -75,8 +78,8 @@ confirm_plans() {
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
     plan_question={{ m("console.question") }}
-    if has_planned_removals "$@"; then
-        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+    removal_count=$(count_irreversible_removals "$@")
+    if [ "$removal_count" != 0 ]; then
         plan_question={{ m("console.final_removals", count=v("$removal_count")) }}" $plan_question"
     fi
     page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
@@ -143,6 +146,21 @@ has_planned_removals() {
     grep -q -e '^change [^ ]* removal ' "$@" </dev/null
 }
 
+# count_irreversible_removals PLAN...: prints the number of objects that the plan files remove for good.
+count_irreversible_removals() {
+    awk '
+        /^change / { is_removal = $3 == "removal"; change = $0 }
+        is_removal && $0 == "mark irreversible" && !seen[change]++ { count++ }
+        END { print count + 0 }' "$@" </dev/null
+}
+
+# has_mark NAME PLAN...: returns whether a change in one of the plan files has the mark.
+has_mark() {
+    wanted_mark=$1
+    shift
+    grep -q -E -e "^mark $wanted_mark( |\$)" "$@" </dev/null
+}
+
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
 # conditional change.
 is_plan_covered() {
@@ -152,5 +170,6 @@ is_plan_covered() {
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
         }
-        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
+        $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }

@@ -140,9 +140,10 @@ print_firewall_difference() {
     if [ "$new_enable" = 1 ]; then print_dormant_guests; fi
 }
 
-# request_firewall_removal NAME: handles the removal of an undescribed object as a change.
+# request_firewall_removal NAME: handles the removal of an undescribed object as a change. It is not irreversible: the
+# object consists only of the lines that the plan shows.
 request_firewall_removal() {
-    irreversible differs "$1" {{ m("exclusive.remove") }} '' log_firewall_removal "$1"
+    differs "$1" {{ m("exclusive.remove") }} '' log_firewall_removal "$1"
 }
 
 # describe_log_firewall_removal NAME: describes a removal, for a plan.
@@ -161,7 +162,7 @@ describe_change_firewall() {
     printf '%s\n' 'object firewall'
     if is_cluster_state_unknown; then printf 'mark unknown\n'; fi
     print_change_difference
-    if needs_firewall_trial; then printf 'info %s\n' {{ m("plan.firewall_trial") }}; fi
+    if needs_firewall_trial; then printf 'mark on-trial\ninfo %s\n' {{ m("plan.firewall_trial") }}; fi
 }
 
 # plan_own_firewall: adds this node's host.fw to the plan of a node that has yet to join.

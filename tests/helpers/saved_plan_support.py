@@ -27,9 +27,11 @@ def sign_plan(body: bytes) -> bytes:
     return body + f"code {compute_short_digest(body)}\n".encode()
 
 
-def build_plan(node: str, *changes: str, header: str = "", cluster: str = "mypve", script: str = "") -> bytes:
+def build_plan(
+    node: str, *changes: str, header: str = "", cluster: str = "mypve", script: str = "", version: str = "0.4.0"
+) -> bytes:
     """Return a plan. The script's digest defaults to the one that the mock scripts of run_support have."""
     script = script or hashlib.sha256(node.encode()).hexdigest()
-    head = f"pvegen-plan 1\ncluster {cluster}\nnode {node}\nscript {script}\npvegen 0.4.0\n{header}"
+    head = f"pvegen-plan 1\ncluster {cluster}\nnode {node}\nscript {script}\npvegen {version}\n{header}"
     text = head + "".join(f"\n{change}\n" for change in changes) + "\n"
     return sign_plan(text.encode("utf-8", "surrogateescape"))

@@ -2,58 +2,25 @@
 
 from __future__ import annotations
 
-import subprocess
-from functools import cache
 from pathlib import Path
 
 import pytest
-from helpers.library_support import write_files
+from helpers.all_nodes_support import run_all_nodes as run
 
-from pvegen.compose.all_nodes import ALL_NODES
-from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import Messages
 
-STATE = """
-results=$PWD here=pve2 call=apply only='' has_started='' own_command=DRIVER new_nodes='' undescribed_members=''
-selected_nodes=$described_nodes described_members=$described_nodes
-on_node() { exit 99; }
-log_in() { exit 99; }
-finish() { echo "$@"; exit; }
-print_wrapped() { printf '%s\\n' "$@"; }
-"""
+
+@pytest.mark.parametrize("change", ["bridge network interfaces", "join cluster office", "files unknown-kind x"])
+def test_an_unlisted_kind_of_change_is_not_driven_even_without_a_mark(tmp_path: Path, change: str) -> None:
+    files = {"pve1.plan": "", "pve2.plan": f"change {change}"}
+    assert run(tmp_path, "find_console_node; echo $driven_nodes/$console_node", files).stdout == "pve1/pve2\n"
 
 
-@cache
-def render_functions() -> str:
-    values = {"cluster": "office", "is_cluster": True, "nodes": ["pve1", "pve2"], "host_steps": ["files"]}
-    return Renderer().render_auxiliary_script(ALL_NODES, values).rpartition('main "$@"')[0]
-
-
-def run(folder: Path, commands: str, files: dict[str, str] | None = None) -> subprocess.CompletedProcess[str]:
-    write_files(folder, files or {})
-    script = render_functions() + STATE + commands
-    return subprocess.run(["sh"], input=script, cwd=folder, capture_output=True, text=True, check=False)
-
-
-@pytest.mark.parametrize(
-    ("change", "is_driven"),
-    [
-        ("change files file /etc/motd\n change bridge network interfaces", True),
-        ("change exclusive removal user/eve@pve", True),
-        ("change firewall object firewall", True),
-        ("change firewall object firewall\ninfo {trial}", False),
-        ("change bridge network interfaces\nmark conditional", False),
-        ("change bridge file /etc/network/interfaces", False),
-        ("change sdn-running command pvesh", False),
-        ("change qdevice cluster office\nmark conditional", True),
-        ("change join cluster office", False),
-        ("change files unknown-kind x", False),
-    ],
-)
-def test_only_listed_kinds_of_changes_are_driven(tmp_path: Path, change: str, is_driven: bool) -> None:
-    plan = change.format(trial=Messages().format_plain_message("plan.firewall_trial"))
-    done = run(tmp_path, "find_console_node; echo $driven_nodes/$console_node", {"pve1.plan": "", "pve2.plan": plan})
-    assert done.stdout == ("pve1 pve2/\n" if is_driven else "pve1/pve2\n")
+def test_an_empty_plan_does_not_speak_for_the_nodes_that_wait(tmp_path: Path) -> None:
+    files = {"pve1.plan": "node pve1", "pve2.plan": "node pve2\nchange bridge network interfaces"}
+    commands = "yes='' reviewed_report=''; store_approved_plans() { true; }; find_console_node; approve_plans"
+    summary, notice, *_ = run(tmp_path, commands, files).stdout.strip().splitlines()
+    assert summary == f"{Messages().format_plain_message('console.nothing')}: pve1." and notice.endswith(": pve2.")
 
 
 @pytest.mark.parametrize(
@@ -120,10 +87,11 @@ def test_a_driven_script_sees_the_administrators_login_at_its_own_address(tmp_pa
     assert run(tmp_path, commands).stdout == "ssh anna publickey SHA256:x\n192.0.2.7 5000 10.0.0.1 22\n"
 
 
-def test_an_older_build_is_never_called_healthy(tmp_path: Path) -> None:
+def test_an_older_build_that_passes_gets_only_a_notice(tmp_path: Path) -> None:
     remark = Messages().format_plain_message("older.end", state="/var/lib/pvegen/office")
     files = {f"{node}.receipt": "call verify\nstatus 0\n" for node in ("pve1", "pve2")}
-    assert run(tmp_path, "conclude_from_receipts", files | {"pve2.output": f"# {remark}\n"}).stdout.startswith("4 ")
+    output = run(tmp_path, "conclude_from_receipts", files | {"pve2.output": f"# {remark}\n"}).stdout
+    assert output.startswith("0 ") and output.endswith(" DRIVER apply --take-back\n")
 
 
 def test_a_reinstalled_node_runs_the_change_script_with_the_date_of_the_first_copy(tmp_path: Path) -> None:

@@ -32,6 +32,7 @@ PROGRAMS = {
     "all-nodes-findings": ("all_nodes/findings",),
     "kernel-cmdline": ("kernel/cmdline",),
     "console-plans": ("console/plans",),
+    "plan-marks": ("engine/plans/marks",),
     "console-wrap": ("console/wrap",),
     "file-lines": ("files/lines", "files/line_matches", "files/line_findings"),
     "grub-entries": ("guard/grub_entries",),

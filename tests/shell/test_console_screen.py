@@ -19,12 +19,14 @@ from pvegen.node_output.secret_kinds import KINDS, get_secret_kind
 
 GRANT = """change access command pveum
 title anna has a role: run pveum aclmod
-run pveum aclmod / --users anna{number}@pve --roles Administrator"""
+run pveum aclmod / --users anna{number}@pve --roles Administrator
+mark changes-access"""
 REMOVAL = """change exclusive removal user/bob@pve
 title user/bob@pve: remove
 mark irreversible
 run pveum userdel bob@pve
-with token/bob@pve!ci"""
+with token/bob@pve!ci
+mark removes"""
 LONG_FILE = "change files file /etc/motd\ntitle /etc/motd: create\n" + "\n".join(f"+line {n}" for n in range(60))
 
 
@@ -59,24 +61,6 @@ def test_equal_changes_are_shown_once_and_critical_ones_last(awk: str, tmp_path:
         "Warnings:\n  pve1, pve2: watch: the timer ends",
         "All changes: 4. Access changes: 1. Irreversible: 1. Removals: 1.",
     ]
-
-
-@pytest.mark.parametrize(
-    ("change", "section"),
-    [
-        ("files file /etc/motd\nafter none", "Removals"),
-        ("install command apt-get\nrun apt-get install\n-nano 7", "Removals"),
-        ("install command apt-get\nrun apt-get install\n-nano 7\n+nano 8", "Changes"),
-        ("accounts command close_account\ncall close_account anna", "Removals"),
-        ("root-keys file /root/.ssh/authorized_keys\n-ssh-ed25519 A", "Removals"),
-        ("root-keys file /root/.ssh/authorized_keys\n+ssh-ed25519 A", "Access changes"),
-        ("files file /etc/sudoers.d/site\n+anna ALL=(ALL) ALL", "Access changes"),
-        ("site-ci command pveum\nrun pveum aclmod / --users ci@pve --roles Administrator", "Access changes"),
-        ("ha object vm:100\nmark stops-guest", "Interruptions"),
-    ],
-)
-def test_a_change_is_listed_by_its_effect(change: str, section: str, tmp_path: Path) -> None:
-    assert show_plans(tmp_path, build_plan("pve1", f"change {change}")).startswith(f"\n{section}:\n")
 
 
 @pytest.mark.parametrize("awk", AWKS)

@@ -17,6 +17,7 @@ from pvegen.commands.workflow.planning import load_reviewed_plans, print_summary
 from pvegen.commands.workflow.records import ClusterRecords, warn_on_failure
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.messages import errors
+from pvegen.node_output.plans.effects import count_irreversible_removals
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.secret_kinds import get_secret_kind
@@ -127,7 +128,7 @@ class Application:
             if not _has_changes(plans):
                 self._record_apply()  # setting a secret can create its object
                 return _merge_receipts(receipts, planned.parse_receipts())
-            if not _are_covered(plans, approved):
+            if not all(plan.is_covered_by(approved[node]) for node, plan in plans.items()):
                 if folder:
                     break
                 print_wrapped("", workflow_message("further_changes"))
@@ -203,7 +204,7 @@ class Application:
         if not self._approval.options:
             for warning in stale:
                 print_wrapped(warning)
-            self._ask(len(removals))
+            self._ask(count_irreversible_removals(plans.values()))
 
     def _ask(self, removal_count: int = 0) -> None:
         """Raise _Stop unless the user approves the changes that were just shown."""
@@ -329,12 +330,3 @@ def _merge_receipts(earlier: Mapping[str, Receipt], later: Mapping[str, Receipt]
             receipt, changed_steps=receipt.changed_steps | first.changed_steps, leftovers=first.leftovers
         )
     return merged
-
-
-def _are_covered(plans: Mapping[str, SavedPlan], approved: Mapping[str, SavedPlan]) -> bool:
-    """Return whether every change of the plans was in the approved plan of its node, if only as a conditional one."""
-    return all(
-        {change._replace(marks=()) for change in plan.changes}
-        <= {change._replace(marks=()) for change in approved[node].changes}
-        for node, plan in plans.items()
-    )

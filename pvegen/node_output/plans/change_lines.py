@@ -30,6 +30,17 @@ CALLS = (
 _COMMAND_WORDS = ("run", "may-run", "call")
 _EXPLAINED_WORDS = ("disk", "grants", "member", "with")
 _EXPLAINED_MARKS = ("conditional", "irreversible", "unknown", "grants-access", "stops-guest", "needs-secret")
+# These marks are for the summary below the changes, or for the console.
+_SILENT_MARKS = (
+    "can-lock-out",
+    "changes-access",
+    "changes-logins",
+    "interrupts",
+    "needs-console",
+    "needs-reboot",
+    "on-trial",
+    "removes",
+)
 # These details are shown together with the commands.
 _HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
 _ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")
@@ -58,7 +69,7 @@ def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
     if is_file_removal(change) and not verbose:
         diff = []
     implied = "conditional" if "needs-secret" in change.marks else None
-    marks = tuple(_explain_mark(mark) for mark in change.marks if mark != implied)
+    marks = tuple(_explain_mark(mark) for mark in change.mark_names if mark not in (implied, *_SILENT_MARKS))
     shows_state = verbose or not list_values(change, "run")
     others = ", ".join(list_values(change, "down"))
     return (

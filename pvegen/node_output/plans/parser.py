@@ -16,6 +16,7 @@ SUFFIX = ".plan"
 MAX_SIZE = 32 << 20
 """In bytes. A plan of a new node has about 5,000, but a plan also shows the old and new lines of all source files."""
 _FORMAT_NAME, _FORMAT_VERSION = b"pvegen-plan", b"1"
+_BINDING_MARKS = ("irreversible", "grants-access", "stops-guest")
 _HEADER_FIELDS = {
     "cluster": re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}"),
     "node": re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}"),
@@ -26,6 +27,7 @@ _HEADER_FIELDS = {
 class Change(NamedTuple):
     """One change that a node script plans to make.
 
+    - `marks`: "NAME" or "NAME SUBJECT" for each line "mark".
     - `checksums`: for a file change, the plan's "before" and "after" lines.
     - `details`: all other lines, such as commands and the diff, exactly as they appear in the plan.
     """
@@ -37,6 +39,15 @@ class Change(NamedTuple):
     marks: tuple[str, ...]
     checksums: tuple[str, ...]
     details: tuple[str, ...]
+
+    @property
+    def mark_names(self) -> list[str]:
+        """The names of the marks, each once."""
+        return list(dict.fromkeys(mark.partition(" ")[0] for mark in self.marks))
+
+    def list_mark_subjects(self, name: str) -> list[str]:
+        """Return the subject of each mark with this name, or "" for one that has none."""
+        return [mark.partition(" ")[2] for mark in self.marks if mark.partition(" ")[0] == name]
 
 
 class SavedPlan(NamedTuple):
@@ -72,6 +83,14 @@ class SavedPlan(NamedTuple):
     def removals(self) -> list[Change]:
         """The changes that only a plan makes, such as the removal of a deleted object."""
         return [change for change in self.changes if change.kind == "removal"]
+
+    def is_covered_by(self, approved: SavedPlan) -> bool:
+        """Return whether the approved plan has each change, if only as a conditional one, like `is_plan_covered`."""
+        return set(map(_keep_binding_marks, self.changes)) <= set(map(_keep_binding_marks, approved.changes))
+
+
+def _keep_binding_marks(change: Change) -> Change:
+    return change._replace(marks=tuple(mark for mark in change.marks if mark in _BINDING_MARKS))
 
 
 def load_plan(path: Path) -> SavedPlan:

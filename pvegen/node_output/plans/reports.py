@@ -161,7 +161,7 @@ def format_plans_as_json(summary: PlanSummary) -> str:
             "kind": change.kind,
             "object": change.object,
             "title": change.title,
-            "marks": change.marks,
+            "marks": change.mark_names,
             "details": change.details,
         }
         for change, risk, nodes in summary.changes

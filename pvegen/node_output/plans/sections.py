@@ -113,20 +113,19 @@ def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]
                 text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
                 by_nodes.setdefault(tuple(nodes), []).append(text)
         lines = [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
-        if category == "irreversible":
-            lines += list_shared_removals(summary.plans)
+        lines += _list_shared_removals(summary.plans, category)
         if lines:
             yield category, lines
 
 
-def list_shared_removals(plans: Iterable[SavedPlan]) -> list[SharedText]:
-    """Return the removals, the most harmful first. One that several nodes make is listed once."""
-    merged = merge_in_order({plan.node: list_removal_lines(plan) for plan in plans})
+def _list_shared_removals(plans: Iterable[SavedPlan], category: str) -> list[SharedText]:
+    """Return the removals of a category, the most harmful first. One that several nodes make is listed once."""
+    merged = merge_in_order({plan.node: list_removal_lines(plan, category) for plan in plans})
     return [SharedText(text, nodes) for text, nodes in merged]
 
 
 def _list_plan_effects(plan: SavedPlan) -> list[Effect]:
     """Return each effect of a plan once. A conditional one is left out if it is also certain."""
-    effects = dict.fromkeys(effect for change in plan.changes for effect in list_effects(change))
+    effects = dict.fromkeys(list_effects(plan))
     distinct = [one for one in effects if not one.is_conditional or Effect(one.category, one.text) not in effects]
     return [*distinct, *(Effect("warning", text) for text in dict.fromkeys(plan.warnings))]

@@ -8,6 +8,12 @@ usage='Usage: pvegen-bundle FILE.tar [apply|check|plan|verify|help] [OPTION...]'
 
 refuse() {
     printf '%s\n' "pvegen-bundle: $1 Nothing was run." | fold -s >&2
+    # An earlier result must not pass for that of this run.
+    report=${bundle%/*}/$cluster.report
+    case $call in apply | plan | verify)
+        if [ -f "$report" ] && grep -q -s -x -e 'call verify' "$report"; then mv -v -T "$report" "$report.old" >&2; fi
+        ;;
+    esac
     exit 1
 }
 
@@ -19,6 +25,7 @@ case ${1:--} in
 esac
 shift
 case ${1:--} in -*) set -- apply "$@" ;; esac
+call=$1
 [ -r "$signers" ] || refuse "Cannot read $signers. Are you root?"
 [ -f "$bundle" ] || refuse "$bundle is not a file. Is the medium mounted?"
 [ -f "$bundle.sig" ] || refuse "$bundle.sig is missing. Copy the signature with the bundle."
