@@ -5,6 +5,7 @@ join_by_api() {
     ask_password {{ m("api.asks", member=v("$join_member")) }} {{ m("api.prompt", member=v("$join_member")) }}
     ask_by_api
     judge_member || stop "$wrong" "$wrong_do"
+    stop_for_unsafe_links
     warn_of_storage_changes
     lock_by_api
     add_node ask_by_api "$@"

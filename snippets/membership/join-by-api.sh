@@ -7,6 +7,7 @@
 want_joined_by_api() {
     join_address=$1 join_member=$2 stated_print=$3 member_print=${fingerprint:-$3}
     shift 3
+    join_method=api join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
         need_right_member
@@ -108,9 +109,17 @@ ask_api() {
             $_->{type} eq "cluster" ? qq("cluster":{"name":"$_->{name}","quorate":$_->{quorate}})
                 : sprintf(q("%s":{"online":%d,"ip":"%s"}), $_->{name}, $_->{online} // 0, $_->{ip} // "")
         } @{ $api->get("cluster/status") }), "\n";
+        my $votes = 0;
         for my $member (@{ $api->get("cluster/config/nodes") }) {
             /^(ring\d)_addr$/ && print "$1 $member->{$_}\n" for keys %$member;
+            $votes += $member->{quorum_votes} // 1;
         }
+        print "votes $votes\n";
+        # Use the format of read_member_ha.
+        print "ha /resource $_->{sid}\n" for @{ $api->get("cluster/ha/resources") };
+        my $ha = $api->get("cluster/ha/status/manager_status");
+        print "ha /disarm/state ", $ha->{manager_status}{disarm}{state} // "-", "\n";
+        print "ha /$_ ", $ha->{lrm_status}{ $ha->{quorum}{node} }{$_} // "-", "\n" for qw(mode state);
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
         print "storage $_->{storage} ", $_->{nodes} || "-", "\n"
             for grep { $_->{storage} =~ /^local-/ } @{ $api->get("storage") };

@@ -6,6 +6,7 @@ join_cluster() {
     within "$limit_ssh" ask_member
     if [ "$answer-$trust" = out-password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
+    stop_for_unsafe_links
     warn_of_storage_changes
     lock_join
     add_node ask_member "$@"
@@ -29,7 +30,7 @@ send_key() {
         umask 077
         mkdir -p .ssh
         key=$(cat)
-        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" >>.ssh/authorized_keys' \
+        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" 2>/dev/null >>.ssh/authorized_keys' \
         </root/.ssh/id_rsa.pub 8>&- 9>&-
     case $? in
         0) ask_member ;;
@@ -86,7 +87,7 @@ add_node() {
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
-    run_pvecm add "$join_address" "$@"
+    run_watched_join "$@"
     if within 5 is_member; then
         undo=''
         return 0

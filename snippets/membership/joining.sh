@@ -7,6 +7,7 @@
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
+    join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
@@ -19,6 +20,13 @@ want_joined() {
             {{ m("cluster.to_run", command=v("pvecm add $join_address $*")) }} '' join_cluster "$@"
         predict_membership join
     fi
+}
+
+# get_join_option NAME: prints the value of an option of pvecm add, without its properties. Fails if it is not given.
+get_join_option() {
+    is_word "--$1" "$join_options" || return 1
+    join_option=${join_options#*"--$1 "}
+    printf '%s\n' "${join_option%%[ ,]*}"
 }
 
 # describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
@@ -69,6 +77,7 @@ need_member() {
     # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: "{{ m("join.answers", member=v("$join_member")) }}
+        if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
@@ -84,12 +93,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
+        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
+        # "custom-ports", "qdevice yes" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
                 load_corosync_conf
-                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
+                printf 'votes %s\n' "$corosync_votes"
+                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'

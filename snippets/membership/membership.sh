@@ -50,6 +50,7 @@ in_quorum() {
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
+    need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect {{ check("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \

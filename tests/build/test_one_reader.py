@@ -29,7 +29,7 @@ SOURCES = {
         r"\.cfg\b|/etc/pve/(ha|mapping)/",
         {
             FEEDS: f"""access/realm-users.sh disks/empty-disks.guests.sh membership/join-storages.sh
-                collections/sdn.pending.sh collections/sdn_changes.awk health/ha-health.sh
+                collections/sdn.pending.sh collections/sdn_changes.awk health/ha-health.sh membership/joining.quorum.sh
                 collections/ha-guests.sh collections/replication-jobs.sh secrets/notification-secrets.sh
                 membership/joining.sh objects/objects.values.sh storage/storage-health.sh health/health.sh
                 acme/acme-orders.sh {CHANGE}/gone.sh {CHANGE}/named.sh {CHANGE}/replication.sh pvegen/probe/probe.sh
@@ -56,7 +56,7 @@ SOURCES = {
     "members": Source(
         r"\.members\b|(^ *|\$\(|[|;&!{] |\b(if|then|do) )members( [|>]|[);]|$)",
         {
-            FEEDS: "membership/joining.sh watch/watch.check.sh recovery/diagnosis.sh",
+            FEEDS: "membership/joining.sh membership/joining.quorum.sh watch/watch.check.sh recovery/diagnosis.sh",
             HANDLES: "membership/membership.sh update/inspect/cluster.sh",
             "sends it to the workstation": "engine/output/receipt.runtime.sh pvegen/remote/programs/members.sh",
         },
@@ -78,7 +78,7 @@ SOURCES = {
             HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh
                 node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
-                membership/stub.step.sh node/services.step.sh recovery/restore.sh""",
+                membership/quorum.sh membership/stub.step.sh node/services.step.sh recovery/restore.sh""",
             "has a guest's configuration in $conf": "recovery/guests.sh",
             "edits it, and checks the result with the shared reader": f"{CHANGE}/links.sh",
             "sends it to the workstation": "pvegen/probe/probe.sh pvegen/remote/programs/members.sh",
@@ -89,6 +89,8 @@ SOURCES = {
         {
             PRINTS: f"{CHANGE}/clean.sh",
             HANDLES: f"{CHANGE}/node_files.sh",
+            FEEDS: "membership/joining.quorum.sh",
+            "names a path of the API": "membership/join-by-api.sh",
             "leaves it out of a checksum": "pvegen/remote/programs/applied_state.sh",
         },
     ),
@@ -110,7 +112,7 @@ SOURCES = {
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
             "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh
-                engine/output/tap.runtime.sh engine/output/waits.runtime.sh""",
+                engine/output/tap.runtime.sh engine/output/waits.runtime.sh membership/joining.quorum.change.sh""",
         },
     ),
 }

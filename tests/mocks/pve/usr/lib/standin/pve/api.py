@@ -59,6 +59,15 @@ def list_cluster_status() -> list[dict[str, Any]]:
     return found
 
 
+def read_ha_status() -> dict[str, Any]:
+    """Returns the status of the HA manager, and of the nodes that it knows (PVE/API2/HA/Status.pm: manager_status)."""
+    manager = json.loads(command.content("ha/manager_status") or "{}")
+    status = {"manager_status": manager, "quorum": {"node": nodename()}}
+    for node in manager.get("node_status", {}):
+        status.setdefault("lrm_status", {})[node] = json.loads(command.content(f"nodes/{node}/lrm_status") or "{}")
+    return status
+
+
 class HttpError(Exception):
     """An HTTP response with a status other than 200."""
 
@@ -135,6 +144,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if path == "/storage":  # PVE/API2/Storage/Config.pm: index
             found = sections.read(command.content("storage.cfg"))
             return [{"storage": name, "type": options.pop(""), **options} for name, options in found.items()]
+        if path == "/cluster/ha/resources":  # PVE/API2/HA/Resources.pm: index
+            found = sections.read(command.content("ha/resources.cfg"))
+            return [{"sid": f"{options['']}:{name}"} for name, options in found.items()]
+        if path == "/cluster/ha/status/manager_status":
+            return read_ha_status()
         if path == "/cluster/status":
             return list_cluster_status()
         if path == "/cluster/config/nodes":  # PVE/API2/ClusterConfig.pm: nodes

@@ -1,0 +1,215 @@
+# --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
+# packets are then dropped, a single member loses quorum, and HA fences it.
+
+# The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
+# The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
+# socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
+# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# shellcheck disable=SC2016 # for perl
+perl_link_test='
+    use strict;
+    use Socket qw(:DEFAULT inet_pton);
+    my ($role, $links) = @ARGV;
+    my ($question, $answer, $udp) = ("pvegen link test", "pvegen link okay", 17);
+    my (%socket, %datagram);
+
+    sub pack_endpoint {
+        my ($address, $port) = @_;
+        return length $address == 4 ? pack_sockaddr_in($port, $address) : pack_sockaddr_in6($port, $address);
+    }
+    sub build_datagram {
+        my ($source, $destination, $port) = @_;
+        my $length = 8 + length $question;
+        # The checksum covers the pseudo header, the header and the data (RFC 768; RFC 8200, section 8.1).
+        my $sum = unpack("%32n*", $source . $destination . $question) + $udp + 2 * $length + 2 * $port;
+        return pack("n4", $port, $port, $length, 0xffff - $sum % 0xffff) . $question;
+    }
+    sub open_link {
+        my ($link, $member, $new, $port) = @_;
+        my $family = $new =~ /:/ ? AF_INET6 : AF_INET;
+        $member = inet_pton($family, $member) // return;
+        $new = inet_pton($family, $new) // return;
+        my ($type, $local, $remote, $socket_port) = (SOCK_DGRAM, $new, $member, $port);
+        ($type, $local, $remote, $socket_port) = (SOCK_RAW, $member, $new, 0) if $role eq "send";
+        socket(my $socket, $family, $type, $udp) or return;
+        bind($socket, pack_endpoint($local, $socket_port)) or return;
+        # This fails without a route. Nothing can be sent then, so the link counts as blocked.
+        connect($socket, pack_endpoint($remote, $socket_port));
+        $datagram{$link} = build_datagram($member, $new, $port);
+        return $socket{$link} = $socket;
+    }
+    sub has_received {
+        my ($link, $text) = @_;
+        while (defined recv($socket{$link}, my $packet, 200, MSG_DONTWAIT)) {
+            return 1 if $packet =~ /$text\z/;
+        }
+        return 0;
+    }
+    sub send_questions {
+        for (my $round = 0; $round < 50 && %socket; $round++) {
+            send($socket{$_}, $datagram{$_}, MSG_DONTWAIT) for keys %socket;
+            select(undef, undef, undef, 0.1);
+            for my $link (grep { has_received($_, $answer) } keys %socket) {
+                print "passed $link\n";
+                delete $socket{$link};
+            }
+        }
+        print "blocked $_\n" for keys %socket;
+    }
+    sub answer_questions {
+        while (1) {
+            my $ready = "";
+            vec($ready, fileno $_, 1) = 1 for \*STDIN, values %socket;
+            select($ready, undef, undef, undef);
+            send($socket{$_}, $answer, 0) for grep { has_received($_, $question) } keys %socket;
+            next if !vec($ready, 0, 1);
+            sysread(STDIN, my $text, 4096) or return;
+            print $text;
+        }
+    }
+
+    print "\n"; # the login may have printed an incomplete line
+    for my $line (split /\n/, $links) {
+        my @fields = split " ", $line;
+        open_link(@fields) or print "untested $fields[0]\n";
+    }
+    $role eq "send" ? send_questions() : answer_questions();
+'
+
+# need_open_links: requires that the links are not known to be blocked. Earlier steps may still repair any other
+# network, so the test runs this early only if the node's main address, which has reached the member, is on link 0.
+need_open_links() {
+    if [ "$(get_own_link_address 0)" != "$own_address" ]; then return 0; fi
+    test_links
+    if [ "$link_verdict" = blocked ] && ! judge_links; then need_failed --fault "$link_fault" "$wrong" "$wrong_do"; fi
+}
+
+# stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+stop_for_unsafe_links() {
+    test_links
+    if ! judge_links; then
+        note "id: $link_fault"
+        stop "$wrong" "$wrong_do"
+    fi
+    if [ -n "$blocked_links" ]; then note_warning {{ m("join.link_blocked", links=v("$blocked_links")) }}; fi
+    if [ "$link_verdict" = untested ]; then note_warning {{ m("join.links_untested", why=v("$untested_reason")) }}; fi
+}
+
+# judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
+judge_links() {
+    pause_advice={{ m("join.pause_ha_do", member=v("$join_member")) }}
+    if [ "$link_verdict" = blocked ]; then
+        set_link_fault {{ fault("join.links_blocked", links=v("$blocked_links"), not_in_id="links") }} {{ m("join.links_blocked_do") }}
+        if has_member_active_ha; then
+            wrong_do="$wrong_do "{{ m("join.no_override_do", member=v("$join_member")) }}" $pause_advice"
+            return 1
+        fi
+        wrong_do="$wrong_do "{{ m("join.override_do") }}
+        [ -n "$overwrite" ]
+    elif [ "$link_verdict" = untested ] && does_quorum_need_this_node && has_member_active_ha; then
+        set_link_fault {{ fault("join.untested_with_ha", member=v("$join_member"), why=v("$untested_reason"), not_in_id="why") }} \
+            "$pause_advice "{{ m("join.while_paused_do", member=v("$join_member"), again=v("$again")) }}
+        return 1
+    fi
+}
+
+# set_link_fault --fault ID TEXT ADVICE: sets the results of judge_links.
+set_link_fault() {
+    link_fault=$2 wrong=$3 wrong_do=$4
+}
+
+# test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
+# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
+# which $untested_reason explains.
+test_links() {
+    link_verdict=untested blocked_links=''
+    if [ "$join_method" = api ]; then
+        untested_reason={{ m("join.untested_api") }}
+        return 0
+    elif member_state_matches '^custom-ports'; then
+        untested_reason={{ m("join.untested_ports") }}
+        return 0
+    fi
+    peer_verdicts=''
+    for link_peer in $(get_member_value link | cut -d ' ' -f 1 | uniq); do
+        test_links_of "$link_peer"
+        peer_verdicts="$peer_verdicts $peer_verdict"
+    done
+    case $peer_verdicts in
+        *blocked*) link_verdict=blocked ;;
+        *untested* | '') untested_reason={{ m("join.untested_failure") }} ;;
+        *)
+            untested_reason={{ m("join.untested_multicast") }}
+            uses_multicast || link_verdict=passed
+            ;;
+    esac
+}
+
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+test_links_of() {
+    link_lines=$(list_link_ends "$1")
+    link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
+        perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
+    link_states=''
+    while read -r link_number member_end own_end link_port; do
+        case $link_results in
+            *"untested $link_number"*) link_state=untested ;;
+            *"passed $link_number"*) link_state=passed ;;
+            *"blocked $link_number"*) link_state=blocked ;;
+            *) link_state=untested ;;
+        esac
+        link_states="$link_states $link_state"
+        if [ "$link_state" != blocked ]; then continue; fi
+        blocked_links=${blocked_links:+$blocked_links; }{{ m("join.link", member=v("$1"), theirs=v("$member_end"), node=v("$node"), ours=v("$own_end"), port=v("$link_port")) }}
+    done <<END
+$link_lines
+END
+    case $link_states in
+        *passed*) peer_verdict=passed ;;
+        *untested*) peer_verdict=untested ;;
+        *) peer_verdict=blocked ;;
+    esac
+}
+
+# list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number
+# to the port (configure_link_params in totemconfig.c).
+list_link_ends() {
+    get_member_value "link $1" | while read -r end_number end_host; do
+        end_port=$((5405 + end_number))
+        if uses_multicast; then end_port=5405; fi
+        printf '%s %s %s %s\n' "$end_number" "$(resolve_link_end "$end_host")" \
+            "$(resolve_link_end "$(get_own_link_address "$end_number")")" "$end_port"
+    done
+}
+
+# resolve_link_end NAME|ADDRESS: prints the address, or "-".
+resolve_link_end() {
+    case $1 in
+        *:*) resolved_end=$1 ;;
+        *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
+        *) resolved_end=$1 ;;
+    esac
+    printf '%s\n' "${resolved_end:--}"
+}
+
+# get_own_link_address LINK: prints the address or name with which "pvecm add" will list this node.
+get_own_link_address() {
+    get_join_option "link$1" || get_join_option "ring${1}_addr" || printf '%s\n' "${own_address:-$node}"
+}
+
+# run_on_member NAME COMMAND: runs the command on any member. This node knows only the host key of the one through which
+# it joins, so that one logs in to the others.
+run_on_member() {
+    if [ "$1" = "$join_member" ]; then
+        ssh_to "$join_address" "$2"
+        return
+    fi
+    hop_address=$(get_member_value members | parse_members | awk -v name="$1" '$1 == "node" && $2 "" == name { print $5 }')
+    ssh_to "$join_address" "$(as_typed ssh -n -o BatchMode=yes -o "ConnectTimeout=$limit_ssh" -o "HostKeyAlias=$1" \
+        -o "UserKnownHostsFile=/root/.ssh/known_hosts /etc/pve/nodes/$1/ssh_known_hosts" "root@$hop_address" "$2")"
+}
+
+# uses_multicast: returns whether this is corosync 2. The test covers only its token, which is unicast.
+uses_multicast() {
+    [ "${pve_version%%.*}" -lt 6 ]
+}

@@ -1,0 +1,75 @@
+# --- The member's quorum and HA during a join
+
+# does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
+does_quorum_need_this_node() {
+    [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
+}
+
+# has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the
+# watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
+# (work and shutdown_request in PVE::HA::LRM).
+has_member_active_ha() {
+    ha_facts=$(read_member_ha) || return 0
+    case $ha_facts in
+        *'/disarm/state disarmed'* | *'/mode restart'*) return 1 ;;
+        *'/resource '* | *'/state active'*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# read_member_ha: prints "/resource ID" for each HA resource, "/disarm/state VALUE", and "/mode VALUE" and "/state
+# VALUE" of the member's resource manager. Fails if the member does not answer.
+read_member_ha() {
+    if [ "$join_method" = api ]; then
+        get_member_value ha
+        return
+    fi
+    ha_files=$(ssh_to "$join_address" \
+        'echo; cd /etc/pve || exit; grep -s ^ ha/resources.cfg ha/manager_status local/lrm_status; :' 2>/dev/null) || return 1
+    select_ha_file ha/resources.cfg | awk "$awk_sections"'Key == "" { print "/resource", SectionId }'
+    select_ha_file ha/manager_status | flatten_json | sed -n '\|^/disarm/state |p'
+    select_ha_file local/lrm_status | flatten_json | sed -n -E '\#^/(mode|state) #p'
+}
+
+# select_ha_file PATH: prints the lines of one file in $ha_files.
+select_ha_file() {
+    printf '%s\n' "$ha_files" | sed -n "s|^$1:||p"
+}
+
+# get_join_state: prints the state of a join that has begun:
+#   member-frozen  the member has no quorum
+#   removed        the member has removed this node again
+#   waiting        this node has no quorum yet, but the member has
+#   fine           none of these
+# Without a login to the member, its state follows from this node's and from the votes.
+get_join_state() {
+    member_view='' is_waiting=''
+    if is_member && ! has_quorum; then is_waiting=yes; fi
+    if [ "$join_method" = ssh ]; then
+        member_view=$(ssh_to "$join_address" cat /etc/pve/.members 2>/dev/null | parse_members)
+    fi
+    if [ -n "$member_view" ] && ! is_quorate_view "$member_view"; then
+        echo member-frozen
+    elif [ -z "$is_waiting" ]; then
+        echo fine
+    else
+        case $member_view in
+            '') if does_quorum_need_this_node; then echo member-frozen; else echo waiting; fi ;;
+            *"${line_break}node $node "*) echo waiting ;;
+            *) echo removed ;;
+        esac
+    fi
+}
+
+# explain_join_state STATE: sets $wrong and $wrong_do for a join that has not reached quorum.
+explain_join_state() {
+    case $1 in
+        member-frozen)
+            member_votes=$(get_member_value votes)
+            wrong={{ m("join.member_frozen", member=v("$join_member"), node=v("$node")) }}
+            wrong_do={{ m("join.member_frozen_do", member=v("$join_member"), node=v("$node"), votes=v("$member_votes")) }}
+            ;;
+        removed) wrong={{ m("join.removed", member=v("$join_member"), node=v("$node")) }} wrong_do={{ m("join.no_contact_do") }} ;;
+        *) wrong={{ m("join.no_contact", node=v("$node")) }} wrong_do={{ m("join.no_contact_do") }} ;;
+    esac
+}
