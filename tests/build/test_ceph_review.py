@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, flatten_effects, format_comparison
+from helpers.messages import has_command_message
 from helpers.runbook_support import build_runbook, extract_section, get_markdown
 
 from pvegen.describe.load import load_description_text
@@ -107,7 +108,7 @@ def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Pa
     before = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9", nodes=NODES), tmp_path)
     text = format_comparison(compare_views(before, workstation.load_view_from_text(describe(), tmp_path)), before)
     assert all(f"  {node}: ceph (Ceph): each added disk is erased" in flatten_effects(text) for node in ONE_EACH), text
-    assert "order of nodes" not in text
+    assert not has_command_message(text, "review", "change_order")
     before = workstation.load_view_from_text(describe(nodes=NODES[:3]), tmp_path)
     text = format_comparison(
         compare_views(before, workstation.load_view_from_text(describe(ONE_EACH | {"pve4": ["D"]}), tmp_path)), before

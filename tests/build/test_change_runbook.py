@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.change_support import QDEVICE, SECOND_LINK, STORAGE_AND_USER, build_change_runbook, describe_cluster
+from helpers.messages import has_command_message
 
 from pvegen.bundle import archive
 from pvegen.compose.update import UPDATE, plan_update_script
@@ -120,7 +121,9 @@ def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) ->
     (tmp_path / "new.toml").write_text(describe_cluster(1, 2).replace("mypve", "other"))
     answer = 'Proxmox VE cannot rename a cluster, so its nodes will refuse these scripts. Keep cluster.name = "mypve"'
     report = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", cwd=tmp_path)
-    assert answer in report.stdout and "Scripts to run" not in report.stdout and "--runbook" not in report.stdout
+    assert answer in report.stdout
+    assert not has_command_message(report.stdout, "review", "run")
+    assert "--runbook" not in report.stdout
     refused = workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     assert refused.returncode == 1 and answer in refused.stderr and not (tmp_path / "change").exists()
 
@@ -180,7 +183,7 @@ def test_a_bundle_carries_only_the_runbook_of_its_own_description(tmp_path: Path
     assert "does not lead to the built description" in run("bundle --runbook change").stderr
     assert not (tmp_path / "mypve.tar").exists()
     report = run("diff --runbook change --replaced pve2").stdout
-    assert "pve2: replaced" in report and "nothing changes" not in report
+    assert "pve2: replaced" in report and not has_command_message(report, "review", "nothing")
     assert run("bundle --runbook change").returncode == run("verify-bundle mypve.tar --no-signature").returncode == 0
     files = archive.unpack_tar("mypve.tar", (tmp_path / "mypve.tar").read_bytes()).files
     for name in (MARKDOWN, HTML, SCRIPT):

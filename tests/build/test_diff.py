@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, flatten_effects, format_comparison
+from helpers.messages import has_command_message
 from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, PLUGIN
 from scripts.disks_support import format_pool_table
 
@@ -480,7 +481,7 @@ def test_a_different_runtime_is_reported_separately_from_description_changes(pro
     text = manifest.read_text("utf-8").replace(f'pvegen = "{__version__}"', 'pvegen = "0.0.9"')
     manifest.write_text(text.replace(hashlib.sha256(old).hexdigest(), hashlib.sha256(new).hexdigest()), "utf-8")
     shown = run_diff(project)
-    assert "describe the same cluster" in shown and "node-specific code" not in shown
+    assert "describe the same cluster" in shown and not has_command_message(shown, "review", "own_changed")
     assert f"built by pvegen 0.0.9, and this is pvegen {__version__}. CHANGELOG.md in" in shown
     report = json.loads(run_diff(project, "--format", "json"))
     assert (report["hands_changed"], report["chapters_changed"]) == (False, [])

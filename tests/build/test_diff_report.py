@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
+from helpers.messages import has_command_message
 from scripts.support import PLAIN, load_view
 
 from pvegen.comparison.defaults import drop_legacy_defaults
@@ -121,4 +122,4 @@ def test_shared_code_that_enters_the_scripts_is_counted(tmp_path: Path) -> None:
     added = json.loads(workstation.run_pvegen("diff", "--format", "json", cwd=tmp_path).stdout)["chapters_added"]
     assert {"runtime-ifupdown2", "permissions"} <= set(added)
     assert f"in the scripts: {len(added)}\n" in shown
-    assert "is unchanged" not in shown
+    assert not has_command_message(shown, "review", "runtime_same")

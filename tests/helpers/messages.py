@@ -1,7 +1,7 @@
 """Finds pvegen's messages in output by their keys, so that a test survives a rewording.
 
 An unknown key or placeholder raises KeyError, also where the test asserts an absence. A placeholder without a value
-matches any text within a line.
+matches any text within a line. The workstation rewrites the commands in a message, which is then not found.
 """
 
 from __future__ import annotations
@@ -34,9 +34,7 @@ def has_failure(tap: str, key: str, /) -> bool:
 
 
 def _get_script_template(key: str) -> str:
-    messages = _load_script_messages()
-    placeholders = {name: f"{{{name}}}" for name in messages.list_fields(key)}
-    return str(messages.format_plain_message(key, **placeholders))
+    return _load_script_messages()._texts[key]
 
 
 def _matches_template(output: str, template: str, values: Mapping[str, object]) -> bool:

@@ -9,6 +9,8 @@ from typing import Any
 
 from scripts import support
 
+from helpers.messages import has_script_message
+
 KEY, SECOND_KEY, UNKNOWN_KEY = "pve8c-0123456789", "pve8b-abcdef0123", "pve8c-ffffffffff"
 SERVER_ID = "00112233445566778899AABBCCDDEEFF"
 FILES = "/etc/subscription /etc/apt/auth.conf.d/*.conf"
@@ -120,7 +122,7 @@ class SubscribedNode:
         self._node.run("rm /srv/shop/down").check()
         assert self.set_key(SECOND_KEY).expect(0).changes == 1
         assert f"login {SECOND_KEY}" in self.read_files()
-        assert "renewal" not in self.verify().expect(0).stdout
+        assert not has_script_message(self.verify().expect(0).stdout, "subscription.due")
 
     def check_offline_key(self) -> None:
         self.change_field("signature", "c2lnbmVk")

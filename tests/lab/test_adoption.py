@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
+from helpers.messages import has_script_message
 from helpers.terminal import Terminal
 from scripts.nodes import PASSWORD
 
@@ -58,7 +59,7 @@ def test_a_manually_made_cluster_is_adopted_and_gets_a_new_node(lab: MakeLab, tm
     planned = administrator.pvegen("plan", "--no-lint")
     print(planned.stdout, planned.stderr)
     assert "create cluster" not in planned.stdout and "join cluster" not in planned.stdout
-    assert "does not resolve" not in apply_without_question()
+    assert not has_script_message(apply_without_question(), "names.unresolved")
 
     manifest = tmp_path / "dist/shop/manifest.toml"
     built = manifest.read_bytes()

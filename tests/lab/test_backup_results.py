@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from helpers.messages import has_script_message
 
 from . import real
 from .cluster import Lab
@@ -88,4 +89,4 @@ def test_a_failed_job_counts_until_each_of_its_guests_is_saved() -> None:
         node.run("systemctl stop vzdump-lock").check()
         assert wait_for_result(lab, "database") == "OK"
         output = lab.verify("pve1").expect(0).stdout
-        assert "names guest 999" in output and "no enabled backup job" not in output
+        assert "names guest 999" in output and not has_script_message(output, "backup.no_job")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
+from helpers.messages import has_command_message
 
 from . import states
 from .conftest import MakeLab
@@ -43,7 +44,8 @@ def test_a_deleted_administrator_is_named_until_the_advice_is_followed(lab: Make
     # The pool is counted once. The users are named by each apply, also after another node has become the first.
     for number, text in enumerate((description(PVE, 3), description(PVE, 3), SWAPPED)):
         output = run(4, text, "apply", "--yes")
-        assert list_named_users(output) == ["bob@pve", "eve@pve"] and "Cluster complete" not in output
+        assert list_named_users(output) == ["bob@pve", "eve@pve"]
+        assert not has_command_message(output, "receipts", "complete")
         assert ("still in effect: 1 " in output.splitlines()[-1]) == (number == 0)
     verified = nodes["pve2"].run("sh /var/lib/pvegen/mypve/newest.sh verify", timeout=900)
     assert verified.status == 0 and "user/bob@pve" in verified.stdout

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_script_message
 from scripts.import_cluster_support import PROBE
 from scripts.plan_support import apply_plan, make_plan
 
@@ -230,7 +231,7 @@ def test_the_storage_types_are_created_changed_imported_pulled_and_removed(nodes
     assert nodes["pve1"].read("/etc/pve/priv/storage/vmware.pw") == "pässword"
     run(nodes, "mkdir -p /etc/pve/priv/zfs && ssh-keygen -q -N '' -f /etc/pve/priv/zfs/127.0.0.1_id_rsa")
     before = run(nodes, "stat -c %y /etc/pve/storage.cfg")
-    assert "has no SSH key" not in call(nodes, 0, "apply")
+    assert not has_script_message(call(nodes, 0, "apply"), "storage.zfs_key_failed")
     assert run(nodes, "stat -c %y /etc/pve/storage.cfg") == before
 
     changed = TYPES.replace("8443", "9443").replace(

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import pytest
+from helpers.messages import has_command_message
 from sandbox.waiting import wait_until
 from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL
 from scripts.import_cluster_support import PROBE
@@ -110,7 +111,8 @@ def test_the_import_has_nothing_to_do_after_proxmox_ve_has_rewritten_the_file(si
     nodes.call("pve2", "verify", "--only", "firewall").expect(0)
     facts = [parse_facts(name, node.run(PROBE, timeout=120).stdout.encode()) for name, node in nodes.node.items()]
     imported = commented_toml.dump_commented_toml(*import_cluster(facts, get_builtin_targets()))
-    assert "[[node.firewall.rule]]" in imported and "Left unchanged: firewall" not in imported, imported
+    assert "[[node.firewall.rule]]" in imported, imported
+    assert not has_command_message(imported, "import", "other_thing", thing="firewall"), imported
     nodes.rebuild(imported)
     assert nodes.call("pve1", "check", "--only", "firewall").expect(0).changes == 0
 

@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_script_message
 from scripts.import_cluster_support import PROBE
 from scripts.join_api_support import read_fingerprint
 from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
@@ -210,4 +211,4 @@ def test_zfs_node_joining_an_lvm_node_is_warned_about_its_storages(lab: MakeLab,
     assert "removes storage local-zfs" in notes[0] and notes[-1].endswith("pvesm set local-lvm --nodes pve1")
     assert "storage local-lvm is inactive on this node" in verify_step(nodes, "pve2", "manager").expect(0).stdout
     nodes["pve2"].run(notes[-1].rpartition(": ")[2], timeout=120).check()
-    assert "is inactive" not in verify_step(nodes, "pve2", "manager").expect(0).stdout
+    assert not has_script_message(verify_step(nodes, "pve2", "manager").expect(0).stdout, "storage.inactive")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from . import support
@@ -307,4 +308,4 @@ def test_admit_warns_if_password_login_stays_allowed_afterwards(box: Sandbox) ->
     output = run_script(box, "admit").expect(0).stdout
     assert "stays allowed afterwards" in output and 'set ssh.root_login = "prohibit-password"' in output
     box.put(SSHD, original)
-    assert "stays allowed afterwards" not in run_script(box, "admit").expect(0).stdout
+    assert not has_script_message(run_script(box, "admit").expect(0).stdout, "admit.anyway")

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 
 from . import support
 from .applied_nodes import restore_first_member
@@ -188,7 +189,7 @@ def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_clust
 def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
     """For the first node, the other nodes are in no cluster until their own scripts have run."""
     with restore_first_member(plain_description("alt-p11", 2)) as nodes:
-        assert "log in to pve2" not in nodes.verify("pve1").expect(0).stdout
+        assert not has_script_message(nodes.verify("pve1").expect(0).stdout, "ssh.reaches", name="pve2")
 
 
 def test_a_node_that_is_down_fails_verify_on_the_others_but_not_apply(formed_cluster: Nodes) -> None:
@@ -273,8 +274,8 @@ def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         done = nodes.apply("pve2", answers=ANSWERS)
-        assert done.status == 1 and "root cannot log in to pve1" in done.stdout
-        assert "after its own apply, run there: sh pve1.sh admit" in nodes["pve2"].read(f"{support.LOG}/mypve.log")
+        assert done.status == 1 and has_script_message(done.stdout, "join.no_login", member="pve1")
+        assert has_script_message(nodes["pve2"].read(f"{support.LOG}/mypve.log"), "join.no_password_do", member="pve1")
         assert read_members(nodes["pve1"]) == {"pve1": True}
         nodes.join("pve2")
         nodes.agree()

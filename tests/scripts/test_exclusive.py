@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from . import support
@@ -79,7 +80,7 @@ def test_undescribed_objects_are_reported_and_only_a_plan_removes_them(make: Mak
 
     verified = support.verify(node).expect(1)
     assert {*list_failure_ids(verified)} == {f"exclusive.undescribed|thing={name}" for name in UNDESCRIBED}
-    assert "left unchanged" not in verified.stdout
+    assert not has_script_message(verified.stdout, "thing.others")
     plain = support.apply(node).expect(0)
     receipt = node.read(f"{support.LOG}/alone.apply.receipt")
     assert {*re.findall(r"(?m)^point not ok - (\S+) # TODO by plan", receipt)} == UNDESCRIBED

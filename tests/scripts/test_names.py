@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 
 from scripts.applied_nodes import restore_first_member
 from scripts.keep_address_support import ZONE, format_mock_getent
@@ -41,7 +42,9 @@ def test_a_new_node_needs_only_its_own_name_and_is_refused_beforehand_without_it
         refused = nodes.call("pve2", "check", "--only", "names").expect(78)
         assert "10.0.0.252 pve2.example.org pve2" in refused.stdout
         nodes["pve2"].put("/etc/hosts", hosts)
-        assert "does not resolve" not in nodes.call("pve2", "apply", "--only", "names").expect(0).stdout
+        assert not has_script_message(
+            nodes.call("pve2", "apply", "--only", "names").expect(0).stdout, "names.unresolved"
+        )
 
 
 @pytest.mark.parametrize("name", ["pve2", "pve2.example.org"])

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from faults.trials import read_end_state
+from helpers.messages import has_script_message
 from sandbox import Sandbox, Tree, diff_trees
 
 from scripts.network_change_support import (
@@ -330,7 +331,7 @@ def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot
         assert run_network_change(nodes).status == 78
         shown = run_network_change(nodes, call="verify").expect(1).stdout
         assert "the new network starts at the next boot" in shown
-        assert "is still testing" not in shown
+        assert not has_script_message(shown, "switch.undecided")
         nodes.call("pve1", "rollback", "--only", "names").expect(0)
         assert box.exists(f"{DIRECTORY}/is-for-reboot"), "that has nothing to do with the network"
         # A newer script replaces the scheduled change; an older one does not.
@@ -341,7 +342,9 @@ def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot
             in run_network_change(nodes, "--activate", "reboot").expect(1).stdout
         )
         nodes.rebuild(first)
-        assert "cancelled" not in run_network_change(nodes, "--activate", "reboot").expect(78).stdout
+        assert not has_script_message(
+            run_network_change(nodes, "--activate", "reboot").expect(78).stdout, "switch.cancelled"
+        )
         again = run_network_change(nodes, "--activate", "reboot", "--take-back").expect(1)
         assert "scheduled for the next boot is cancelled" in again.stdout and read_network_state(box) == before
         box.reboot()
@@ -349,8 +352,8 @@ def test_activate_reboot_defers_the_network_change_and_its_test_to_the_next_boot
         assert has_new_network(box, "etcnet")
         # That boot has started the network, and no change is in progress any more.
         shown = run_network_change(nodes, call="verify").expect(0).stdout
-        assert "is still testing a new network" not in shown
-        assert "is changing the network" not in run_network_change(nodes).expect(0).stdout
+        assert not has_script_message(shown, "switch.undecided")
+        assert not has_script_message(run_network_change(nodes).expect(0).stdout, "switch.other")
         assert_no_leftovers(box)
         box.power_cut()
         assert has_new_network(box, "etcnet")

@@ -7,6 +7,7 @@ import re
 from typing import Any
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import KINDS, SHELLS, Sandbox
 
 from . import support
@@ -765,7 +766,7 @@ def test_tmout_does_not_truncate_the_output_of_a_slow_command(make: Make) -> Non
     slow = "[ $1 != restart ] || { sleep 2; echo late; }"
     box.put("/usr/sbin/systemctl", f'#!/bin/sh\n{slow}\nexec /usr/bin/systemctl "$@"\n', 0o755)
     done = support.apply(box, "--only", "rrdcached", shell="bash", env={"TMOUT": "1"}).expect(0)
-    assert "#   late\n" in done.stdout and "exit status" not in done.stdout, str(done)
+    assert "#   late\n" in done.stdout and not has_script_message(done.stdout, "run.status"), str(done)
 
 
 @pytest.mark.weekly

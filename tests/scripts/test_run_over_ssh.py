@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 from sandbox import Sandbox
 
 from pvegen.remote import run_message
@@ -21,7 +22,8 @@ def test_one_command_forms_a_cluster_from_fresh_nodes(tmp_path: Path, target: st
         workstation = SSHWorkstation(nodes, tmp_path)
         done = workstation.pvegen("run", "apply")
         # Nodes that are up but have not joined yet cause no warning.
-        assert done.returncode == 0 and "What to do next" not in done.stdout, done.stdout + done.stderr
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert not has_command_message(done.stdout, "receipts", "todo"), done.stdout + done.stderr
         nodes.agree()
         for box in nodes.node.values():
             assert " pvegen " not in box.read("/root/.ssh/authorized_keys")
@@ -104,7 +106,7 @@ def test_one_step_a_secret_and_the_status_need_only_everyday_commands(tmp_path: 
 
         assert "host time " in run(1, "plan", "--only", "tiem")
         assert "The step time is as described on: pve1. " in run(0, "apply", "--yes", "--only", "time")
-        assert "Cluster complete" not in run(1, "status")
+        assert not has_command_message(run(1, "status"), "receipts", "complete")
         assert "pvegen secret user/petr@pve" in run(4, "apply", "--yes")
         run(0, "secret", "user/petr@pve", given="long enough\n")
         run(0, "verify")

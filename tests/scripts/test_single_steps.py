@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from scripts import support
@@ -97,12 +98,9 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     """A first node that was reinstalled with another key cannot be distinguished from a new one."""
     with Nodes(plain_description("alt-p8", 2)) as nodes:
         done = nodes.apply("pve1").expect(0)
-        assert (
-            "cannot determine whether these nodes are in a cluster: pve2. If pve1 was a member of cluster mypve"
-            in done.stdout
-        )
+        assert has_script_message(done.stdout, "create.silent", names="pve2")
     with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
-        assert "cannot tell whether" not in nodes.apply("pve1").expect(0).stdout
+        assert not has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent")
 
 
 @pytest.mark.weekly

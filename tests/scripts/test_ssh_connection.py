@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from helpers.account_support import declare_account, make_key
+from helpers.messages import has_command_message
 from sandbox.patience import LONGEST
 
 from .nodes import Nodes, get_node_address, plain_description
@@ -164,7 +165,8 @@ def test_sudo_that_asks_for_a_password_is_explained(site: Site) -> None:
 def test_import_uses_sudo_if_it_can_and_warns_otherwise(site: Site, sudo_rule: str, is_complete: bool) -> None:
     site.add_anna(sudo_rule)
     done = site.workstation.pvegen("import", "--ssh", f"anna@{ADDRESS}")
-    assert done.returncode == 0 and ("may be incomplete" not in done.stderr) == is_complete, done.stderr
+    assert done.returncode == 0, done.stderr
+    assert has_command_message(done.stderr, "import", "not_root") != is_complete, done.stderr
 
 
 @pytest.mark.weekly

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from . import support
@@ -82,7 +83,7 @@ def test_verify_names_an_inactive_storage_that_is_not_described(make: Make, tabl
     box = make(ONE + tables)
     support.apply(box).expect(0)
     box.run("pvesm add lvmthin local-lvm --vgname pve --thinpool data").check()
-    assert "is inactive" not in support.verify(box).expect(0).stdout
+    assert not has_script_message(support.verify(box).expect(0).stdout, "storage.inactive")
     box.fail("storage-local-lvm")
     box.forget_calls()
     assert support.verify(box).expect(0).stdout.count("also: storage local-lvm is inactive on this node") == 1

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 
 from . import support
 from .conftest import Make
@@ -71,7 +72,7 @@ def test_verify_fails_on_a_missing_backup_disk_and_a_cut_migration_network(clust
             "health.unmounted|id=usb|path=/mnt/usb",
         ]
         warned = cluster.call("pve1", "verify", "--from", "manager", "--job-warnings").expect(0)
-        assert "storage usb would write" in warned.stdout and "as described and healthy" not in warned.stdout
+        assert "storage usb would write" in warned.stdout and not has_script_message(warned.stdout, "end.verify")
     for number, peer in enumerate(cluster.node.values(), 1):
         peer.run(f"ip address del 10.9.0.{number}/24 dev vmbr0").check()
 

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from history import build_with_release
 from sandbox import Sandbox
 
@@ -105,7 +106,7 @@ def test_a_stopped_postfix_is_reported_until_it_runs_again(alone: Sandbox) -> No
         assert "Mail system is down" in support.run(alone, "watch", tap=False).expect(1).stdout
         alone.fail("mail-stopped", on=False)
         assert check_and_fetch_subjects(alone) == []
-        assert "was not sent" not in support.run(alone, "watch", tap=False).expect(1).stdout
+        assert not has_script_message(support.run(alone, "watch", tap=False).expect(1).stdout, "watch.mail_waits")
     assert check_and_fetch_subjects(alone) == ["pve1 (alone): as described again"]
 
 

@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 import pytest
+from helpers.messages import has_script_message
 from history import build_with_release
 
 from . import support
@@ -188,7 +189,7 @@ def test_a_node_whose_postfix_does_not_run_has_another_one_send_its_mail(cluster
             mail.split()
         )
         output = support.run(cluster["pve2"], "watch", path="/root/pve2.sh", tap=False).expect(1).stdout
-        assert "was not sent" not in output, "it has"
+        assert not has_script_message(output, "watch.mail_waits"), "it has"
     cluster["pve2"].fail("mail-stopped", on=False)
     assert collect_reports(cluster) == {"pve2": ["pve2 (mypve): as described again"]}
 

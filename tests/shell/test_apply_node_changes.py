@@ -10,6 +10,7 @@ import tomli_w
 from helpers.change_steps_support import MockCluster
 from helpers.change_support import describe_cluster
 from helpers.library_support import write_files
+from helpers.messages import has_command_message
 from helpers.run_support import NODES
 from helpers.workflow_support import User, make_user
 
@@ -112,7 +113,9 @@ def test_a_node_that_rejects_the_key_may_lack_pve_cluster_and_is_not_dead(
     (user.host.get_node_folder("pve3") / "shut").touch()
     result = user.type(command)
     output = " ".join(" ".join(result.lines).split())
-    assert result.status == 1 and output.count("systemctl status pve-cluster") == 1 and "dead boot disk" not in output
+    assert result.status == 1
+    assert output.count("systemctl status pve-cluster") == 1
+    assert not has_command_message(output, "run", "replace_node")
 
 
 def test_an_outdated_description_tells_no_node_to_leave(user: User) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_script_message
 from helpers.runtime_support import read_chapters, run_runtime
 from helpers.workstation import get_renderer
 
@@ -65,7 +66,7 @@ def test_a_node_that_is_ahead_can_be_applied_and_verify_names_the_first_node(tmp
         tmp_path, "node=pve2; for call in check apply verify; do echo $call; need_cluster_build a pve1; done"
     )
     assert output.startswith("check\napply\nverify\n    # id: build.unrecorded|first=pve1\n")
-    assert "the first node, pve1, has not applied" in output and "another build" not in output
+    assert "the first node, pve1, has not applied" in output and not has_script_message(output, "build.other")
 
 
 @pytest.mark.parametrize(("build", "is_judged"), [("a", False), ("b", True)])

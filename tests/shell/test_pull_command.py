@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from helpers.account_support import format_table as table
 from helpers.import_facts_support import extend_facts
+from helpers.messages import has_command_message
 from helpers.pull_support import HEAD, list_facts, make_view
 from helpers.run_support import NODES
 from helpers.saved_plan_support import build_plan
@@ -224,4 +225,4 @@ def test_a_reverted_key_that_keeps_its_value_is_named_without_the_previous_build
     output = plan(user, "user/eve@pam")
     assert output.count("would undo it") == 1 and "enable = true would undo it" in output
     set_cluster(EVE)
-    assert "would undo it" not in plan(user, "user/eve@pam")
+    assert not has_command_message(plan(user, "user/eve@pam"), "dropped", "option_undone_by")

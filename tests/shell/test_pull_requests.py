@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.messages import has_command_message
 from helpers.repository_support import Repository, read_documented_command
 from history import LAST_RELEASE, RELEASED_VERSIONS, get_release_sources
 
@@ -106,7 +107,7 @@ def test_size_of_an_upgrade_from_the_last_release(tmp_path: Path) -> None:
     report = repository.pvegen("diff", "--since", "main", "--exit-code", status=EXIT_CHANGES)
     released = RELEASED_VERSIONS[LAST_RELEASE]
     assert f"built by pvegen {released}, and this is pvegen {__version__}" in report and "CHANGELOG.md" in report
-    assert "nothing changes" not in report and "eview" not in report
+    assert not has_command_message(report, "review", "nothing") and "eview" not in report
     repository.pvegen("build", "--no-lint")
     repository.commit()
     _, _, visible = measure_last_commit(repository, f"an upgrade from {released}")

@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 from helpers.run_support import NODES, MockSshWorkstation
 from sandbox.patience import LONGEST
 
@@ -145,7 +146,7 @@ def test_a_failed_login_after_a_killed_run_mentions_the_script_that_may_still_ru
 
 def test_no_key_is_authorized_for_an_existing_member(admin_host: MockSshWorkstation) -> None:
     (admin_host.get_node_folder("pve2") / "etc/pve/corosync.conf").touch()
-    assert "is authorized" not in admin_host.run("apply", "--node", "pve2").stdout
+    assert not has_command_message(admin_host.run("apply", "--node", "pve2").stdout, "run", "open")
 
 
 def test_a_verbose_dry_run_prints_the_commands_that_a_real_run_executes(admin_host: MockSshWorkstation) -> None:

@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 from helpers.run_support import NODES, SSH, MockSshWorkstation
 
 from pvegen.node_output import digest
@@ -79,7 +80,7 @@ def test_a_dry_run_fits_on_a_screen(admin_host: MockSshWorkstation) -> None:
 def test_only_the_last_line_names_the_next_command(admin_host: MockSshWorkstation, call: str, last: str) -> None:
     output = admin_host.run(call).stdout
     assert output.splitlines()[-2:] == ["", last]
-    assert "not complete" not in output and "What to do next" not in output
+    assert "not complete" not in output and not has_command_message(output, "receipts", "todo")
 
 
 @pytest.mark.not_quick

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from helpers import workstation
+from helpers.messages import has_command_message
 from helpers.run_plan_support import FOLDER, PLANNING, make_plan, make_planning_workstation
 from helpers.run_support import NODES, SSH, MockSshWorkstation, set_result
 from helpers.saved_plan_support import build_plan
@@ -158,7 +159,8 @@ def test_a_refusal_is_not_summarized_as_no_changes(host_with_plans: MockSshWorks
         (host_with_plans.get_node_folder(node) / "pending").write_bytes(build_plan(node))
     (host_with_plans.get_node_folder("pve2") / "behave").write_text("exit 78\n")
     output = host_with_plans.run("plan").stdout
-    assert "No changes" not in output and "The plans for cluster mypve are incomplete" in output
+    assert not has_command_message(output, "plans", "title_no_changes")
+    assert "The plans for cluster mypve are incomplete" in output
 
 
 @pytest.mark.parametrize(

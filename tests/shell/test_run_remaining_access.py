@@ -6,6 +6,7 @@ import shlex
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 from helpers.run_plan_support import FOLDER, make_planning_workstation
 from helpers.run_support import NODES, MockSshWorkstation, set_result
 from helpers.workstation import CommandResult
@@ -113,7 +114,9 @@ def test_the_last_line_says_where_access_remains(
     result = host.run(call)
     assert result.returncode == (4 if call == "apply" else 1), result
     assert f"may still log in to: {nodes}. " in get_last_line(result)
-    assert all(host.list_calls().values()) and "apply failed" not in result.stdout
+    assert all(host.list_calls().values())
+    for key in ("failed", "failed_last"):
+        assert not has_command_message(result.stdout, "run", key, call="apply")
 
 
 @pytest.mark.parametrize(("call", "status"), [("apply", 4), ("verify", 1)])

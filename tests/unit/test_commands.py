@@ -11,6 +11,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from helpers.messages import has_command_message
 from scripts.support import ONE
 
 from pvegen.describe.model.lookup import list_tables
@@ -335,7 +336,7 @@ def test_explain_lists_the_keys_and_codes_that_mention_a_word(capsys: pytest.Cap
     captured = capsys.readouterr()
     topics = [line.split()[0] for line in captured.out.splitlines() if line.startswith("  ")]
     assert {"link", "cluster.token_coefficient"} <= set(topics) and any(topic.startswith("PVE") for topic in topics)
-    assert "Did you mean" not in captured.err and "time.servers" not in topics
+    assert not has_command_message(captured.err, "call", "hint") and "time.servers" not in topics
     assert [run_pvegen("explain", topic) for topic in topics] == [0] * len(topics)
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
+from helpers.messages import has_command_message
 
 from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
@@ -106,7 +107,7 @@ def test_diff_names_the_effect_of_a_pin_and_of_remove_old(tmp_path: Path, old: s
     (tmp_path / "cluster.toml").write_text(f"{NODE}[kernel]\n{new}\n", "utf-8")
     shown = workstation.run_pvegen("diff", cwd=tmp_path).stdout
     assert text in shown and ("kernel.pin[" in shown) == (new == "")
-    assert "left unchanged" not in shown and "keep their values" not in shown
+    assert "left unchanged" not in shown and not has_command_message(shown, "dropped", "keeps_value")
 
 
 def test_import_describes_the_valid_settings() -> None:
