@@ -23,7 +23,7 @@ print_last_applied_script() {
     [ -z "$applied_script" ] || cat "$applied_script"
 }
 
-# print_guest_references: prints the references in the record on standard input, and which of them have lost their guest.
+# print_guest_references: prints the references in the cluster's record, and which of them have lost their guest.
 print_guest_references() {
     awk NF /etc/pve/pvegen-guests | while read -r reference guest identity applied_value; do
         case $reference in deleted:*) continue ;; esac

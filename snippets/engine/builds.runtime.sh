@@ -80,7 +80,7 @@ may_revert_other_steps() {
 
 # is_superseded: returns whether the node has applied this script, and another one since.
 is_superseded() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+    ! is_last_applied && grep -q -s -x -e "$digest" "$state_dir/builds"
 }
 
 # is_superseded_verify: returns whether an older script verifies. The objects that it lacks may be those of the newer
@@ -97,7 +97,7 @@ name_access_of_newer_script() {
 
 # is_last_applied: returns whether this script is the last one in the node's history.
 is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    [ -f "$state_dir/builds" ] && [ "$(tail -n 1 "$state_dir/builds")" = "$digest" ]
 }
 
 # stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts

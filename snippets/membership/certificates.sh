@@ -25,7 +25,7 @@ get_web_key_path() {
 # shows_certificate ADDRESS FINGERPRINT: returns whether the web interface at the address presents this certificate.
 # Sets $shown_print to the fingerprint that it presents.
 shows_certificate() {
-    shown_print=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null | print_fingerprint)
+    shown_print=$(connect_to_pveproxy "$1" </dev/null | print_fingerprint)
     [ "$shown_print" = "$2" ]
 }
 

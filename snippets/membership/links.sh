@@ -25,11 +25,20 @@ expect_links() {
     expect {{ check("links.loaded") }} 0 {{ m("links.loaded_do") }} within 5 are_links_loaded
 }
 
+# read_link_states: sets $link_states to the records of parse_link_states. If it fails, that is corosync's error.
+read_link_states() {
+    link_states=$(corosync-cmapctl -m stats 2>&1) || return 1
+    link_states=$(printf '%s\n' "$link_states" | parse_link_states)
+}
+
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
 # knet).
 are_links_up() {
-    actual=$(corosync-cmapctl -m stats 2>&1) || return 1
-    actual=$({ read_members; printf '%s\n' "$actual" | parse_link_states; } | awk -v own="$node" '
+    if ! ask_once read_link_states; then
+        actual=$link_states
+        return 1
+    fi
+    actual=$({ read_members; printf '%s\n' "$link_states"; } | awk -v own="$node" '
         $1 == "node" && $2 "" != own && $4 == 1 { peer[$3] = $2 }
         ($1 in peer) && $3 == 0 { print peer[$1] ": link " $2 }')
     [ -z "$actual" ]
@@ -43,10 +52,10 @@ are_links_loaded() {
     actual=''
     # are_links_up reports a corosync that is not running.
     loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
+    ask_once read_link_states || link_states=''
     actual=$({
         read_members
-        printf '%s\n' "$loaded_nodelist"
-        corosync-cmapctl -m stats 2>/dev/null | parse_link_states
+        printf '%s\n' "$loaded_nodelist" "$link_states"
         printf '%s' "$corosync_links" | sed 's/^/link /'
     } | awk -v own="$node" '
         $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }

@@ -34,8 +34,23 @@ need_database_log() {
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else parse_corosync_conf ''; fi
+    if [ -f "$member_file" ] && ask_once read_member_file "$member_file"; then
+        parse_corosync_conf "$member_text"
+    else
+        parse_corosync_conf ''
+    fi
     member_cluster=$corosync_cluster member_nodes=$corosync_nodes
+}
+
+# read_member_file PATH: sets $member_text. If the program for that fails, the shell reads the file itself. That is
+# slow, but a member must not pass for a standalone node.
+read_member_file() {
+    member_text=$(remove_blanks <"$1") && return 0
+    member_text=$(
+        while read -r key_word colon_word value_word _ || [ -n "$key_word" ]; do
+            printf '%s\n' "$key_word$colon_word$value_word"
+        done <"$1"
+    )
 }
 
 # is_member: returns whether this node is in a cluster.

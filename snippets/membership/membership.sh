@@ -92,7 +92,7 @@ expect_own_certificate() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
+    certificate_there=$(connect_to_pveproxy "$(get_web_address "$1")" </dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi

@@ -7,6 +7,12 @@ root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
 }
 
+# read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
+read_root_login() {
+    present_root_policy=$(root_login)
+    [ -n "$present_root_policy" ]
+}
+
 # expect_root_login: tests that sshd uses the described PermitRootLogin.
 expect_root_login() {
     expect {{ check("ssh.root_login") }} 5 {{ m("ssh.root_login_do") }} has_root_login
@@ -14,7 +20,8 @@ expect_root_login() {
 
 # has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
-    actual=$(root_login)
+    ask_once read_root_login
+    actual=$present_root_policy
     [ "$actual" = "$root_policy" ]
 }
 
@@ -36,7 +43,7 @@ want_root_login() {
         if [ "$1" = keep ]; then
             block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
             root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
-            root_policy=${root_policy:-$(root_login)}
+            if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi

@@ -8,11 +8,16 @@
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
-    parse_corosync_conf "$(tr -d ' \t\r')"
+    parse_corosync_conf "$(remove_blanks)"
 }
 
-# parse_corosync_conf TEXT: does the same for a text without blanks. It uses no here-document, which bash cannot create
-# on a full disk.
+# remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
+remove_blanks() {
+    tr -d ' \t\r'
+}
+
+# parse_corosync_conf TEXT: sets those variables from a text without blanks. It uses no here-document, which bash cannot
+# create on a full disk.
 parse_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='

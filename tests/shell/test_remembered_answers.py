@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from helpers.runtime_support import mock_output, run_runtime
 
@@ -57,6 +59,39 @@ def test_packages_are_queried_each_time_while_apply_makes_changes() -> None:
 def test_verify_queries_each_unit_once() -> None:
     commands = 'for name in a c b c b.service; do look_at_unit "$name"; done; echo "$unit_id"'
     assert list_queries(commands) == ["query a a b", "query c", "b.service"]
+
+
+def test_apply_queries_each_unit_once_for_its_requirements() -> None:
+    assert list_queries("call=apply phase=need; look_at_unit a; look_at_unit b") == ["query a a b"]
+
+
+def test_apply_queries_unchanged_units_together_and_uses_each_answer_once() -> None:
+    commands = "call=apply state=active; same() { :; }; want_units required run a b c; look_at_unit c"
+    assert list_queries(commands) == ["query a b c", "query c"]
+
+
+@pytest.mark.parametrize("event", ["forget_answers", "look_at_unit a"])
+def test_a_change_or_another_query_discards_the_prefetched_units(event: str) -> None:
+    commands = (
+        f'call=apply; prefetch_units a b; look_at_unit a; state=active; {event}; look_at_unit b; echo "$unit_active"'
+    )
+    assert list_queries(commands)[-2:] == ["query b", "active"]
+
+
+@pytest.mark.parametrize(
+    ("event", "cluster"),
+    [(":", "old"), ("forget_answers", "new"), ("call=apply", "new"), ("call=apply; tr() { false; }", "new")],
+    ids=["verify", "after a wait", "apply", "failing program"],
+)
+def test_only_a_read_only_run_reuses_corosync_conf(tmp_path: Path, event: str, cluster: str) -> None:
+    commands = f"""
+        echo 'cluster_name: old' >{tmp_path}/corosync.conf
+        look_member
+        echo 'cluster_name: new' >{tmp_path}/corosync.conf
+        {event}
+        is_member && echo "$member_cluster"
+    """
+    assert run_runtime(MOCKS + commands, paths={"/etc/pve": tmp_path, "/etc/corosync": tmp_path}) == f"{cluster}\n"
 
 
 def test_a_wait_asks_again_with_each_try() -> None:
