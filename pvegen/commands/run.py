@@ -225,7 +225,7 @@ def run_on_nodes(
     except errors.UserError as error:
         if call != "apply" or not session.unreachable or not (members := session.list_reachable_members()):
             raise
-        lines = session.advise_replacement()
+        lines = session.advise_replacement() + session.explain_omitted_newcomers(members)
         lines += advise_applying_others(cluster.names, session.unreachable, members, apply)
         raise errors.UserError("\n".join([str(error), *lines])) from error
     if session.manual_steps and not succeeded:

@@ -104,6 +104,12 @@ def refuse_second_cluster(cluster: Cluster, members: Sequence[Node]) -> None:
             raise run_error("second_cluster", first=cluster.names[0], member=member.name, cluster=cluster.name)
 
 
+def list_offline_members(member: Node) -> list[str]:
+    """Return the other members that this one sees as offline."""
+    nodes = json.loads(_read_membership(member).members or "{}").get("nodelist", {})
+    return [name for name, state in nodes.items() if name != member.name and not state.get("online")]
+
+
 class _Membership(NamedTuple):
     """A member's corosync.conf and .members, the folders in /etc/pve/nodes, and the new nodes that it knows."""
 

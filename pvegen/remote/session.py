@@ -18,7 +18,14 @@ from pvegen.remote import run_error, run_message
 from pvegen.remote.address_change import retry_at_old_addresses
 from pvegen.remote.advice import Advice
 from pvegen.remote.applied_state import save_applied_state
-from pvegen.remote.change import ManualChange, deliver_manual_change, find_manual_change, refuse_second_cluster
+from pvegen.remote.change import (
+    ManualChange,
+    deliver_manual_change,
+    find_manual_change,
+    list_offline_members,
+    refuse_second_cluster,
+)
+from pvegen.remote.clones import refuse_clones
 from pvegen.remote.firewall import TRIAL_MARKER, confirm_firewall_change
 from pvegen.remote.join_access import grant_temporary_ssh_access
 from pvegen.remote.login import Login, check_login, explain_failed_logins
@@ -43,6 +50,7 @@ REFUSED = 78
 # A usage error and a refusal. The script always prints their reason.
 _REFUSAL_STATUSES = (64, REFUSED)
 _NEW_CLUSTER = "--new-cluster"
+_OUTSIDE_CLUSTER = ("new", "standalone")
 
 
 class PlansRefused(UserError):
@@ -165,6 +173,12 @@ class Session:
         is_running = [self._logins[name].is_root_key_rejected for name in self.unreachable]
         return [] if all(is_running) else [run_message("replace_node")]
 
+    def explain_omitted_newcomers(self, advised: Sequence[str]) -> list[str]:
+        """Return the line that says why a command for the advised nodes lacks the selected nodes that are to join."""
+        omitted = [node.name for node in self._nodes if node.name not in advised]
+        newcomers = [name for name in omitted if self._logins[name].state in _OUTSIDE_CLUSTER]
+        return [run_message("join_waits", nodes=", ".join(newcomers))] if newcomers else []
+
     def list_reachable_members(self) -> list[str]:
         """Return the selected nodes that have accepted the login and are in a cluster."""
         return [node.name for node in self._list_nodes_in_state("member") if node in self._nodes]
@@ -183,22 +197,52 @@ class Session:
         return deliver_manual_change(change, members)
 
     def _check_newcomers(self, nodes: Sequence[Node]) -> None:
-        """Find the members if one of these nodes is in no cluster. Raises UserError if it would create a second one."""
-        newcomers = [node for node in nodes if self._logins[node.name].state in ("new", "standalone")]
-        step = dict(pairwise(self._options)).get("--only", "create")
-        if not newcomers or _NEW_CLUSTER in self._options or step != "create":
-            return
+        """Find the members if one of these nodes is in no cluster.
 
-        def log_in_to_member(node: Node) -> bool:
-            if (login := check_login(node, lambda _: None, may_be_joining=False)).state == "member":
-                self._logins[node.name] = login
+        Raises UserError if it would create a second cluster, is a clone, or would join while a member is offline.
+        """
+        newcomers = [node for node in nodes if self._logins[node.name].state in _OUTSIDE_CLUSTER]
+        step = dict(pairwise(self._options)).get("--only", "create")
+        if not newcomers or step != "create":
+            return
+        if _NEW_CLUSTER in self._options:
+            refuse_clones([], newcomers)
+            return
+        unselected = [] if self._list_nodes_in_state("member") else self._log_in_to_unselected_nodes()
+        members = self._list_nodes_in_state("member")
+        if not newcomers[0].joins:
+            refuse_second_cluster(self._cluster, members)
+            newcomers += [login.node for login in unselected if login.state in _OUTSIDE_CLUSTER]
+            if unknown := [login.node.name for login in unselected if login.error]:
+                self._make_node_printer(newcomers[0])(run_message("membership_unknown", nodes=", ".join(unknown)))
+        elif members:
+            self._refuse_join_with_offline_members(members, newcomers)
+        if len(members) + len(newcomers) > 1:
+            refuse_clones(members, newcomers)
+
+    def _log_in_to_unselected_nodes(self) -> list[Login]:
+        """Return the logins of the nodes that this run does not use, and keep those of members."""
+        unselected = [node for node in self._cluster.nodes if node.name not in self._logins]
+        logins: dict[str, Login] = {}
+
+        def log_in(node: Node) -> bool:
+            logins[node.name] = check_login(node, lambda _: None, may_be_joining=False)
             return True
 
-        unselected = [node for node in self._cluster.nodes if node.name not in self._logins]
-        if unselected and not self._list_nodes_in_state("member"):
-            run_parallel(log_in_to_member, unselected, len(unselected), self._disconnect_all)
-        if not newcomers[0].joins:
-            refuse_second_cluster(self._cluster, self._list_nodes_in_state("member"))
+        run_parallel(log_in, unselected, len(unselected), self._disconnect_all)
+        self._logins |= {name: login for name, login in logins.items() if login.state == "member"}
+        return [logins[node.name] for node in unselected]
+
+    def _refuse_join_with_offline_members(self, members: Sequence[Node], newcomers: Sequence[Node]) -> None:
+        """Raise UserError if a member is offline. Manual steps, which may remove it, have their own advice."""
+        joining = [node.name for node in newcomers]
+        offline = [name for name in list_offline_members(members[0]) if name not in joining]
+        if not offline:
+            return
+        change = self.find_manual_change()
+        if change is None or not change.blocks_apply:
+            selection = " ".join(f"--node {node.name}" for node in members if node.name not in offline)
+            raise run_error("join_offline", nodes=", ".join(joining), offline=", ".join(offline), selection=selection)
 
     def _list_script_options(self, node: Node) -> list[str]:
         """Return the options for a node's script. That of a joining node rejects --new-cluster."""

@@ -36,7 +36,8 @@ ask_others() {
     others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
     if [ -n "$others_in" ]; then
         stop {{ m("create.exists", names=v("$others_in")) }} {{ m("create.exists_do", names=v("$others_in"), node=v("$node"), again=v("$again")) }}
-    elif [ -n "$others_silent" ]; then
+    # pvegen has asked the nodes itself, with its own login.
+    elif [ -n "$others_silent" ] && [ -z "${PVEGEN_RUN:-}" ]; then
         announce {{ m("create.silent", names=v("$others_silent"), cluster=v("$cluster"), node=v("$node")) }}
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
@@ -53,7 +54,10 @@ END
         if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
-    by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+    web_answer=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
+    # A member runs pveproxy. A node that is not set up yet may not.
+    case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
+    by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in

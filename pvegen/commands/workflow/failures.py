@@ -44,6 +44,7 @@ def advise_without_absent_nodes(
     warning = "absent_first" if nodes[0] in session.unreachable else "absent"
     return [
         *session.advise_replacement(),
+        *session.explain_omitted_newcomers(others),
         workflow_message(warning, nodes=absent, first=nodes[0], other=others[0]),
         workflow_message("next_others", nodes=absent, command=command),
     ]

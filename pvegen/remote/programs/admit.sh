@@ -10,8 +10,12 @@ case $(ssh -V 2>&1) in
     OpenSSH_[1-6].* | OpenSSH_7.[0-6]*) ;;
     *) limit="expiry-time=\"$(date -d "+$minutes minutes" +%Y%m%d%H%M)\" " ;;
 esac
-[ ! -s "$keys" ] || [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"
-printf '%s%s pvegen %s on %s: %s joins\n' "$limit" "$key" "$id" "$host" "$node" >>"$keys" || exit
+[ ! -s "$keys" ] || [ -z "$(tail -c 1 "$keys")" ] || echo 2>/dev/null >>"$keys"
+# For any failed write, dash prints only "I/O error".
+if ! printf '%s%s pvegen %s on %s: %s joins\n' "$limit" "$key" "$id" "$host" "$node" 2>/dev/null >>"$keys"; then
+    echo "$keys is not writable. The cluster may have no quorum, or the disk may be full. See: pvecm status" >&2
+    exit 1
+fi
 echo pvegen-open
 timeout "${minutes}m" cat >/dev/null
 tries=$((join_minutes * 60 + 60))
