@@ -42,6 +42,11 @@ class Login(NamedTuple):
     needs_installation: bool = False
 
     @property
+    def is_unreachable(self) -> bool:
+        """Whether name resolution or the TCP connection has failed. ssh prefixes its own name to those errors."""
+        return self.ssh_error.startswith("ssh: ")
+
+    @property
     def is_root_key_rejected(self) -> bool:
         """Whether the node runs, but has refused root's login. It does so while /etc/pve is not mounted."""
         return "Permission denied" in self.ssh_error and is_root_destination(self.node.ssh.destination)
@@ -103,8 +108,7 @@ def explain_failed_logins(logins: Sequence[Login]) -> str:
     lines = [*(login.error for login in logins), run_message("nothing_done")]
     if any(login.is_root_key_rejected for login in logins):
         lines.append(run_message("keys_unavailable"))
-    # ssh prefixes its own name to errors of name resolution and of the TCP connection.
-    if any(login.ssh_error.startswith("ssh: ") for login in logins):
+    if any(login.is_unreachable for login in logins):
         lines.append(run_message("other_name"))
     if rejected := [login.node for login in logins if "Permission denied" in login.ssh_error]:
         key = "copy_id" if shutil.which("ssh-copy-id") else "copy_id_by_hand"

@@ -213,7 +213,7 @@ class Session:
         if not newcomers[0].joins:
             refuse_second_cluster(self._cluster, members)
             newcomers += [login.node for login in unselected if login.state in _OUTSIDE_CLUSTER]
-            if unknown := [login.node.name for login in unselected if login.error]:
+            if unknown := [login.node.name for login in unselected if login.error and not login.is_unreachable]:
                 self._make_node_printer(newcomers[0])(run_message("membership_unknown", nodes=", ".join(unknown)))
         elif members:
             self._refuse_join_with_offline_members(members, newcomers)

@@ -7,7 +7,9 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+from helpers.messages import has_script_message
 from sandbox import Sandbox, Saved, make_once
+from sandbox.machine import Machine
 from sandbox.patience import LONGEST
 
 from .nodes import Nodes, is_quorate, list_leftover_files, plain_description, read_members
@@ -79,6 +81,36 @@ def apply_condition(condition: Condition, nodes: Nodes) -> Iterator[None]:
         yield
     finally:
         next(made, None)
+
+
+@contextmanager
+def drop_arriving_udp(box: Machine, source: str) -> Iterator[None]:
+    """Drops the UDP packets from an IPv4 address, as a filter between the nodes would."""
+    box.run("ip rule add pref 10 lookup local && ip rule del pref 0").check()
+    box.run(f"ip rule add pref 5 from {source} ipproto udp blackhole && ip route flush cache").check()
+    try:
+        yield
+    finally:
+        box.run("ip rule add pref 0 lookup local && ip rule del pref 5 && ip rule del pref 10").check()
+
+
+def force_join_and_follow_advice(nodes: Nodes) -> None:
+    """Lets pve2 join over a blocked link. Then runs the commands that restore pve1's quorum and reset pve2."""
+    member, joiner = nodes["pve1"], nodes["pve2"]
+    joiner.run("setsid sh /root/pve2.sh apply --overwrite >/root/output 2>&1 &").check()
+    wait(joiner, "grep -q -e 'pvecm delnode pve2' -e 'Bail out!' /root/output", 120)
+    output = joiner.read("/root/output")
+    assert has_script_message(output, "join.member_frozen", member="pve1"), output
+    member.run(output.partition(" now: ")[2].splitlines()[0], timeout=120)
+    wait(joiner, "grep -q 'Bail out!' /root/output && flock -n /run/pvegen/lock true", 30)
+    output = joiner.read("/root/output")
+    assert has_script_message(output, "join.removed") and is_quorate(member), output
+    joiner.run(output.partition("then reset this node: ")[2].partition("; then run")[0], timeout=120).check()
+
+
+def get_link_test_program(script: str) -> str:
+    """Returns the Perl program of the link test in a joining node's script."""
+    return script.partition("perl_link_test='")[2].partition("'")[0]
 
 
 @contextmanager

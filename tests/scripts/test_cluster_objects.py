@@ -85,17 +85,9 @@ def test_no_write_is_attempted_without_quorum(pair: Nodes) -> None:
         pair["pve1"].run(
             'while [ -n "$(find /etc/pve/local -prune -perm -200)" ]; do sleep 0.1; done', timeout=60
         ).check()
-        done = support.apply(pair["pve1"], "--only", "access")
-        assert done.status == 1
-        assert "cannot write to /etc/pve: the cluster has no quorum" in done.stdout
-        assert list_write_calls(pair, "pve1") == []
-        # A run of all steps waits for the other nodes, and says so at once.
-        pair["pve1"].run(
-            "sh /root/pve1.sh apply >/root/said 2>&1 & run=$!\n"
-            "until grep -q 'waiting up to .* s: .* with quorum' /root/said || ! kill -0 $run; do sleep 0.1; done; kill $run; wait $run"
-        )
-        output = pair["pve1"].read("/root/said")
-        assert " s: pve1 is in cluster mypve, with quorum" in output and "Bail out! INTERRUPTED" in output
+        refused = support.apply(pair["pve1"], "--only", "access").expect(78)
+        assert refused.failure_ids == ["quorum.missing|node=pve1"]
+        support.apply(pair["pve1"], "--only", "names").expect(0)
         assert list_write_calls(pair, "pve1") == []
     finally:
         pair["pve2"].boot()

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from helpers.messages import has_script_message
 from sandbox.patience import LONGEST
 
 from scripts.join_support import (
@@ -15,7 +16,9 @@ from scripts.join_support import (
     apply_condition,
     assert_joined,
     authorize_joiner,
+    drop_arriving_udp,
     force_quorum,
+    get_link_test_program,
     list_join_calls,
     register_offline_node,
     restore_pair,
@@ -201,6 +204,21 @@ def test_with_password_login_an_obstacle_stops_the_run_before_pvecm(unjoined_pai
     nodes.call("pve1", "close").expect(0)
     nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
     nodes["pve2"].put("/root/.ssh/known_hosts", known)
+
+
+def test_a_join_over_a_filtered_link_is_refused(unjoined_pair: Nodes) -> None:
+    with drop_arriving_udp(unjoined_pair["pve1"], "10.0.0.252"):
+        refused = unjoined_pair.apply("pve2").expect(78)
+    assert refused.failure_ids == ["join.links_blocked"]
+    assert has_script_message(refused.stdout, "join.link", theirs="10.0.0.251", ours="10.0.0.252", port=5405)
+
+
+def test_the_link_test_works_with_several_links_and_ipv6(pair: Nodes) -> None:
+    """Both ends run on one node, which lacks the addresses of link 2."""
+    program = get_link_test_program(pair.scripts["pve2"])
+    links = "0 127.0.0.1 127.0.0.2 5405\n1 ::1 ::1 5406\n2 10.9.0.1 10.9.0.2 5407"
+    done = pair["pve2"].run(["sh", "-c", 'perl -e "$0" send "$1" | perl -e "$0" answer "$1"', program, links]).check()
+    assert set(done.stdout.splitlines()) == {"", "passed 0", "passed 1", "untested 2"}
 
 
 @pytest.mark.core
@@ -566,8 +584,8 @@ def test_a_node_removed_while_offline_rejoins_after_the_suggested_reset() -> Non
         nodes["pve1"].run("pvecm delnode pve2")
         wait(nodes["pve1"], "! grep -q pve2 /etc/pve/.members")
         nodes["pve2"].boot()
-        stopped = nodes.apply("pve2").expect(1)
-        help_ = find_advice(stopped, "pve2 has no quorum in cluster mypve")
+        wait(nodes["pve2"], "grep -q '\"quorate\": 0' /etc/pve/.members")
+        help_ = find_advice(nodes.apply("pve2").expect(78), "pve2 has no quorum")
         assert "If pve2 was removed from its cluster (the other nodes do not list it: pvecm nodes)" in help_
         assert "pve2" not in nodes["pve1"].run("pvecm nodes").stdout
         assert nodes.verify("pve2").status == 1

@@ -97,9 +97,15 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
 def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     """A first node that was reinstalled with another key cannot be distinguished from a new one."""
     with Nodes(plain_description("alt-p8", 2)) as nodes:
-        done = nodes.apply("pve1").expect(0)
-        assert has_script_message(done.stdout, "create.silent", names="pve2")
-    with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
+        nodes["pve2"].run("setsid python3 -m http.server -d /var/empty 8006 >/dev/null 2>&1 &").check()
+        wait(nodes["pve2"], "ss -tln | grep -q :8006")
+        assert has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent", names="pve2")
+
+
+@pytest.mark.weekly
+@pytest.mark.parametrize("running", [["pve1", "pve2"], ["pve1"]])
+def test_a_node_that_is_off_or_not_set_up_is_not_reported(running: list[str]) -> None:
+    with Nodes(plain_description("alt-p8", 2), running) as nodes:
         assert not has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent")
 
 

@@ -1,49 +1,190 @@
-"""A join replaces /etc/pve. The requirements cannot examine it while pmxcfs is down, so the join does that again."""
+"""The decisions that protect a cluster during a join, and a member without quorum. The member's files are in a folder."""
 
 from __future__ import annotations
 
+import json
+import re
+import subprocess
 from pathlib import Path
 
 import pytest
-from helpers.guard_support import run_during_apply
+from helpers import workstation
 from helpers.library_support import write_files
+from helpers.messages import has_failure, has_script_message
 
-# pmxcfs runs now, and the member accepts this node.
-MOCKS = "".join(
-    f"{function}() {{ :; }}\n"
-    for function in (
-        "before_pvecm", "pmxcfs_is_up", "ask_member", "is_right_member", "ask_password", "ask_by_api", "judge_member",
-        "warn_of_storage_changes", "lock_join", "lock_by_api",
-    )
-)  # fmt: skip
+from pvegen.shell.runtime import END
+
+pytestmark = pytest.mark.not_quick
+
+SETUP = r"""
+line_break='
+' call=apply phase=want step=join log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0
+again=pve2.sh script_file=$T/script only='' overwrite='' take_back='' pve_version=9.2.1 own_address=10.0.0.2
+join_method=ssh join_member=pve1 join_address=10.0.0.1 join_options='--link0 10.0.0.2 --link1 fd00::2'
+member_said='votes 1
+link pve1 0 10.0.0.1
+link pve1 1 fd00::1'
+ssh_to() { shift; sh -c "$*"; }
+run_on_member() { cat "$T/results/$1"; }
+perl() { cat; }
+ping() { false; }
+timeout() { shift; "$@"; }
+within() { shift; "$@"; }
+systemctl() { true; }
+stop() { printf '%s\n' "$@"; exit; }
+subtest join
+"""
+RESOURCE = {"pve/ha/resources.cfg": "vm: 100\n\tstate started\n"}
+BLOCKED = {"results/pve1": "blocked 0\nblocked 1\n"}
+SECOND_MEMBER = 'member_said="votes 2${member_said#votes 1}\nlink pve3 0 10.0.0.3"'
 
 
-@pytest.mark.parametrize("function", ["join_cluster", "join_by_api"])
-def test_a_node_joins_only_if_it_still_has_no_guests(tmp_path: Path, function: str) -> None:
-    def join() -> list[str]:
-        commands = f"{MOCKS}limit_unit=1 limit_ssh=1\nadd_node() {{ echo joined; }}\n{function}"
-        return run_during_apply(tmp_path, commands, "joining", "join-by-api")
+def format_members(quorate: int, **online: int) -> dict[str, str]:
+    nodes = {name: {"id": number, "online": state} for number, (name, state) in enumerate(online.items(), 1)}
+    return {"pve/.members": json.dumps({"cluster": {"name": "small", "quorate": quorate}, "nodelist": nodes})}
 
-    write_files(tmp_path / "pve", {"datacenter.cfg": "keyboard: de\n"})
-    assert join() == ["joined"]
-    write_files(tmp_path / "pve", {"nodes/pve1/qemu-server/100.conf": "memory: 512\n"})
-    assert join() == [f"stop joining would delete configuration from {tmp_path}/pve"]
+
+class Joiner:
+    """The functions of pve2's script."""
+
+    def __init__(self, functions: str, folder: Path) -> None:
+        self.functions = re.sub(r"/etc/(?=pve|corosync)|/proc/(?=uptime)", f"{folder}/", functions)
+        self.folder = folder
+
+    def run(self, code: str, files: dict[str, str]) -> str:
+        write_files(self.folder, {"pve/corosync.conf": "cluster_name: small\n", **files})
+        script = f"set -u; export T={self.folder} LC_ALL=C\n{self.functions}{SETUP}{code}\n"
+        done = subprocess.run(["sh"], input=script, capture_output=True, text=True, check=False)
+        assert done.stderr == ""
+        return done.stdout.replace(str(self.folder), "/etc")
+
+
+@pytest.fixture(scope="module")
+def functions(tmp_path_factory: pytest.TempPathFactory) -> str:
+    text = workstation.describe_small_cluster(target="pve-9") + '[[group]]\nname = "staff"\n'
+    view = workstation.load_view_from_text(text, tmp_path_factory.mktemp("join"))
+    return workstation.render_scripts(view)[1].text.partition("\nset -u\n")[2].removesuffix(END)
+
+
+@pytest.fixture
+def joiner(functions: str, tmp_path: Path) -> Joiner:
+    return Joiner(functions, tmp_path)
+
+
+PASSED = {"results/pve1": "passed 0\npassed 1\n"}
+OUTCOMES = ("links_blocked", "untested_with_ha", "link_blocked", "links_untested")
+LINK_CASES = {
+    "all pass": ("", PASSED | RESOURCE, None),
+    "one passes": ("", {"results/pve1": "passed 1\nblocked 0\n"} | RESOURCE, "link_blocked"),
+    "none passes": ("", BLOCKED, "links_blocked"),
+    "overwrite": ("overwrite=yes", BLOCKED, "link_blocked"),
+    "overwrite with HA": ("overwrite=yes", BLOCKED | RESOURCE, "links_blocked"),
+    "overwrite with unknown HA": ("overwrite=yes; ssh_to() { false; }", BLOCKED, "links_blocked"),
+    "another member is blocked": (SECOND_MEMBER, PASSED | {"results/pve3": "blocked 0\n"}, "links_blocked"),
+    "no result": ("", {}, "links_untested"),
+    "no socket here": ("perl() { cat; echo untested 0 untested 1; }", BLOCKED, "links_untested"),
+    "no result with HA": ("overwrite=yes", RESOURCE, "untested_with_ha"),
+    "the members keep a majority": (SECOND_MEMBER, RESOURCE, "links_untested"),
+    "the new node has half the votes": (f"{SECOND_MEMBER}; join_options='--votes 2'", RESOURCE, "untested_with_ha"),
+    "multicast": ("pve_version=5.4", PASSED, "links_untested"),
+    "other ports": ('member_said="$member_said\ncustom-ports"', BLOCKED, "links_untested"),
+    "API": ("join_method=api", PASSED, "links_untested"),
+}
+
+
+@pytest.mark.parametrize("name", LINK_CASES)
+def test_the_results_of_the_link_test_allow_or_stop_the_join(joiner: Joiner, name: str) -> None:
+    setup, files, outcome = LINK_CASES[name]
+    output = joiner.run(f"{setup}\nstop_for_unsafe_links; echo JOINS", files)
+    assert [key for key in OUTCOMES if has_script_message(output, f"join.{key}")] == ([outcome] if outcome else [])
+    assert output.endswith("JOINS\n") == (outcome not in ("links_blocked", "untested_with_ha"))
+
+
+def test_the_links_are_tested_just_before_pvecm(joiner: Joiner) -> None:
+    skipped = ("prepare_join", "ask_member", "judge_member", "warn_of_storage_changes", "lock_join", "add_node")
+    mocks = "".join(f"{name}() {{ :; }}\n" for name in skipped)
+    assert has_failure(joiner.run(f"{mocks}answer=in; join_cluster", BLOCKED), "join.links_blocked")
+
+
+def test_each_link_has_its_own_addresses_and_port(joiner: Joiner) -> None:
+    assert joiner.run("list_link_ends pve1", {}).endswith("\n0 10.0.0.1 10.0.0.2 5405\n1 fd00::1 fd00::2 5406\n")
 
 
 @pytest.mark.parametrize(
-    ("links", "is_accepted"),
-    [("ring0 10.0.0.1\nring1 fd00::a", True), ("ring0 known", True), ("ring0 known\nring1 unknown", False)],
+    ("files", "is_active"),
+    [
+        ({"pve/local/lrm_status": '{"mode":"active","state":"wait_for_agent_lock"}'}, False),
+        ({"pve/local/lrm_status": '{"mode":"active","state":"active"}'}, True),
+        (RESOURCE | {"pve/local/lrm_status": '{"mode":"restart","state":"active"}'}, False),
+        (RESOURCE | {"pve/ha/manager_status": '{"disarm":{"state":"disarming"}}'}, True),
+        (RESOURCE | {"pve/ha/manager_status": '{"disarm":{"state":"disarmed"}}'}, False),
+    ],
 )
-def test_a_node_joins_only_if_it_resolves_the_names_of_the_corosync_links(
-    tmp_path: Path, links: str, is_accepted: bool
+def test_ha_is_active_until_its_watchdog_is_released(joiner: Joiner, files: dict[str, str], is_active: bool) -> None:
+    assert joiner.run("has_member_active_ha && echo ACTIVE", files).endswith("ACTIVE\n") == is_active
+
+
+# Each round takes ten seconds. This node has no quorum.
+WATCH = """
+now=0 limit_quorum=30 join_pid_file=/dev/null
+has_quorum() { false; }
+does_join_continue() { now=$((now + 10)); echo "$now.00 0" >"$T/uptime"; [ "$now" -le 200 ]; }
+announce() { echo "@announce $now"; echo "$1"; }
+kill() { echo "@end $now"; }
+"""
+
+
+@pytest.mark.parametrize(
+    ("setup", "members", "events"),
+    [
+        ("", format_members(0, pve1=1, pve2=0), ["announce 30", "end 60"]),
+        ("join_method=api", {}, ["announce 30", "end 60"]),
+        (f"join_method=api; {SECOND_MEMBER}", {}, ["end 60"]),
+        ("", format_members(1, pve1=1, pve2=0, pve3=1), ["end 60"]),
+        ("", format_members(1, pve1=1), ["end 10"]),
+        ('join_method=api; has_quorum() { [ "$now" -gt 20 ]; }', {}, []),
+    ],
+)
+def test_a_lost_quorum_is_announced_after_20_seconds_and_ends_the_wait(
+    joiner: Joiner, setup: str, members: dict[str, str], events: list[str]
 ) -> None:
-    commands = f"""getent() {{ [ "$2" = known ]; }}
-member_said='{links}'
-find_unresolved_link || echo none"""
-    assert run_during_apply(tmp_path, commands, "joining") == ["none" if is_accepted else "unknown"]
+    output = joiner.run(f"{WATCH}{setup}\nwatch_join", members)
+    assert re.findall("^@(.*)", output, re.MULTILINE) == events
+    has_commands = has_script_message(output, "join.member_frozen_do", member="pve1", node="pve2", votes=1)
+    assert has_commands == ("announce 30" in events)
 
 
-def test_the_numbers_of_destroyed_guests_are_no_loss_but_an_unknown_file_is(tmp_path: Path) -> None:
-    lost = ["./multipath-overrides.conf", "./multipath.cfg", "./virtual-guest/unknown"]
-    write_files(tmp_path / "pve", dict.fromkeys([*lost, "virtual-guest/used-guest-ids"], "100\n"))
-    assert run_during_apply(tmp_path, "list_data_lost_by_join | sort", "joining") == lost
+ALONE = format_members(0, pve1=0, pve2=1)
+
+
+@pytest.mark.parametrize(
+    ("code", "members", "is_refused"),
+    [
+        ("expect_quorum", ALONE, True),
+        ("call=check; expect_quorum", ALONE, True),
+        ("call=verify; expect_quorum", ALONE, False),
+        ("expect_quorum", format_members(1, pve1=0, pve2=1, pve3=1), False),
+        ("systemctl() { false; }; expect_quorum", ALONE, False),
+        ("step=access only=access; made_by pve1", ALONE, True),
+        ("step=access; made_by pve1", ALONE, False),
+        ("step=root-keys only=root-keys; made_by pve1", ALONE, False),
+    ],
+)
+def test_only_steps_that_need_the_missing_quorum_are_refused(
+    joiner: Joiner, code: str, members: dict[str, str], is_refused: bool
+) -> None:
+    assert has_failure(joiner.run(f"phase=need; {code}", members), "quorum.missing") == is_refused
+
+
+@pytest.mark.parametrize("answers", [False, True])
+def test_a_reset_is_suggested_only_if_the_absent_member_runs(joiner: Joiner, answers: bool) -> None:
+    output = joiner.run(f"phase=need; ping() {{ {str(answers).lower()}; }}; need_quorum", ALONE)
+    assert has_script_message(output, "quorum.missing", names="pve1")
+    assert has_script_message(output, "cluster.removed_do") == answers
+    assert has_script_message(output, "quorum.start_do") != answers
+
+
+def test_the_refusal_has_the_command_of_a_pending_network_change(joiner: Joiner) -> None:
+    script = {"script": '[ "$3" = names ] || exit 2'}
+    output = joiner.run("phase=need step_names='time bridge names'; need_quorum", ALONE | script)
+    assert re.findall(r"sh pve2\.sh .*", output) == ["sh pve2.sh apply --only bridge"]

@@ -248,6 +248,38 @@ def test_a_new_first_node_does_not_create_a_second_cluster(state: str, options: 
     assert [node.ssh.list_script_runs()[-1] for node in cluster.nodes] == ["apply --new-cluster", "apply", "apply"]
 
 
+@pytest.mark.parametrize("selected", [(), ("pve1",)])
+def test_clones_are_found_before_the_cluster_is_created(selected: tuple[str, ...]) -> None:
+    cluster = make_cluster()
+    for node, key in zip(cluster.nodes, "ABB", strict=True):
+        node.ssh.answer("greet", greet("new"))
+        node.ssh.answer("identity", succeed(f"Welcome\npvegen-identity {node.name}\npvegen-identity {key}\n"))
+    for action in ("plan", "apply"):
+        with raises_message(run_message("clone", node="pve3", original="pve2")):
+            make_session(cluster, action, selected).run(1)
+    assert cluster.nodes[0].ssh.list_script_runs() == []
+
+
+@pytest.mark.parametrize(("error", "is_reported"), [(DENIED, True), (NO_ROUTE, False)])
+def test_an_unknown_membership_is_reported_for_a_running_node(error: str, is_reported: bool, capsys: Capture) -> None:
+    cluster = make_cluster()
+    for node, answer in zip(cluster.nodes, (greet("new"), greet("new"), fail(error)), strict=True):
+        node.ssh.answer("greet", answer)
+    assert make_session(cluster, "plan", ["pve1"]).run(1)
+    assert (run_message("membership_unknown", nodes="pve3") in capsys.readouterr().out) == is_reported
+
+
+def test_no_join_is_planned_while_a_member_is_offline() -> None:
+    cluster = make_running_cluster(describe_membership(1, 2, online=0))
+    cluster.nodes[1].ssh.answer("greet", fail(NO_ROUTE))
+    cluster.nodes[2].ssh.answer("greet", greet("new"))
+    session = make_session(cluster, "plan", ["pve1", "pve3"])
+    with raises_message(run_message("join_offline", nodes="pve3", offline="pve2", selection="--node pve1")):
+        session.run(1)
+    assert session.explain_omitted_newcomers(["pve1"]) == [run_message("join_waits", nodes="pve3")]
+    assert make_session(cluster, "plan", ["pve1"]).run(1)
+
+
 def test_the_scripts_wait_until_a_node_has_left() -> None:
     cluster = make_running_cluster(describe_membership(1, 2, 3, 4))
     member, session = cluster.nodes[0].ssh, make_session(cluster, "apply")
