@@ -25,6 +25,7 @@ from pvegen.probe import import_message
 from pvegen.probe.description import format_description
 from pvegen.probe.facts import Facts
 from pvegen.probe.host import list_collected_tables, require_host_facts
+from pvegen.probe.node import get_host_address
 from pvegen.targets import Targets
 
 
@@ -121,6 +122,6 @@ def import_description(
 
 def _list_host_options(found: Sequence[Facts], nodes: Sequence[dict[str, Any]], user: str) -> list[str]:
     """Returns NODE=DESTINATION for each node that was not reached simply by its described address."""
-    addresses = {node["name"]: str(node.get("address", "")).partition("/")[0] for node in nodes}
+    addresses = {node["name"]: get_host_address(node) for node in nodes}
     others = [facts for facts in found if facts.source.removeprefix(f"{user}@") != addresses.get(facts.node)]
     return [f"{facts.node}={facts.source}" for facts in others]

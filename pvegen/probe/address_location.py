@@ -42,6 +42,23 @@ def find_main_address_interface(facts: Facts, address: str) -> AddressLocation |
     return AddressLocation(carrier, main, {**keys, "nic": main, "address_on": "nic"})
 
 
+def find_routed_address(facts: Facts, host_address: str) -> str:
+    """Return the node's address on the interface with the IPv4 default route.
+
+    Return `host_address` if its own interface has such a route, cannot be described, or has a DHCP lease, which only
+    the main interface can keep.
+    """
+    where = find_main_address_interface(facts, host_address)
+    if where is None or any(one.dynamic for one in facts.list_addresses(where.carrier, 4)):
+        return host_address
+    routes = [route for route in facts.routes if route.to == "default" and "." in route.via]
+    if not routes or any(route.link == where.carrier for route in routes):
+        return host_address
+    preferred = min(routes, key=lambda route: route.metric)
+    addresses = facts.list_addresses(preferred.link, 4)
+    return str(addresses[0].value.ip) if addresses else host_address
+
+
 def _find_interface_with_address(facts: Facts, address: str) -> str:
     """Return the interface that has this IP address.
 

@@ -14,10 +14,11 @@ from pvegen.probe.corosync import CorosyncConfig, Member
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.invalid_settings import drop_invalid_settings
-from pvegen.probe.node import ImportedNode, import_node
+from pvegen.probe.node import ImportedNode, get_host_address, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.records import import_recorded_tables
 from pvegen.probe.tables import import_tables, make_import_context
+from pvegen.probe.validation import validate_imported_data
 from pvegen.pve.harmless import load_declaration
 from pvegen.targets import Targets
 
@@ -45,13 +46,37 @@ def import_cluster(
     if not with_network:
         return describe({facts.node for facts in all_facts}, is_fallback=False)
     data, notes = describe((), is_fallback=False)
-    without_nic = {table["name"] for table in data["node"] if "nic" not in table | data.get("network", {})}
+    if not _has_all_gateways(data):
+        describe_routed = partial(describe, prefers_default_route=True)
+        routed_data, routed_notes = describe_routed((), is_fallback=False)
+        if _keeps_nodes(routed_data, data, targets):
+            describe, data, notes = describe_routed, routed_data, routed_notes
+    without_nic = {table["name"] for table in data["node"] if not _has_nic(table, data)}
     on_loopback = {facts.node: set(facts.list_loopback_addresses()) for facts in all_facts}
     if any(on_loopback.values()):
         # Without `nic`, `addresses` has exactly those that the cluster uses. With it, they would move to the bridge.
         tables = describe(on_loopback.keys(), is_fallback=False)[0]["node"]
         without_nic |= {table["name"] for table in tables if on_loopback[table["name"]] & {*table.get("addresses", ())}}
     return describe(without_nic, is_fallback=True) if without_nic else (data, notes)
+
+
+def _has_all_gateways(data: dict[str, Any]) -> bool:
+    """Return whether an IPv4 gateway is described for every node."""
+    return "gateway" in data.get("network", {}) or all("gateway" in table for table in data["node"])
+
+
+def _keeps_nodes(new: dict[str, Any], old: dict[str, Any], targets: Targets) -> bool:
+    """Return whether the `new` description is valid, and no node has lost its `nic` or the address of its name."""
+    for new_node, old_node in zip(new["node"], old["node"], strict=True):
+        if get_host_address(new_node) != get_host_address(old_node):
+            return False
+        if _has_nic(old_node, old) and not _has_nic(new_node, new):
+            return False
+    return not validate_imported_data(new, targets).errors
+
+
+def _has_nic(table: dict[str, Any], data: dict[str, Any]) -> bool:
+    return "nic" in table or "nic" in data.get("network", {})
 
 
 def _import_cluster(
@@ -61,6 +86,7 @@ def _import_cluster(
     *,
     is_fallback: bool,
     with_all_users: bool,
+    prefers_default_route: bool = False,
 ) -> tuple[dict[str, Any], Notes]:
     """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`."""
     configuration = corosync.parse_corosync_conf(
@@ -92,7 +118,7 @@ def _import_cluster(
         if facts.node in without_nic:
             made = import_node_without_network(facts, hosts[facts.node], is_fallback=is_fallback)
         else:
-            made = import_node(facts, hosts[facts.node])
+            made = import_node(facts, hosts[facts.node], prefers_default_route=prefers_default_route)
             made.notes.setdefault((), [])[:0] = running[facts.node][1]
         _import_ssh_keys(facts, made, data)
         made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
@@ -135,8 +161,8 @@ def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: Co
     if any(str(one.value.ip) == facts.one.get("known-as") and one.value.version == 4 for one in facts.addresses):
         return facts.one["known-as"]
     for one in (facts, *ordered):
-        for address, names in one.hosts.items():
-            if facts.node in names and "." in address:
+        for address in one.look_up_host(facts.node):
+            if "." in address:
                 return address
     member = next((member for member in configuration.members if member.name == facts.node), None)
     if member and re.fullmatch(r"[0-9.]+", member.links.get(0, "")):
@@ -184,13 +210,13 @@ def _find_domain(facts: Facts) -> str:
     """Return the domain of the node's name in /etc/hosts, or else the domain that `hostname -d` reports."""
     for names in facts.hosts.values():
         for name in names:
-            if name.startswith(f"{facts.node}."):
+            if name.lower().startswith(f"{facts.node.lower()}."):
                 return name.partition(".")[2]
     return facts.one.get("domain", "")
 
 
 def _has_all_hosts_entries(facts: Facts, hosts: dict[str, str]) -> bool:
-    return all(name in facts.hosts.get(address, ()) for name, address in hosts.items())
+    return all(address in facts.look_up_host(name) for name, address in hosts.items())
 
 
 def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: str) -> list[str]:
@@ -202,12 +228,12 @@ def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: s
     others = {there: names for there, names in facts.hosts.items() if there not in own and ":" not in there}
     others["(loopback)"] = facts.one.get("on-loopback", "").split()
     found = []
-    for short, address in hosts.items():
-        whole = f"{short}.{domain}"
+    for node, address in hosts.items():
+        short, whole = node.lower(), f"{node}.{domain}".lower()
         for there, names in others.items():
-            found += [f"{there} {name}" for name in names if there != address and name in (short, whole)]
+            found += [f"{there} {name}" for name in names if there != address and name.lower() in (short, whole)]
         first = facts.hosts.get(address, [whole])[0].lower()
-        if first != whole.lower() and (domain != "localdomain" or first.partition(".")[0] != short.lower()):
+        if first != whole and (domain != "localdomain" or first.partition(".")[0] != short):
             found.append(" ".join([address, *facts.hosts[address]]))
     return found
 
@@ -261,8 +287,7 @@ def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str
     said_there = member.links.get(number, "")
     if number == 0 and said_there in ("", member.name):
         return hosts[member.name]
-    named = (address for address, names in facts.hosts.items() if said_there in names)
-    return hosts.get(said_there) or next(named, said_there)
+    return hosts.get(said_there) or next(iter(facts.look_up_host(said_there)), said_there)
 
 
 def _find_network_of_address(facts: Facts, address: str) -> str:

@@ -97,6 +97,10 @@ class Facts:
     hosts: dict[str, list[str]] = field(default_factory=dict)
     lines: dict[str, list[str]] = field(default_factory=lambda: defaultdict(list))
 
+    def look_up_host(self, name: str) -> list[str]:
+        """Return the addresses of a name in /etc/hosts. Like the resolver, this ignores case."""
+        return [address for address, names in self.hosts.items() if name.lower() in map(str.lower, names)]
+
     def list_loopback_addresses(self) -> list[str]:
         """Return the addresses that only the loopback interface has, with their prefix lengths."""
         elsewhere = {address.value.ip for address in self.addresses if address.link != "lo"}

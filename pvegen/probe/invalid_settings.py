@@ -19,7 +19,7 @@ from pvegen.targets import Targets
 Data = dict[str, Any]
 Notes = dict[Path, list[str]]
 
-# A single item can be removed from these lists. In any other list, that would change the meaning of the rest.
+# The lists of an ACL's holders.
 _APART = ("groups", "users", "tokens")
 # Without one of these keys, a backup job would run for all guests, or on every day.
 _JOB_LIMITS = ("guests", "pool", "days")
@@ -104,8 +104,9 @@ def _drop_setting(
     is_essential |= path[:-1] == ("backup",) and key in _JOB_LIMITS
     if key in table and not _is_required(path, key) and not is_essential:
         value = table[key]
-        if item is not None and ((path[:1] == ("acl",) and key in _APART) or path[-1:] == ("kernel",)):
+        if item is not None and _has_independent_items(path, key):
             value = value.pop(item)
+            why = format_error_reason(error)
         if value is table.get(key) or not table[key]:
             del table[key]
         reasons[id(table)] = why
@@ -123,6 +124,13 @@ def _drop_setting(
     more = _remove_table(data, notes, path)
     notes.setdefault(path[:-1], [])[:0] = [import_message("no_table", table=path[-2], name=name, why=why), *more]
     return True
+
+
+def _has_independent_items(path: Path, key: str) -> bool:
+    """Return whether one item can be removed from this list without changing the meaning of the rest."""
+    if path[:1] == ("acl",):
+        return key in _APART
+    return path[-1:] == ("kernel",) or (path[:1] == ("node",) and key == "addresses")
 
 
 def _get_value_at(data: Data, path: Path) -> Any:

@@ -26,7 +26,6 @@ def _find_address(member: Member, known: Sequence[Facts]) -> str:
             if name == member.name and address:
                 return address
     for facts in known:
-        for address, names in facts.hosts.items():
-            if member.name in names:
-                return address
+        if addresses := facts.look_up_host(member.name):
+            return addresses[0]
     return member.links.get(0, member.name)

@@ -9,7 +9,12 @@ from typing import Any
 
 from pvegen.document.source import Path
 from pvegen.probe import import_message, links
-from pvegen.probe.address_location import AddressLocation, find_main_address_interface, is_supported_interface_name
+from pvegen.probe.address_location import (
+    AddressLocation,
+    find_main_address_interface,
+    find_routed_address,
+    is_supported_interface_name,
+)
 from pvegen.probe.facts import Address, Facts, Route
 
 
@@ -25,16 +30,20 @@ class ImportedNode:
         self.notes.setdefault(path, []).append(import_message(text, **facts))
 
 
-def import_node(facts: Facts, address: str) -> ImportedNode:
-    """Build a [[node]] table from the data collected on a running node whose main IP address is `address`.
+def import_node(facts: Facts, host_address: str, *, prefers_default_route: bool = False) -> ImportedNode:
+    """Build a [[node]] table from the data collected on a running node whose name resolves to `host_address`.
 
-    The table may have no `nic` setting.
+    The main interface is the one with that address. With `prefers_default_route` it is the one with the default route,
+    because no other can have a described gateway. The table may have no `nic` setting.
     """
     made = ImportedNode({"name": facts.node})
+    address = find_routed_address(facts, host_address) if prefers_default_route else host_address
     where = find_main_address_interface(facts, address)
     if where is None:
         return made
     _import_main_interface(facts, made, where, address)
+    if address != host_address:
+        made.table["hosts_address"] = host_address
     _import_other_interfaces(facts, made, where)
     _import_static_routes(facts, made, where)
     for name, configured in facts.configured.items():
@@ -44,6 +53,11 @@ def import_node(facts: Facts, address: str) -> ImportedNode:
         made.add_note((), "loopback", addresses=", ".join(on_loopback))
     _add_nic_comments(facts, made)
     return made
+
+
+def get_host_address(table: dict[str, Any]) -> str:
+    """Return the address of the node's name in an imported [[node]] table, or "" if the table has no address."""
+    return str(table.get("hosts_address") or table.get("address", "")).partition("/")[0]
 
 
 def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocation, address: str) -> None:
@@ -172,7 +186,7 @@ def _add_interface_table(
         for one in (one for one in facts.addresses if one.link == name):
             made.add_note(path, "address_there", address=one.value, link=name)
     elif not own:
-        _import_addresses(facts, table, name)
+        _import_addresses(facts, table, name, get_host_address(made.table))
     if not own:
         _import_mtu(facts, made, table, path, name)
 

@@ -212,10 +212,20 @@ def _check_nodes_share_network(context: CheckContext, key: str) -> None:
                 "inconsistent_prefix_lengths", path, value=address, network=network, first=LineReference(first)
             )
             context.mark_invalid(path)
-        else:
+        elif not _are_names_in_another_network(context):
             context.report(
                 "nodes_in_different_networks", path, value=address, network=network, first=LineReference(first)
             )
+
+
+def _are_names_in_another_network(context: CheckContext) -> bool:
+    """Return whether `hosts_address` puts all nodes in one additional network, which the cluster then uses."""
+    networks = []
+    for node in context.view.nodes:
+        for interface, _, address in iter_all_addresses(context, node):
+            if not interface.own and address.ip == node.node.hosts_address:
+                networks.append(address.network)
+    return len(networks) == len(context.view.nodes) and len(set(networks)) == 1
 
 
 def _check_name_servers(context: CheckContext) -> None:

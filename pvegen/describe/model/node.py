@@ -77,8 +77,9 @@ class Node(Table):
     )
     hosts_address: ipaddress.IPv4Address | None = declare_toml_key(
         kinds.IPV4,
-        'The node\'s IPv4 address for `/etc/hosts`. Needed if `address` is "keep", because pvegen then does not '
-        "know the address.",
+        "The IPv4 address that the node's name resolves to. pvegen connects to it over SSH, unless `--host` names "
+        'another destination, and it is the default for corosync link 0. Needed if `address` is "keep", or if the '
+        "name belongs to another interface.",
         "`/etc/hosts` of all nodes",
         '"10.0.0.251"',
         default=None,
