@@ -1,0 +1,54 @@
+"""A gateway that is silent before a run is a warning. Any other described gateway must respond."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.messages import has_script_message
+from helpers.runtime_support import run_runtime
+
+pytestmark = pytest.mark.not_quick
+
+# The neighbour entry gets its final $state after the first sleep.
+MOCKS = """
+ip() {
+    case $* in
+        '-4 route show default') echo 'default via 10.0.0.1 dev vmbr0 proto kernel onlink' ;;
+        '-6 route show default') echo 'default via fe80::1 dev vmbr0 metric 1024 pref medium' ;;
+        neighbour*) echo "$4 ${probed_state:-DELAY}" ;;
+    esac
+}
+sleep() { probed_state=$state; }
+ping() { false; }
+ping6() { false; }
+expect() { echo required; }
+note_warning() { echo "$1"; }
+"""
+
+
+@pytest.mark.parametrize(
+    ("call", "gateway", "state", "is_required"),
+    [
+        ("check", "10.0.0.1", "FAILED", False),
+        ("apply", "10.0.0.1", "FAILED", False),
+        ("apply", "fe80::1", "FAILED", False),
+        ("verify", "10.0.0.1", "FAILED", True),
+        ("apply", "10.0.0.1", "REACHABLE", True),  # it answers only ARP
+        ("apply", "10.0.0.10", "FAILED", True),  # a new gateway
+    ],
+)
+def test_only_a_present_and_silent_gateway_is_not_required(
+    call: str, gateway: str, state: str, is_required: bool, tmp_path: Path
+) -> None:
+    (tmp_path / "state").write_text(f"ip route add default via {gateway} dev vmbr0\n")
+    output = run_runtime(f"""{MOCKS}
+call={call} state={state} switch={tmp_path}
+for phase in need want; do expect_gateway {gateway}; done
+print_test_addresses ''
+""")
+    if is_required:
+        assert output == f"required\n{gateway} vmbr0\n"
+    else:
+        [warning] = output.splitlines()
+        assert has_script_message(warning, "net.gateway_silent", gateway=gateway)
