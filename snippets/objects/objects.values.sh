@@ -38,6 +38,7 @@ thing_is() {
             return $name . join ";", sort split /;/, $value;
         }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
+        sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -68,6 +69,8 @@ thing_is() {
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
             $holds = $has{$key} && join("\n", sort split /\n/, $actual) eq join("\n", sort @$wanted) if $how eq ":";
+            # Described notes cannot start or end with a space, but those from a line "# text" do.
+            $holds ||= trim_encoded($actual) eq $value if "$file $key" eq "datacenter.cfg description";
             $holds ||= $actual eq $auto_mode if "$key=$value" eq "notification-mode=auto";
             # A dialog moves the expiry to the start of its day, in the time zone of the browser. 0 means never.
             $holds ||= $actual > 0 && $actual < $value && $value - $actual < 86400 if $key eq "expire";

@@ -84,3 +84,12 @@ def test_vzdump_cron_jobs_are_matched_regardless_of_option_order(tmp_path: Path)
         # Two identical jobs need two lines.
         lines += [f"job_lines=1; has_job_line {shlex.join(words)} && echo {number}: one line is taken for two"]
     assert pve_values.run_shell(shell, lines) == []
+
+
+@pytest.mark.parametrize(("stored", "differs"), [("# Rack 4\n# Row 2%20\n", False), ("# Rack 4\n#Row 2\n", True)])
+def test_only_spaces_around_the_datacenter_notes_are_ignored(stored: str, differs: bool, tmp_path: Path) -> None:
+    text = HEAD.format(target="pve-9") + '[datacenter]\ndescription = "Rack 4\\n Row 2"\n'
+    (tmp_path / "datacenter.cfg").write_text(stored)
+    words = pve_values.plan_step_values(text)["datacenter"]["words"]
+    found = pve_values.list_differences(pve_values.extract_functions(text), [(tmp_path, "options", words)])
+    assert any("description" in line for line in found) == differs
