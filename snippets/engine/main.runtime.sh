@@ -146,12 +146,15 @@ need_this_host() {
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
     if [ "$here" = "$node" ]; then return 0; fi
-    set -- {{ m("need.host_other", node=v("$node"), here=v("$here")) }}
+    wrong_host={{ m("need.host_other", node=v("$node"), here=v("$here")) }}
     # A new Debian server still has the name that its provider chose.
     if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
-        refuse "$1. "{{ m("need.no_proxmox") }}'. '{{ m("need.no_proxmox_do") }}
+        refuse "$wrong_host. "{{ m("need.no_proxmox") }}'. '{{ m("need.no_proxmox_do") }}
     fi
-    refuse "$1"
+    case " $other_nodes" in
+        *" $here="*) refuse "$wrong_host. "{{ m("need.host_described_do", node=v("$node"), here=v("$here")) }} ;;
+        *) refuse "$wrong_host. "{{ m("need.host_other_do", node=v("$node"), here=v("$here")) }} ;;
+    esac
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR

@@ -180,7 +180,8 @@ def test_root_gets_a_key_once(make: Make) -> None:
 def test_the_keys_command_is_refused_on_the_wrong_host(make: Make) -> None:
     box = make(BY_KEYS, hostname="pve9", held=HELD)
     result = support.run(box, "keys", tap=False)
-    assert (result.status, result.stdout) == (78, "Bail out! this script is for pve1, but this host is pve9\n")
+    [line] = result.stdout.splitlines()
+    assert result.status == 78 and line.startswith("Bail out! this script is for pve1, but this host is pve9")
 
 
 def test_a_private_key_without_its_public_key_is_refused(make: Make) -> None:
