@@ -13,6 +13,7 @@ export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
 umask 022
 
 suite={{ suite | string }} debian_major={{ debian | string }}
+described_proxy={{ proxy | string }}
 keyring={{ keyring | string }}
 key_fingerprints={{ fingerprints | string }}
 source_kinds={{ sources | map(attribute="kind") | join(" ") | string }}

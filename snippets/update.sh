@@ -37,6 +37,7 @@ checker={{ checker | string }} ceph_release={{ ceph | string }}
 debian_major={{ debian | string }}
 described_roles={{ roles | string }}
 {% endif %}
+described_proxy={{ proxy | string }}
 here=$(uname -n)
 here=${here%%.*}
 # The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.

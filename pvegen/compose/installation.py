@@ -22,6 +22,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
     firewall = view.description.firewall
     values = {
         "cluster": view.description.cluster.name,
+        "proxy": view.description.datacenter.http_proxy or "",
         "suite": target.packages["suite"],
         "debian": target.release["pattern"].partition(".")[0],
         "keyring": target.packages["key"],

@@ -38,6 +38,7 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
         "roles": " ".join(role.name for role in view.description.role),
         "series": str(first),
         "newest": str(last),
+        "proxy": view.description.datacenter.http_proxy or "",
         "suite": target.packages["suite"],
         "older": older.packages["suite"],
         "debian": target.release["pattern"].partition(".")[0],

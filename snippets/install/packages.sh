@@ -6,6 +6,8 @@ sources_dir=/etc/apt/sources.list.d
 call_apt() {
     program=apt-$1
     shift
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    [ -z "$apt_proxy" ] || set -- -o "Acquire::http::Proxy=$apt_proxy" "$@"
     "$program" -q -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$work_dir/sources" \
         -o "Dir::State::Lists=$work_dir/lists" -o "Dir::Cache::pkgcache=$work_dir/cache" -o Dir::Cache::srcpkgcache= \
         -o APT::Install-Recommends=false -o APT::Get::AutomaticRemove=false -o DPkg::Lock::Timeout=600 \

@@ -33,6 +33,8 @@ copy_apt_configuration() {
 # write_apt_options: writes a file that APT reads before the node's configuration, and one that it reads after it.
 write_apt_options() {
     printf 'Dir::Etc "%s/etc/";\n' "$apt_dir" >"$apt_dir/first.conf" || return 1
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" "$apt_dir/etc") proxy_option=''
+    if [ -n "$apt_proxy" ]; then proxy_option="Acquire::http::Proxy \"$apt_proxy\";"; fi
     # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt.
     cat >"$apt_dir/apt.conf" <<END
 Dir::Etc::SourceList "$apt_dir/etc/sources.list";
@@ -45,6 +47,7 @@ Dir::Log::Planner "";
 #clear Scripts::AptGet::Update;
 #clear Acquire::Languages;
 Acquire::Languages "none";
+$proxy_option
 APT::Update::Error-Mode "any";
 APT::Install-Recommends "false";
 APT::Install-Suggests "false";
@@ -81,8 +84,8 @@ query_apt() {
 
 # download_with_apt URI: returns whether APT can download the file, and sets $actual to its errors.
 download_with_apt() {
-    apt_output=$(APT_CONFIG=$apt_dir/first.conf timeout 60 /usr/lib/apt/apt-helper -q -o Acquire::Retries=0 \
-        download-file "$1" "$apt_dir/lists/partial/download" 2>&1 </dev/null 8>&-)
+    apt_output=$(APT_CONFIG=$apt_dir/first.conf timeout 60 /usr/lib/apt/apt-helper -c "$apt_dir/apt.conf" -q \
+        -o Acquire::Retries=0 download-file "$1" "$apt_dir/lists/partial/download" 2>&1 </dev/null 8>&-)
     set -- "$?"
     read_apt_errors "$(printf '%s\n' "$apt_output" | grep -e '^E:')"
     return "$1"

@@ -33,3 +33,26 @@ read_apt_errors() {
         grep -v -E -e '^(Reading|Building|Solving) .*[.][.][.]|^(Inst|Conf|Remv|Get|Hit|Ign)[ :]|^$' |
         tail -n 12)
 }
+
+# print_apt_advice ERRORS GENERAL-ADVICE: prints the advice for the errors of a download.
+print_apt_advice() {
+    node_time=$(date -u '+%Y-%m-%d %H:%M UTC')
+    case $(classify_apt_errors "$1"):${apt_proxy:-} in
+        future:*) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
+        expired:*) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
+        http:?*) printf '%s %s\n' {{ m("packages.proxy_do", proxy=v("$apt_proxy")) }} "$2" ;;
+        *) printf '%s\n' "$2" ;;
+    esac
+}
+
+# need_apt_download --fault ID TEXT CONDITION GENERAL-ADVICE COMMAND...: works like "need", for a command that sets
+# $actual to APT's errors.
+need_apt_download() {
+    apt_fault_id=$2 apt_fault_text=$3 apt_condition=$4 apt_advice=$5 actual=''
+    shift 5
+    if "$@"; then
+        point ok "$step: $apt_condition"
+    else
+        need_failed --fault "$apt_fault_id" "$apt_fault_text" "$(print_apt_advice "$actual" "$apt_advice")" '' "$actual"
+    fi
+}

@@ -3,20 +3,23 @@
 # read_package_lists "DESCRIBED...": downloads the lists of all repositories, or else of the described ones, and returns
 # whether that has worked. DESCRIBED are URIs and source files. $skipped_sources then names the other repositories.
 read_package_lists() {
-    # apply does not wait for the same timeouts a second time.
-    if [ -z "${skipped_sources:-}" ]; then
+    if [ -n "${skipped_sources:-}" ]; then
+        # apply does not wait for the same timeouts a second time. Its earlier steps may have left nothing to skip.
+        skipped_sources=$(disable_undescribed_sources "$1") || cannot_write /dev/shm
+        if update_apt_lists; then return 0; fi
+    else
         if update_apt_lists; then return 0; fi
         if "${subscription_requester:-false}" "$actual"; then return 1; fi
         skipped_errors=$actual
-    fi
-    if [ -n "$1" ] && skipped_sources=$(disable_undescribed_sources "$1") && [ -n "$skipped_sources" ]; then
-        if update_apt_lists; then return 0; fi
+        if [ -n "$1" ] && skipped_sources=$(disable_undescribed_sources "$1") && [ -n "$skipped_sources" ]; then
+            if update_apt_lists; then return 0; fi
+        fi
     fi
     lists_advice={{ m("packages.no_lists_do") }}
     if is_word bridge "$step_names"; then
         lists_advice="$lists_advice "{{ m("packages.no_network", again=v("$again")) }}
     fi
-    reject_packages {{ fault("packages.no_lists") }} "$lists_advice" "$actual"
+    reject_packages {{ fault("packages.no_lists") }} "$(print_apt_advice "$actual" "$lists_advice")" "$actual"
     return 1
 }
 

@@ -46,6 +46,8 @@ want_source() {
         if has_content "$source_file" "${source_left%x}" ''; then continue; fi
         source_disabled=$source_disabled$(process_source_entries list "$source_file" "$@")$line_break
         want_sources "$source_file" "$source_left" edited
+        # One file may have entries of several kinds. The simulation must see all edits, not only the last.
+        if is_testing_changes; then provide_content "$source_file" "${source_left%x}"; fi
     done
     # A file in the other format, from an earlier description or release, would duplicate the repository.
     case $source_own in
@@ -126,7 +128,7 @@ need_source() {
             source_command="curl -I $1/$source_index"
             source_place=${1#file:}
             if [ "$source_place" != "$1" ]; then source_command="ls ${source_place#//}"; fi
-            need {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
+            need_apt_download {{ check("packages.answers", uri=v("$1")) }} {{ m("packages.answers_do", command=v("$source_command")) }} \
                 is_uri_available "$1/$source_index"
             ;;
     esac

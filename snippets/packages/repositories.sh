@@ -90,7 +90,7 @@ print_component_entries() {
 # It contacts the repositories only if a file or a key changes.
 need_usable_repositories() {
     if ! is_testing_changes || [ -z "${untested_repositories:-}" ]; then return 0; fi
-    need {{ check("packages.usable") }} {{ m("packages.usable_do") }} can_read_new_repositories
+    need_apt_download {{ check("packages.usable") }} {{ m("packages.usable_do") }} can_read_new_repositories
 }
 
 # can_read_new_repositories: returns whether APT accepts all future sources, and can read those that change.

@@ -1,4 +1,7 @@
 step_repositories() {
+{% if proxy is defined %}
+    described_proxy={{ proxy | string }}
+{% endif %}
     undo_repositories \
 {% for path in paths[:-1] %}
         {{ path }} \

@@ -36,7 +36,8 @@ class Datacenter(Table):
     )
     http_proxy: str | None = declare_optional_key(
         own.PROXY,
-        "The HTTP proxy for downloads. If it needs a password, set it in the web interface instead.",
+        "The HTTP proxy for downloads. pvegen also passes it to APT, unless APT has a proxy of its own. "
+        "If it needs a password, set it in the web interface instead.",
         '"http://10.0.0.3:3128"',
     )
     mac_prefix: str | None = declare_optional_key(

@@ -28,4 +28,4 @@ def _has_new_entry(edit: Edit, node: str) -> bool:
 
 def _list_entries(script: Script | None) -> set[tuple[str, str]]:
     values = next((step.values for step in script.steps if step.name == "install"), {}) if script else {}
-    return {(action, name) for action, names in values.items() for name in names}
+    return {(action, name) for action in ("install", "remove") for name in values.get(action, ())}

@@ -19,6 +19,8 @@ call_apt() {
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    [ -z "$apt_proxy" ] || set -- -o "Acquire::http::Proxy=$apt_proxy" "$@"
     set -- "$program" -q "$@"
 {% if by_rpm %}
     # An upgrade that can still be cancelled gets its branch priority from ~/.rpmmacros, see stage_sources.

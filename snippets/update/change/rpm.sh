@@ -30,12 +30,16 @@ install_packages() {
 }
 
 # update_kernel: installs the newest kernel, with its modules. update-kernel calls apt-get itself, so it gets the
-# sources through APT_CONFIG. The subshell keeps that variable from apt-repo, which would edit those sources.
+# sources and the proxy through APT_CONFIG. The subshell keeps that from apt-repo, which would edit the sources.
 update_kernel() (
     sources=$(get_other_sources)
-    if [ -n "$sources" ]; then
-        printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$sources" >/run/pvegen-update.conf
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    if [ -n "$sources$apt_proxy" ]; then
         export APT_CONFIG=/run/pvegen-update.conf
+        {
+            [ -z "$sources" ] || printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$sources"
+            [ -z "$apt_proxy" ] || printf 'Acquire::http::Proxy "%s";\n' "$apt_proxy"
+        } >"$APT_CONFIG"
     fi
     find_newer_kernel | while read -r flavour _; do
         update-kernel -f -t "$flavour" </dev/null || exit 1

@@ -99,7 +99,7 @@ describe_apt_error() {
     files=$([ -z "$url" ] || find_source_files "$url" | join_lines ', ')
     case $error in
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
-        *) advice='' ;;
+        *) advice=$(print_download_advice "$1") ;;
     esac
 {% if not by_rpm %}
     # Without a subscription this repository cannot work, whichever error comes first.
@@ -109,6 +109,25 @@ describe_apt_error() {
     fi
 {% endif %}
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
+}
+
+# print_download_advice OUTPUT: prints a space and the advice, if a date or the proxy may have caused APT's errors.
+print_download_advice() {
+    node_time=$(date -u '+%Y-%m-%d %H:%M UTC')
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    case $(classify_apt_errors "$1"):$apt_proxy in
+        future:*)
+            printf ' %s' "This node's clock is behind the date of the repository: it shows $node_time." \
+                'Set it: date -u -s "YYYY-MM-DD hh:mm" && hwclock --systohc'
+            ;;
+        expired:*)
+            printf ' %s' "The mirror's snapshot has expired, unless this node's clock is ahead: it shows $node_time." \
+                'Update the mirror, or put this line into /etc/apt/apt.conf.d/80snapshot:' \
+                'Acquire::Check-Valid-Until "false";'
+            ;;
+        http:?*) printf ' %s' "Check the proxy $apt_proxy, from http_proxy in [datacenter]." ;;
+        *) ;;
+    esac
 }
 
 # list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
