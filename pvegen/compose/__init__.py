@@ -60,7 +60,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     steps.append(own.plan_pve_manager_step(view, target, node))
     steps += plan_stage_with_site_steps("host", view, target, node)
     steps += plan_stage_with_site_steps("cluster", view, target, node)
-    steps.append(own.plan_disk_health_step(view, node))
+    steps.append(own.plan_health_step(view, target, node))
     # A step that is planned again moves to the later position.
     last_steps = plan_stage("last", view, target, node)
     steps = [step for step in steps if all(step.name != later.name for later in last_steps)] + last_steps

@@ -9,6 +9,7 @@ from pvegen import network
 from pvegen.compose.cluster_build import compute_cluster_build
 from pvegen.compose.described_objects import list_described_object_lines
 from pvegen.compose.network import list_main_nics
+from pvegen.describe.derivation import time_servers
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.script import Step
@@ -38,6 +39,7 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
 
 def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
     released = target.pve["released"]
+    chrony_unit = _get_chrony_unit(target)
     values = {
         "timezone": view.description.cluster.timezone,
         "timezone_file": target.time["timezone_file"],
@@ -47,11 +49,29 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "servers": list(view.description.time.servers),
         "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
         "chrony_files": _format_chrony_files(view, node),
+        "chrony_unit": chrony_unit,
+        "chrony_config": target.time["config"].get(chrony_unit, ""),
+        "serving_text": _format_serving_lines(view, node),
         "released": (released - EPOCH).days * 86400,
         "released_day": released.isoformat(),
     }
     # If the description has no time zone, the node's time zone is left unchanged.
     return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
+
+
+def _get_chrony_unit(target: Target) -> str:
+    return "chronyd" if "chronyd" in target.time["services"] else "chrony"
+
+
+def _format_serving_lines(view: View, node: NodeView) -> str:
+    """Return the lines "serve DIRECTIVE" for the shell function want_time_serving."""
+    if node not in time_servers.list_serving_nodes(view):
+        return ""
+    directives = [f"allow {address}" for address in time_servers.list_client_addresses(view)]
+    # Clients that see a real server and a differing own clock follow neither. With "orphan", several nodes elect one.
+    if not time_servers.has_external_server(view):
+        directives.append("local stratum 10 orphan")
+    return "".join(f"serve {directive}\n" for directive in directives)
 
 
 def _format_chrony_files(view: View, node: NodeView) -> str:
@@ -102,9 +122,21 @@ def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:
     return Step("manager", "manager", values)
 
 
-def plan_disk_health_step(view: View, node: NodeView) -> Step:
+def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
     own_pools = [f"{kind}/{pool.name}" for kind in ("zfs", "lvmthin") for pool in getattr(node.node, kind)]
     mount_points = {path for other in view.nodes for path in other.node.pool_mount_points}
     other_mount_points = mount_points - node.node.pool_mount_points
-    values = {"own_pools": " ".join(own_pools), "other_mount_points": " ".join(sorted(other_mount_points))}
+    values = {
+        "own_pools": " ".join(own_pools),
+        "other_mount_points": " ".join(sorted(other_mount_points)),
+        "chrony_unit": _get_chrony_unit(target),
+        "time_role": _get_time_role(view, node),
+    }
     return Step("health", "health", values)
+
+
+def _get_time_role(view: View, node: NodeView) -> str:
+    """Return the node's role for the shell function expect_time_source."""
+    if not view.description.time.servers:
+        return "undescribed"
+    return "server" if node in time_servers.list_named_nodes(view) else "client"

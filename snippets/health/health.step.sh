@@ -4,4 +4,5 @@ step_health() {
 {% endif %}
     expect_healthy_disks {{ own_pools | string }} {{ other_mount_points | string }}
     expect_working_ha
+    expect_time_source {{ chrony_unit }} {{ time_role }}
 }

@@ -31,6 +31,7 @@ want_chrony_conf() {
             set_other_time_sources "$1" "$chrony_servers$chrony_directories" && printf x) ||
         chrony_content=''
     want_content "$chrony_file" "$chrony_content" '' edited
+    want_time_serving "$time_service" "$chrony_file" "$chrony_input"
 }
 
 # add_time_server_options <LINES: replaces each "server" line by the one that a source file has for that server. chronyd

@@ -126,6 +126,7 @@ def test_the_wiki_example_forms_its_cluster(lab: MakeLab) -> None:
 def test_the_office_example_survives_the_loss_of_a_link(lab: MakeLab) -> None:
     """Two nodes of examples/office.toml: the cluster keeps its quorum without the preferred link, and verify fails."""
     text = (workdir.PROJECT / "examples" / "office.toml").read_text().rpartition("[[node]]")[0]
+    text = text.replace('[time]\nservers = ["192.168.10.1"]\n', "")  # the lab has no time server
     nodes = lab(adapt_description(text)[0], formed)
     assert_healthy_and_as_described(nodes)
     link_is_down = "corosync-cmapctl -m stats | grep -q 'node2.link1.connected.* 0'"

@@ -98,7 +98,9 @@ class Time(Table):
 
     servers: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SERVER),
-        "NTP servers. They are added to those that the node has.",
+        "NTP servers. They are added to those that the node has. With chrony, `verify` fails if the node has no "
+        "working time source. In format 3, a node that is listed by its name or address serves the time to the "
+        "cluster. If only nodes are listed, they serve their own clock.",
         "a block of `server` lines in `/etc/chrony.conf` or `/etc/ntpd.conf`",
         '["10.0.0.1"]',
         default=(),

@@ -6,6 +6,7 @@ import ipaddress
 from collections.abc import Iterator
 from typing import Any
 
+from pvegen.describe.derivation import time_servers
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, find_addresses_in_network
 from pvegen.pve.acme import HTTP_PORT
 from pvegen.pve.collections import list_described_objects
@@ -21,6 +22,7 @@ from pvegen.targets import Target
 # Proxmox VE accepts these ports from the "management" IP set, and ports 5404:5405 for corosync, but only after all
 # rules (PVE::Firewall, enable_host_firewall). They are SSH, the SPICE proxy, consoles, the API and migration.
 _NODE_PORTS = "22,3128,5900:5999,8006,60000:60050"
+_NTP_PORT = "123"
 _QDEVICE_PORTS = "22,5403"
 _CEPH_RULE_ENDINGS = tuple(f" tcp {ports}" for ports in CEPH_PORTS)
 
@@ -96,6 +98,7 @@ def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
         rules += [
             f"{way} -p udp -dport {_COROSYNC_PORTS}" for way in (f"IN ACCEPT -source +{scope}{OWN}", "OUT ACCEPT")
         ]
+        rules += _list_time_lines(view, scope)
         if device := view.description.qdevice.address:
             rules.append(f"OUT ACCEPT{_format_destination(str(device))} -p tcp -dport {_QDEVICE_PORTS}")
     # The ports of an undescribed Ceph are in `allow`.
@@ -107,6 +110,17 @@ def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
             rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {remote_ports}")
     if rules:
         yield from (f"[group {OWN}]", *dict.fromkeys(rules))
+
+
+def _list_time_lines(view: View, scope: str) -> Iterator[str]:
+    """Yield the rules for NTP between the nodes, if one of them serves the time."""
+    if not time_servers.list_serving_nodes(view):
+        return
+    in_ipset = set(_list_cluster_addresses(view))
+    others = [address for address in time_servers.list_client_addresses(view) if address not in in_ipset]
+    for peer in (f"+{scope}{OWN}", *others):
+        yield f"IN ACCEPT -source {peer} -p udp -dport {_NTP_PORT}"
+        yield f"OUT ACCEPT -dest {peer} -p udp -dport {_NTP_PORT}"
 
 
 def list_vnet_lines(view: View) -> list[str]:

@@ -6,11 +6,17 @@
 {% if server_text %}
     # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
 {% endif %}
+{% if serving_text %}
+    # The lines "serve TEXT" go into chrony's file. They make this node a time server for the cluster.
+{% endif %}
 {% if other_servers %}
     want_time_service {{ masked | string }} {{ services }} </dev/null
-    want_chrony_servers {{ other_servers }} {{ (server_text ~ chrony_files) | heredoc }}
+    want_chrony_servers {{ other_servers }} {{ (server_text ~ serving_text ~ chrony_files) | heredoc }}
 {% elif server_text %}
-    want_time_service {{ masked | string }} {{ services }} {{ server_text | heredoc }}
+    want_time_service {{ masked | string }} {{ services }} {{ (server_text ~ serving_text) | heredoc }}
 {% else %}
+{% if undoes_deletions and chrony_config %}
+    want_no_time_serving {{ chrony_unit }} {{ chrony_config }} # a change runs "systemctl restart"
+{% endif %}
     want_time_service {{ masked | string }} {{ services }} </dev/null
 {% endif %}

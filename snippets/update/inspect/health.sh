@@ -74,8 +74,8 @@ require_no_new_failures() {
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
-    # Keeping the guests off would fix none of these, and one of the guests may serve the inactive storage.
-    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved)([|]|$)'
+    # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
+    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved|time)([|]|$)'
     tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)

@@ -1,0 +1,72 @@
+"""Finds the nodes that `[time] servers` names, and the addresses from which the cluster asks them for the time."""
+
+from __future__ import annotations
+
+import ipaddress
+
+from pvegen.describe.derivation.views import NodeView, View
+
+Address = ipaddress.IPv4Address | ipaddress.IPv6Address
+
+
+def list_named_nodes(view: View) -> list[NodeView]:
+    """Return the nodes that are among the time servers, by a name or by an address."""
+    found = [find_server_node(view, server) for server in view.description.time.servers]
+    return [node for node in view.nodes if node in found]
+
+
+def list_serving_nodes(view: View) -> list[NodeView]:
+    """Return the nodes that pvegen configures as time servers. Formats 1 and 2 leave that to the administrator."""
+    return list_named_nodes(view) if view.description.format >= 3 else []
+
+
+def has_external_server(view: View) -> bool:
+    """Return whether one of the time servers is not a node."""
+    return any(find_server_node(view, server) is None for server in view.description.time.servers)
+
+
+def find_server_node(view: View, server: str) -> NodeView | None:
+    """Return the node that an entry of `servers` names, or None."""
+    address = _resolve(view, server)
+    for node in view.nodes:
+        if server.lower() in (node.name.lower(), node.fqdn.lower()) or address in _list_addresses(node):
+            return node
+    return None
+
+
+def list_client_addresses(view: View) -> list[Address]:
+    """Return the described addresses that a node's query to a serving node can come from."""
+    clients: list[Address] = []
+    for server in view.description.time.servers:
+        if serving_node := find_server_node(view, server):
+            destination = _resolve(view, server) or serving_node.host_address
+            for node in view.nodes:
+                clients += _list_source_addresses(node, destination)
+    return list(dict.fromkeys(clients))
+
+
+def _list_source_addresses(node: NodeView, destination: Address | None) -> list[Address]:
+    """Return the node's addresses in the network of the destination. Without one, a route may select any address."""
+    in_network = [one.ip for one in _list_interface_addresses(node) if destination and destination in one.network]
+    return in_network or _list_addresses(node)
+
+
+def _resolve(view: View, server: str) -> Address | None:
+    """Return the address of a server that is given as one, or that `extra_hosts` lists."""
+    for line in view.description.network.extra_hosts:
+        address, *names = line.lower().split()
+        if server.lower() in names:
+            return ipaddress.ip_address(address)
+    try:
+        return ipaddress.ip_address(server)
+    except ValueError:
+        return None
+
+
+def _list_addresses(node: NodeView) -> list[Address]:
+    addresses = [one.ip for one in _list_interface_addresses(node)]
+    return [node.host_address, *addresses] if node.host_address else addresses
+
+
+def _list_interface_addresses(node: NodeView) -> list[ipaddress.IPv4Interface | ipaddress.IPv6Interface]:
+    return [one for interface in node.interfaces for one in (*interface.first_addresses, *interface.addresses)]

@@ -1,0 +1,61 @@
+# ---------------------------------------------------------------------------
+# The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
+# CHAPTER time-source {{ digest }}
+
+# expect_time_source CHRONY-UNIT undescribed|client|server: reports a clock that runs free. Without described servers
+# that is only a note. A "server" is one of the described servers, so its own clock counts as a source.
+expect_time_source() {
+    if [ "$phase" != want ]; then return 0; fi
+    time_role=$2
+    if [ "$time_role" = server ] && [ -z "${undoes_deletions:-}" ]; then note "also: "{{ m("health.time_format") }}; fi
+    # In check, chrony may not have the described servers yet.
+    if [ "$call" = check ]; then return 0; fi
+    look_at_unit "$1"
+    if [ "$unit_active" != active ] || ! command -v chronyc >/dev/null; then
+        if [ "$time_role" != undescribed ]; then note "also: "{{ m("health.time_untested") }}; fi
+    elif [ "$time_role" = undescribed ]; then
+        has_time_source || note "also: "{{ m("health.time_undescribed") }}
+    elif has_time_source || wait_for_time_source; then
+        same {{ m("health.time") }}
+    else
+        time_advice={{ m("health.time_do") }}
+        case $time_sources in *,x,*) time_advice={{ m("health.time_disagree_do") }} ;; esac
+        fail_or_warn health {{ fault("health.time") }} '' "$time_advice"
+    fi
+}
+
+# wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
+# it would take many minutes to notice that a server has become available.
+wait_for_time_source() {
+    timeout 10 chronyc refresh >/dev/null 2>&1
+    wait_for {{ m("health.time") }} 15 poll_time_sources
+}
+
+# poll_time_sources: works like has_time_source, and starts a burst of queries unless one is running
+# (NCR_InitiateSampleBurst in chrony's ntp_core.c).
+poll_time_sources() {
+    timeout 10 chronyc burst 4/4 >/dev/null 2>&1
+    has_time_source
+}
+
+# has_time_source: returns whether chronyd follows a source, and sets $time_sources. "tracking" alone cannot tell,
+# because it stays "Normal" after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+has_time_source() {
+    time_sources=$(timeout 10 chronyc -c -n sources 2>/dev/null)
+    case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
+        *',Not synchronised') return 1 ;;
+        server:7F7F0101,*) return 0 ;;
+        *) printf '%s\n' "$time_sources" | has_recent_time_sample ;;
+    esac
+}
+
+# has_recent_time_sample <SOURCES: returns whether the selected source has given the time within 64 polls. A source that
+# has stopped answering counts as long, but at most for an hour. See process_cmd_sources in chrony's client.c.
+has_recent_time_sample() {
+    awk -F , '
+        { state = $2; poll_seconds = 2 ^ $5; reach = $6; sample_age = $7 }
+        NF < 7 || sample_age > 64 * poll_seconds { next }
+        reach != 0 && state == "*" { is_found = 1 }
+        reach == 0 && sample_age <= 3600 { is_found = 1 }
+        END { exit !is_found }'
+}
