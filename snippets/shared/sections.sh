@@ -35,6 +35,16 @@ read_sections() {
     awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
 }
 
+# read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
+read_section_files() {
+    # Replace each name by the arguments for awk.
+    for section_file in "$@"; do
+        shift
+        if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
+    done
+    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
+}
+
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
 # "0 21 * * 1,2  root vzdump 100 101 --storage data --quiet 1"; "#vzdump" marks a disabled one.
 list_cron_jobs() {

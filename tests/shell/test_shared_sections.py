@@ -96,3 +96,10 @@ def test_the_ha_status_gives_one_record_for_each_service_in_any_key_order(tmp_pa
 def test_an_incomplete_ha_status_is_an_error(tmp_path: Path) -> None:
     pve = write_files(tmp_path, {"ha/manager_status": '{"service_status":{"vm:1":{"node":"a"}'})
     assert run_library("read_ha_services || echo failed", pve=pve) == ["failed"]
+
+
+def test_several_files_are_read_together_and_a_section_ends_with_its_file(tmp_path: Path) -> None:
+    pve = write_files(tmp_path, {"a.cfg": "dir: one\n\tpath /one", "ha/b.cfg": "\tstray 1\nvm: 100\n"})
+    records = run_library("read_section_files a.cfg missing.cfg ha/b.cfg", pve=pve)
+    assert records == ["a.cfg one dir", "a.cfg one dir path /one", "ha/b.cfg 100 vm"]
+    assert run_library("read_section_files missing.cfg", "dir: input\n", pve=pve) == []
