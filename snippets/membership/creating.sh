@@ -54,7 +54,7 @@ END
         if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
-    web_answer=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
+    web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
     # A member runs pveproxy. A node that is not set up yet may not.
     case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
     by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |

@@ -47,6 +47,14 @@ def test_a_half_configured_package_is_not_installed() -> None:
     assert run_runtime(commands + "read_package a || echo no; read_package b && echo yes") == "no\nyes\n"
 
 
+@pytest.mark.parametrize(
+    ("version", "is_older"), [("10.0", False), ("8.0.6", False), ("8.0-5", True), ("9:7.4", True), ("git", False)]
+)
+def test_package_versions_are_compared_by_number_without_the_epoch(version: str, is_older: bool) -> None:
+    commands = mock_output("installed", f"installed a {version}") + "package_older a 8.0.6 && echo older"
+    assert bool(run_runtime(commands)) == is_older
+
+
 def test_each_package_is_queried_once() -> None:
     commands = "need_packages a pve-manager; read_pve_version; package_older a 2; need_packages a b; read_package b"
     assert list_queries(commands) == ["query a pve-manager", "query b"]

@@ -11,6 +11,7 @@ want_time_service() {
     shift
     time_lines='' time_ids='' time_running='' time_enabled='' time_off=''
     while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
+    prefetch_units "$@"
     for time_unit in "$@"; do
         look_at_unit "$time_unit"
         if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
