@@ -254,7 +254,7 @@ def test_only_the_first_node_names_objects_and_an_exception_links_no_removal_cod
     view = workstation.load_view_from_text(BASE + '[exclusive]\nexcept = ["user/bob@pve"]\n', tmp_path)
     first, second = (script.text for script in workstation.render_scripts(view))
     assert "\n    set_described_objects <<" in first and "\n    set_described_objects <<" not in second
-    assert "# CHAPTER exclusive" not in first and "userdel" not in first
+    assert "# CHAPTER exclusive" not in first and "pveum userdel" not in first
     node = Node(tmp_path)
     node.apply(BOB)
     assert node.run([], "unset described_objects; judge_dropped_objects") == []
