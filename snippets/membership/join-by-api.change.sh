@@ -16,8 +16,7 @@ join_by_api() {
 # node: the API creates it only once.
 lock_by_api() {
     undo=unlock_by_api
-    member_said=$(ask_api lock)
-    holder=$(get_member_value holder)
+    holder=$(ask_api lock | sed -n 's/^holder //p')
     if [ "$holder" = "$node" ]; then return 0; fi
     undo=''
     if [ -z "$holder" ]; then

@@ -45,11 +45,13 @@ def test_both_readers_find_the_same_links(seed: int, awk: str) -> None:
 def test_joining_node_reads_the_links_of_the_member(tmp_path: Path) -> None:
     conf = tmp_path / "corosync.conf"
     conf.write_text(
-        "node {\n  name: pve1\n  ring0_addr: 10.0.0.1\n  ring1_addr: fd00::1\n}\nnet {\n  host: 10.0.0.2\n}\n"
+        "node {\n  name: pve1\n  quorum_votes: 1\n  ring0_addr: 10.0.0.1\n  ring1_addr: fd00::1\n}\n"
+        "net {\n  host: 10.0.0.2\n}\n"
     )
     chapters = "".join(chapter.text for chapter in workstation.get_renderer().get_runtime("etcnet").chapters)
     commands = f"""{chapters.replace("/etc/pve/corosync.conf", str(conf))}
 ssh_to() {{ printf '%s\\n' "$2" | grep corosync.conf | sh; }}
 ask_member && echo "$member_said"
 """
-    assert run_runtime(commands).splitlines() == ["ring0 10.0.0.1", "ring1 fd00::1", "qdevice yes"]
+    links = ["link pve1 0 10.0.0.1", "ring0 10.0.0.1", "link pve1 1 fd00::1", "ring1 fd00::1"]
+    assert run_runtime(commands).splitlines() == [*links, "votes 1", "qdevice yes"]
