@@ -19,7 +19,7 @@ expect_time_source() {
         same {{ m("health.time") }}
     else
         time_advice={{ m("health.time_do") }}
-        case $time_sources in *,x,*) time_advice={{ m("health.time_disagree_do") }} ;; esac
+        case $(list_time_sources) in *,x,*) time_advice={{ m("health.time_disagree_do") }} ;; esac
         fail_or_warn health {{ fault("health.time") }} '' "$time_advice"
     fi
 }
@@ -38,22 +38,29 @@ poll_time_sources() {
     has_time_source
 }
 
-# has_time_source: returns whether chronyd follows a source, and sets $time_sources. "tracking" alone cannot tell,
-# because it stays "Normal" after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+# has_time_source: returns whether chronyd follows a source. "tracking" alone cannot tell, because it stays "Normal"
+# after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
 has_time_source() {
-    time_sources=$(timeout 10 chronyc -c -n sources 2>/dev/null)
     case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
         *',Not synchronised') return 1 ;;
         server:7F7F0101,*) return 0 ;;
-        *) printf '%s\n' "$time_sources" | has_recent_time_sample ;;
+        *) list_time_sources | has_recent_time_sample ;;
     esac
+}
+
+# list_time_sources: prints one line of comma-separated values for each source whose address is known.
+list_time_sources() {
+    timeout 10 chronyc -c -n sources 2>/dev/null
 }
 
 # has_recent_time_sample <SOURCES: returns whether the selected source has given the time within 64 polls. A source that
 # has stopped answering counts as long, but at most for an hour. See process_cmd_sources in chrony's client.c.
 has_recent_time_sample() {
     awk -F , '
-        { state = $2; poll_seconds = 2 ^ $5; reach = $6; sample_age = $7 }
+        {
+            state = $2; poll_exponent = $5; reach = $6; sample_age = $7
+            for (poll_seconds = 1; poll_exponent > 0; poll_exponent--) poll_seconds *= 2
+        }
         NF < 7 || sample_age > 64 * poll_seconds { next }
         reach != 0 && state == "*" { is_found = 1 }
         reach == 0 && sample_age <= 3600 { is_found = 1 }

@@ -5,7 +5,7 @@
 read_package_lists() {
     if [ -n "${skipped_sources:-}" ]; then
         # apply does not wait for the same timeouts a second time. Its earlier steps may have left nothing to skip.
-        skipped_sources=$(disable_undescribed_sources "$1") || cannot_write /dev/shm
+        skipped_sources=$(disable_undescribed_sources "$1")
         if update_apt_lists; then return 0; fi
     else
         if update_apt_lists; then return 0; fi

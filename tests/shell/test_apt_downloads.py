@@ -1,0 +1,44 @@
+"""When APT gets the described proxy, and how its package lists are read a second time."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.library_support import run_library, write_files
+from helpers.runtime_support import read_chapters, run_runtime
+
+pytestmark = pytest.mark.not_quick
+
+DESCRIBED, OTHER = "http://described.example.org", 'Acquire::http::Proxy "http://other.example.org";'
+
+
+@pytest.mark.needs("apt-config")
+@pytest.mark.parametrize(
+    ("path", "text", "is_passed"),
+    [
+        ("apt.conf.d/76pveproxy", OTHER, True),
+        ("apt.conf.d/80proxy.disabled", OTHER, True),
+        ("apt.conf.d/80proxy~", OTHER, True),
+        ("apt.conf.d/80proxy", f"// {OTHER}", True),
+        ("apt.conf.d/80proxy", 'Acquire::http::Proxy::mirror "DIRECT";', True),
+        ("apt.conf", OTHER, False),
+        ("apt.conf.d/01proxy.conf", OTHER, False),
+        ("apt.conf.d/80proxy", 'acquire {\n HTTP { proxy "DIRECT"; };\n};', False),
+        ("apt.conf.d/80proxy", 'Acquire::http::Proxy-Auto-Detect "/bin/true";', False),
+    ],
+)
+def test_the_described_proxy_is_passed_unless_apt_has_its_own(
+    tmp_path: Path, path: str, text: str, is_passed: bool
+) -> None:
+    write_files(tmp_path, {path: f"{text}\n"})
+    assert run_library(f"select_apt_proxy {DESCRIBED} {tmp_path}") == [DESCRIBED] * is_passed
+
+
+def test_apply_reads_the_lists_when_no_repository_is_left_to_skip() -> None:
+    commands = """disable_undescribed_sources() { :; }
+update_apt_lists() { echo updated; }
+skipped_sources=debian.sources
+read_package_lists file:/mirror && echo "skipped: $skipped_sources"
+"""
+    assert run_runtime(read_chapters("install") + commands) == "updated\nskipped: \n"

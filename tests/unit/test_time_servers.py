@@ -1,0 +1,59 @@
+"""Which nodes serve the time, to which addresses, and the firewall rules for that."""
+
+from __future__ import annotations
+
+import pytest
+from helpers.account_support import format_table
+
+from pvegen.compose.node import plan_time_sync
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_description_text
+from pvegen.tables.firewall.plan import list_cluster_traffic_lines
+from pvegen.targets import load_builtin_target
+
+ALLOW, LOCAL = ["allow 10.0.0.11", "allow 10.0.0.12"], "local stratum 10 orphan"
+RULES = ["IN ACCEPT -source +pvegen -p udp -dport 123", "OUT ACCEPT -dest +pvegen -p udp -dport 123"]
+
+
+def load(*servers: str, version: int = 3) -> View:
+    text = f"format = {version}\n" + format_table("[cluster]", name="site", target="pve-9", domain="example.org")
+    text += format_table("[time]", servers=list(servers))
+    for number in (1, 2):
+        text += format_table("[[node]]", name=f"pve{number}", address=f"10.0.0.1{number}/24")
+        text += format_table("[[node.interface]]", name="eth1", address=f"10.1.0.1{number}/24")
+    loaded = load_description_text("cluster.toml", text)
+    assert loaded.view is not None, loaded.diagnostics
+    return loaded.view
+
+
+def list_directives(view: View) -> list[list[str]]:
+    steps = [plan_time_sync(view, load_builtin_target("pve-9"), node) for node in view.nodes]
+    return [step.values["serving_text"].replace("serve ", "").splitlines() for step in steps]
+
+
+def list_ntp_rules(view: View) -> list[str]:
+    return [line for line in list_cluster_traffic_lines(view) if line.endswith(" 123")]
+
+
+@pytest.mark.parametrize("server", ["pve1", "PVE1.example.org", "10.0.0.11"])
+def test_only_the_named_node_serves(server: str) -> None:
+    view = load(server)
+    assert list_directives(view) == [[*ALLOW, LOCAL], []]
+    assert list_ntp_rules(view) == RULES
+
+
+def test_no_own_clock_is_served_beside_an_external_server() -> None:
+    assert list_directives(load("10.0.0.1", "pve2")) == [[], ALLOW]
+
+
+def test_an_address_in_another_network_is_served_in_that_network() -> None:
+    view = load("10.1.0.11")
+    assert list_directives(view) == [["allow 10.1.0.11", "allow 10.1.0.12", LOCAL], []]
+    assert "IN ACCEPT -source 10.1.0.12 -p udp -dport 123" in list_ntp_rules(view)
+
+
+@pytest.mark.parametrize(("server", "version"), [("pve1.other.example", 3), ("pve1", 2), ("pve1", 1)])
+def test_no_node_serves_without_its_name_or_in_older_formats(server: str, version: int) -> None:
+    view = load(server, version=version)
+    assert list_directives(view) == [[], []]
+    assert list_ntp_rules(view) == []
