@@ -67,6 +67,20 @@ def test_the_most_harmful_removal_is_first_and_the_except_line_keeps_the_found_o
     assert select("change exclusive removal", plan) == ["user/nina@pam", "group/ops"] and select("keep", plan) == []
 
 
+@pytest.mark.parametrize("holder", [{"users": ["nina@pam"]}, {"groups": ["ops"]}])
+@pytest.mark.parametrize("kept", ["", NINA], ids=["deleted-user", "described-user"])
+def test_the_except_line_keeps_the_roles_of_a_found_tokens_user(
+    cluster: TextCluster, holder: dict[str, list[str]], kept: str
+) -> None:
+    access = GROUP + OLGA + NINA + 'groups = ["ops"]\n' + table("[[acl]]", path="/", roles=["PVEAuditor"], **holder)
+    cluster.apply(access)
+    cluster.create("token/nina@pam!deploy")
+    cluster.apply(access + table("[[token]]", user="nina@pam", name="deploy", privsep=False))
+    assert select("except", cluster.plan(access)) == ['= ["token/nina@pam!deploy"]']
+    (line,) = select("except", cluster.plan(kept))
+    assert cluster.decide(f"{kept}[exclusive]\nexcept {line}\n") == {"user/olga@pam": "remove"}
+
+
 def test_an_object_that_an_interrupted_run_has_created_is_not_found(cluster: TextCluster) -> None:
     cluster.run(cluster.load(NINA), "record_described_objects", "apply")
     cluster.create("user/nina@pam")
