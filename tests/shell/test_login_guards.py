@@ -69,6 +69,36 @@ def test_whatever_the_login_may_depend_on_is_protected(traces: str, log: str, pr
     assert [name for name, answer in answers if answer == "yes"] == protected.split()
 
 
+WEB_SHELL = "ssh 30\ntermproxy 20\ntask UPID:pve2: 10\npvedaemon 1\n"
+
+
+@pytest.mark.parametrize(
+    ("traces", "ancestry", "is_console"),
+    [
+        ("", WEB_SHELL, True),
+        ("", "Welcome to pve2\nssh 30\nvncterm 20\n", True),
+        ("", "ssh 40\nbash 30\nlogin 20\ntermproxy 10\n", True),
+        ("", "ssh 40\nsudo 30\nbash 20\nlogin 1\n", True),
+        ("Program=tmux: server\n", WEB_SHELL, False),
+        ("", "ssh 40\nbash 30\nsshd-session 20\nsshd 1\n", False),
+        ("", "ssh 40\nbash 30\nlogin 20\nsshd 1\n", False),
+        ("", "ssh 50\nbash 40\nscreen 30\nbash 20\nlogin 1\n", False),
+        ("", "ssh 30\nbash 20\ntmux: server 1\n", False),
+        ("", "ssh 20\nsh 1\n", False),
+        ("", "socat 30\nbash 20\nlogin 1\n", False),
+        ("", "", False),
+    ],
+)
+def test_a_relayed_login_protects_other_keys_unless_it_began_at_a_console(
+    traces: str, ancestry: str, is_console: bool
+) -> None:
+    mocks = mock_output("list_login_traces", SSH.replace("0.9", "0.2") + traces)
+    mocks += mock_output("read_sshd_log", accept("publickey", "root", "10.0.0.2 port 4000"))
+    mocks += mock_output("read_members", "node pve2 2 1 10.0.0.2\n") + mock_output("ssh_to", ancestry)
+    answers = run_runtime(f"{SETUP}{mocks}ask is_login_key root {USED}; ask is_login_key root {UNUSED}")
+    assert answers.split() == ["yes", "no" if is_console else "yes"]
+
+
 @pytest.mark.parametrize(
     ("settings", "expected"),
     [
