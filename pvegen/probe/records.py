@@ -53,7 +53,7 @@ def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:
 
 
 def _list_undone_records(facts: Facts, view: View, node: NodeView) -> Iterator[str]:
-    described = _list_described_keys(view, node)
+    described = list_described_keys(view, node)
     for kind in dict.fromkeys(line.split()[0] for line in facts.lines["record"]):
         for key in facts.get_records(kind):
             if kind != "install" and key not in described.get(kind, ()):
@@ -61,7 +61,7 @@ def _list_undone_records(facts: Facts, view: View, node: NodeView) -> Iterator[s
                 yield import_message(message or "undo_other", name=key)
 
 
-def _list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
+def list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
     """Returns the keys of the records that the node's script keeps, by their kind."""
     keys: dict[str, set[str]] = {}
     for table in view.tables:

@@ -83,21 +83,31 @@ def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: T
         earlier = [load(parent).get(undo.setting) for parent in parents if load(parent)] if parents else [None]
         return value not in earlier
 
+    if not undos:
+        return []
     try:
-        if not undos or run_git(path.parent, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
-            return []
-        # For example, an included file is in a submodule, or is not committed.
-        if not load("HEAD"):
-            return []
-        options = ("--parents", "--full-history", f"--max-count={_MAX_COMMITS}", "HEAD")
-        # An earlier version may have included other files.
-        log = run_git(path.parent, "rev-list", *options, "--", "*.toml", *list_description_files(path, view))
-        commits = [line.split() for line in log.stdout.decode().splitlines()]
+        commits = list_description_commits(path, view, targets, f"--max-count={_MAX_COMMITS}")
         if len(commits) == _MAX_COMMITS:
             del commits[-1][1:]  # it stands for all earlier commits
         return [one for one in undos if commits and not any(is_made_by(one, ids[0], ids[1:]) for ids in commits)]
     except (OSError, subprocess.TimeoutExpired):
         return []
+
+
+def list_description_commits(path: Path, view: View, targets: Targets, *options: str) -> list[list[str]]:
+    """Return each commit of a description, followed by its parents. An incomplete history gives none.
+
+    The options are those of `git rev-list`. Raises the errors of `run_git`.
+    """
+    if run_git(path.parent, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
+        return []
+    # For example, an included file is in a submodule, or is not committed.
+    if load_committed_description(path, "HEAD", targets) is None:
+        return []
+    # An earlier version may have included other files.
+    files = ("*.toml", *list_description_files(path, view))
+    log = run_git(path.parent, "rev-list", "--parents", "--full-history", *options, "HEAD", "--", *files)
+    return [line.split() for line in log.stdout.decode().splitlines()]
 
 
 def _flatten(settings: Settings) -> dict[Setting, object]:

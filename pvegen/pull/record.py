@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.pull.entries import Settings, hide_template_values
@@ -35,11 +35,13 @@ class Record(NamedTuple):
     """One node's record. The history starts with the oldest apply.
 
     `unfinished` is an apply that is running or has stopped part way, so that any part of its settings may be in effect.
+    `seen_removals` has, by the ID of a removal at a console, the folders whose later applies have kept or undone it.
     """
 
     history: Sequence[Apply] = ()
     baseline: Baseline | None = None
     unfinished: Apply | None = None
+    seen_removals: Mapping[str, Sequence[str]] = {}
 
 
 class NewerRecord(Exception):
@@ -52,6 +54,8 @@ def format_record(record: Record) -> bytes:
     data = {"format": FORMAT, "history": history, "baseline": baseline}
     if record.unfinished:
         data["unfinished"] = record.unfinished._asdict()
+    if record.seen_removals:
+        data["seen_removals"] = record.seen_removals
     return json.dumps(data).encode() + b"\n"
 
 
@@ -64,7 +68,8 @@ def parse_record(text: str) -> Record:
         history = [Apply(**_check_fields(one)) for one in data["history"]]
         baseline = Baseline(**_check_fields(data["baseline"])) if data["baseline"] else None
         unfinished = Apply(**_check_fields(data["unfinished"])) if "unfinished" in data else None
-        return Record(history, baseline, unfinished)
+        seen_removals = {key: list(map(str, folders)) for key, folders in data.get("seen_removals", {}).items()}
+        return Record(history, baseline, unfinished, seen_removals)
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return Record()
 

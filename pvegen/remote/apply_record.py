@@ -13,20 +13,43 @@ from pvegen.remote.shell import build_remote_command
 
 _TIMEOUT = 120
 _ANSWER = re.compile(r"^pvegen-record ([0-9]+) (.*)\n(.*)", re.MULTILINE)
+_REMOVAL = re.compile(r"^pvegen-removal (cluster|node) (\S+) (\S+) (\S+)$", re.MULTILINE)
+
+
+class ConsoleRemoval(NamedTuple):
+    """Something that a script has removed at a console. `node` is "" for a cluster-wide object."""
+
+    node: str
+    script: str
+    step: str
+    name: str
+
+    @property
+    def id(self) -> str:
+        """A short identifier. A later removal of the same name by another script has another one."""
+        return hashlib.sha256(repr(tuple(self)).encode()).hexdigest()[:12]
 
 
 class StoredRecord(NamedTuple):
-    """A node's clock, the digest of its last applied script, and the text of its record, which may be empty."""
+    """A node's clock, the digest of its last applied script, its record (which may be empty) and its removals."""
 
     time: int
     last_script: str
     text: str
+    removals: list[ConsoleRemoval]
 
 
 def download_record(node: Node, cluster: str) -> StoredRecord | None:
     """Return a node's record, or None if it has applied no script."""
-    found = _ANSWER.search(_run(node, build_remote_command("read_record", cluster=cluster)))
-    return StoredRecord(int(found[1]), found[2], found[3]) if found else None
+    output = _run(node, build_remote_command("read_record", cluster=cluster))
+    found = _ANSWER.search(output)
+    if found is None:
+        return None
+    removals = [
+        ConsoleRemoval(node.name if scope == "node" else "", script, step, name)
+        for scope, script, step, name in _REMOVAL.findall(output)
+    ]
+    return StoredRecord(int(found[1]), found[2], found[3], removals)
 
 
 def upload_record(node: Node, cluster: str, content: bytes) -> None:

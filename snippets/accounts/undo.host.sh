@@ -188,6 +188,7 @@ revoke_sudo() {
     if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
     if is_login_account "$1"; then spare_revocation "$1" {{ m("account.revoke_sudo") }} || return 1; fi
     note_unrevoked "account/$1"
+    record_node_removal "$1/sudo"
     differs {{ fault("account.extra_sudo", name=v("$1")) }} "account/$1" {{ m("account.revoke_sudo") }} '' \
         run "account/$1" rm -f "$(get_sudo_file "$1")"
 }

@@ -13,6 +13,11 @@ change_firewall() {
 # log_firewall_removal NAME: logs an object that change_firewall is about to remove.
 log_firewall_removal() {
     note {{ m("exclusive.record", thing=v("$1")) }}
+    # The record has no "|" before a disabled rule.
+    logged_name=$(printf '%s\n' "$1" | sed 's:/|:/:')
+    if read_described_lines firewall | grep -q -x -F -e "${logged_name#firewall/}"; then
+        record_cluster_removals "firewall $logged_name"
+    fi
     differs_how=''
 }
 

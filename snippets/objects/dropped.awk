@@ -6,6 +6,7 @@
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
+#   gone STEP NAME       such an object no longer exists, and leaves the record
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access

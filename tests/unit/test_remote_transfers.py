@@ -123,7 +123,7 @@ def test_an_apply_is_a_repetition_only_if_every_node_says_so() -> None:
 def test_a_record_travels_with_its_checksum() -> None:
     node = make_node()
     node.ssh.answer("read_record", succeed("Welcome\npvegen-record 17 digest\ntext\n"), succeed("Welcome\n"))
-    assert [download_record(node, "mypve") for _ in range(2)] == [(17, "digest", "text"), None]
+    assert [download_record(node, "mypve") for _ in range(2)] == [(17, "digest", "text", []), None]
     upload_record(node, "mypve", b"text")
     assert [(call.variables, call.stdin, call.timeout) for call in node.ssh.calls[1:]] == [
         ({"cluster": "mypve"}, b"", 120),

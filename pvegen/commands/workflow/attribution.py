@@ -20,9 +20,11 @@ from pvegen.pull.history import Undo, filter_uncommitted, find_undos, find_unfin
 from pvegen.pull.meaning import is_applied
 from pvegen.pull.merge import find_differences
 from pvegen.pull.plans import is_changed_by, is_part_of, is_undone_by
+from pvegen.pull.removals import filter_described, filter_uncommitted_removals, name_removals
 from pvegen.pull.report import format_time, join_names, list_undo_lines
 from pvegen.pull.snapshot import Snapshot, take_snapshot
 from pvegen.pull.steps import is_applied_by
+from pvegen.remote.apply_record import ConsoleRemoval
 from pvegen.remote.nodes import Node
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets
@@ -55,12 +57,14 @@ class Attribution:
         return [*self._format_drift("drifted", self._list_drift(steps)), *self.explain_stale_clone()]
 
     def explain_stale_clone(self) -> list[str]:
-        """Return a warning if this clone is known to lack an applied change. It names the latest such apply."""
-        if not self._unseen_undos:
-            return []
-        apply = max((one.apply for one in self._unseen_undos), key=lambda one: one.time)
-        key = "stale_clone" if apply in self.records.history else "stale_clone_unfinished"
-        return [pull_message(key, who=apply.who, time=format_time(apply.time))]
+        """Return a warning if this clone is known to lack an applied change. It names the apply or the removals."""
+        if self._unseen_undos:
+            apply = max((one.apply for one in self._unseen_undos), key=lambda one: one.time)
+            key = "stale_clone" if apply in self.records.history else "stale_clone_unfinished"
+            return [pull_message(key, who=apply.who, time=format_time(apply.time))]
+        if self._unseen_removals:
+            return [pull_message("stale_clone_console", names=join_names(name_removals(self._unseen_removals)))]
+        return []
 
     def list_kept_keys(self) -> list[DroppedObject]:
         """Return the keys of the last apply that the description lacks, and whose options still have a value.
@@ -158,6 +162,13 @@ class Attribution:
         path = Path(self._request.file)
         foreign = [one for one in self._undos if identify_folder(path.parent) not in one.folders]
         return filter_uncommitted(foreign, path, self._view, self._targets)
+
+    @cached_property
+    def _unseen_removals(self) -> list[ConsoleRemoval]:
+        """The removals at a console that the selected steps would undo, and that this clone has never had."""
+        path, step = Path(self._request.file), self._request.step
+        selected = [one for one in self.records.list_unseen_removals(path.parent) if not step or one.step == step]
+        return filter_uncommitted_removals(filter_described(selected, self._view), path, self._view, self._targets)
 
     def _format_drift(self, key: str, changes: Sequence[Change]) -> Iterator[str]:
         if changes:

@@ -18,9 +18,10 @@ from pvegen.probe.script import build_probe_script
 from pvegen.pull import pull_message
 from pvegen.pull.entries import list_settings
 from pvegen.pull.record import Apply, Baseline, NewerRecord, Record, format_record, merge_histories, parse_record
+from pvegen.pull.removals import filter_described
 from pvegen.pull.snapshot import parse_complete_facts
 from pvegen.pull.steps import add_step_settings
-from pvegen.remote.apply_record import StoredRecord, download_record, run_probe, upload_record
+from pvegen.remote.apply_record import ConsoleRemoval, StoredRecord, download_record, run_probe, upload_record
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
 from pvegen.support.git import run_git
@@ -58,6 +59,12 @@ class ClusterRecords:
         later = [one.unfinished for one in records if one.unfinished and one.unfinished.time > completed]
         return max(later, key=lambda one: one.time, default=None)
 
+    def list_unseen_removals(self, folder: Path) -> list[ConsoleRemoval]:
+        """Return the removals at a console that no later apply from a folder has kept or undone."""
+        removals = {one for stored in self._stored.values() for one in stored.removals}
+        own = identify_folder(folder)
+        return sorted(one for one in removals if own not in self._list_folders_since(one))
+
     def probe_cluster(self) -> tuple[str, Facts]:
         """Return the probe's output and the facts of the first node that has complete ones. Raises UserError."""
         problems = []
@@ -92,7 +99,8 @@ class ClusterRecords:
         def upload(node: Node) -> None:
             if old := self._records.get(node.name):
                 baseline = Baseline(who, time, self._stored[node.name].last_script, settings, facts)
-                record = Record(history, baseline if facts else old.baseline, unfinished)
+                seen_removals = self._mark_removals_as_seen(node, folder, step)
+                record = Record(history, baseline if facts else old.baseline, unfinished, seen_removals)
                 upload_record(node, self._cluster, format_record(record))
 
         self._run_on_nodes(upload)
@@ -127,6 +135,21 @@ class ClusterRecords:
 
         if self._begun:
             self._run_on_nodes(restore)
+
+    def _list_folders_since(self, removal: ConsoleRemoval) -> set[str]:
+        return {folder for record in self._records.values() for folder in record.seen_removals.get(removal.id, ())}
+
+    def _mark_removals_as_seen(self, node: Node, folder: Path, step: str | None) -> dict[str, list[str]]:
+        """Return a node's `seen_removals` after an apply. A clone that is behind stays so after another step."""
+        removals = self._stored[node.name].removals
+        described = set(filter_described(removals, self._view))
+        seen = {}
+        for removal in removals:
+            folders = self._list_folders_since(removal)
+            if removal not in described or not step or step == removal.step:
+                folders.add(identify_folder(folder))
+            seen[removal.id] = sorted(folders)
+        return seen
 
     def _choose_time(self) -> int:
         """Return a time after that of all recorded applies, whose order must not depend on the nodes' clocks."""

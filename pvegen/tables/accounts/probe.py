@@ -99,6 +99,7 @@ def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
     return {
         "accounts": {
             *(account.name for account in accounts),
+            *(f"{account.name}/sudo" for account in accounts if account.sudo),
             *(f"{account.name}/group/{group}" for account in accounts for group in account.groups),
             *(f"{account.name}/key/{compute_fingerprint(key)}" for account in accounts for key in account.keys),
         },

@@ -1,0 +1,72 @@
+"""Finds the removals at a console that a description would undo, and whether git has ever had them."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+from pvegen.comparison.reverts import load_committed_description
+from pvegen.compose.described_objects import list_described_object_lines
+from pvegen.describe.derivation.views import View
+from pvegen.probe.records import list_described_keys
+from pvegen.pull.history import list_description_commits
+from pvegen.remote.apply_record import ConsoleRemoval
+from pvegen.targets import Targets
+
+_KINDS_BY_STEP = {"accounts": "account", "root-keys": "root-key", "bundle": "bundle-signer"}
+
+
+def filter_described(removals: Sequence[ConsoleRemoval], view: View) -> list[ConsoleRemoval]:
+    """Return the removals of objects and entries that a description has."""
+    if not removals:
+        return []
+    objects = set(list_described_object_lines(view))
+    keys_by_node = {node.name: list_described_keys(view, node) for node in view.nodes}
+
+    def is_described(removal: ConsoleRemoval) -> bool:
+        if not removal.node:
+            return removal.name in objects
+        return removal.name in keys_by_node.get(removal.node, {}).get(removal.step, ())
+
+    return list(filter(is_described, removals))
+
+
+def filter_uncommitted_removals(
+    removals: Sequence[ConsoleRemoval], path: Path, view: View, targets: Targets
+) -> list[ConsoleRemoval]:
+    """Return the removals that no commit has made. Without a complete git history, there are none.
+
+    A node remembers a removal for years, so all commits are searched, the newest first.
+    """
+    if not removals:
+        return []
+    try:
+        commits = list_description_commits(path, view, targets, "--topo-order")
+        uncommitted = set(removals) if commits else set()
+        missing_later: dict[str, set[ConsoleRemoval]] = {}
+        for commit, *parents in commits:
+            missing = missing_later.pop(commit, set())
+            if committed := load_committed_description(path, commit, targets):
+                described = set(filter_described(removals, committed))
+                uncommitted -= described & missing
+                missing = set(removals) - described
+            if not uncommitted:
+                break
+            for parent in parents:
+                missing_later.setdefault(parent, set()).update(missing)
+    except (OSError, subprocess.TimeoutExpired):
+        return []
+    return [one for one in removals if one in uncommitted]
+
+
+def name_removals(removals: Sequence[ConsoleRemoval]) -> list[str]:
+    """Return the names for a message. A user or account stands for its groups and keys."""
+    names = sorted(set(map(_name_removal, removals)))
+    owners = tuple(f"{name}/" for name in names if name.startswith(("user/", "account/")))
+    return [name for name in names if not name.startswith(owners)]
+
+
+def _name_removal(removal: ConsoleRemoval) -> str:
+    kind = _KINDS_BY_STEP.get(removal.step)
+    return f"{kind}/{removal.name}" if kind else removal.name

@@ -1,0 +1,93 @@
+"""A clone is behind if it would restore what was removed at a console, and has never had that removal."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.account_support import declare_account, make_key
+from helpers.account_support import format_table as table
+from helpers.pull_support import HEAD_3
+from helpers.scripted_ssh_support import NAMES, succeed
+from helpers.scripted_workflow_support import NOW, Site, list_written_records, make_cached_view, make_record
+
+from pvegen.commands.workflow.application import Application, Approval
+from pvegen.commands.workflow.records import ClusterRecords
+from pvegen.pull import pull_message
+from pvegen.pull.record import Record, format_record
+from pvegen.pull.removals import filter_described, name_removals
+from pvegen.remote.apply_record import ConsoleRemoval
+from pvegen.support.git import run_git
+from pvegen.tables.accounts.model import compute_fingerprint
+
+pytestmark = pytest.mark.not_quick
+
+CARL = table("[[user]]", name="carl@pam")
+WARNING = pull_message("stale_clone_console", names="user/carl@pam")
+
+
+@pytest.fixture
+def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
+    site = Site(tmp_path, monkeypatch)
+    store_with_removal(site, make_record(CARL))
+    return site
+
+
+def store_with_removal(site: Site, record: Record) -> None:
+    lines = f"pvegen-removal cluster 1a2b access user/carl@pam\npvegen-record {NOW} other\n"
+    site.pve1.answer("read_record", succeed(lines + format_record(record).decode()))
+
+
+def commit(*versions: str) -> None:
+    run_git(Path(), "init")
+    for tables in versions:
+        Path("cluster.toml").write_text(HEAD_3 + tables)
+        run_git(Path(), "add", "cluster.toml")
+        run_git(Path(), "-c", "user.name=ben", "-c", "user.email=ben@example.org", "commit", "-m", "Edit")
+
+
+def explain(site: Site, tables: str = CARL, step: str | None = None) -> list[str]:
+    return site.deploy(tables, step=step).get_attribution(NAMES).explain_stale_clone()
+
+
+@pytest.mark.parametrize(
+    ("commits", "is_behind"),
+    [
+        (["", CARL], True),
+        (["broken", "", CARL], True),
+        ([CARL, "broken", CARL], True),
+        ([CARL, ""], False),
+        ([CARL, "broken", "", CARL], False),
+        ([CARL, "broken"], False),
+    ],
+)
+def test_a_clone_is_behind_unless_a_commit_has_the_removal(site: Site, commits: list[str], is_behind: bool) -> None:
+    commit(*commits)
+    assert explain(site) == [WARNING] * is_behind
+
+
+def test_only_a_run_that_would_restore_the_object_is_refused(site: Site) -> None:
+    commit(CARL)
+    assert explain(site, "") == explain(site, step="storage") == []
+    assert Application(site.deploy(CARL), Approval(yes=True)).run() == (pull_message("stale_apply"), 1)
+    assert site.list_actions() == "plan"
+
+
+@pytest.mark.parametrize(("tables", "is_behind"), [(CARL, True), ("", False)])
+def test_a_folder_that_has_applied_the_removal_is_not_behind(site: Site, tables: str, is_behind: bool) -> None:
+    commit(CARL)
+    ClusterRecords(make_cached_view(tables), site.cluster.select_nodes(NAMES)).add_apply(Path(), "storage")
+    store_with_removal(site, list_written_records(site.pve1)[-1])
+    assert explain(site) == [WARNING] * is_behind
+
+
+def test_a_host_entry_is_restored_only_on_its_node() -> None:
+    key = make_key("carl")
+    fingerprint = compute_fingerprint(key)
+    tables = declare_account("carl", keys=[key], sudo=True, nodes=["pve1"]) + table("[ssh]", root_keys=[key])
+    names = ("carl", "carl/sudo", f"carl/key/{fingerprint}")
+    restored = [ConsoleRemoval("pve1", "1a2b", "accounts", name) for name in names]
+    restored.append(ConsoleRemoval("pve1", "1a2b", "root-keys", fingerprint))
+    elsewhere = restored[0]._replace(node="pve2")
+    assert filter_described([*restored, elsewhere], make_cached_view(tables)) == restored
+    assert name_removals(restored) == ["account/carl", f"root-key/{fingerprint}"]
