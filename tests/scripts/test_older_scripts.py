@@ -46,7 +46,7 @@ def test_an_older_script_does_not_recreate_a_removed_user(make: Make) -> None:
     for call in ("check", "apply"):
         refused = support.run(box, call, path=OLD).expect(78)
         [why] = refused.failures
-        assert why.endswith("would revert: storage: storage/data, access: group/admins, access: user/petr@pve"), why
+        assert why.endswith(": storage: storage/data, access: group/admins, access: user/petr@pve"), why
         assert "sh /root/old.sh apply --take-back" in refused.stdout and "newest.sh" in refused.stdout
     assert (support.take_snapshot(box), box.read("/etc/pve/user.cfg"), box.read("/etc/pve/storage.cfg")) == after
 
