@@ -9,6 +9,7 @@ The JSON object:
      "run": ["pve1", "pve2"], "added": [], "removed": [], "reverted": {}, "built_otherwise": [],
      "dropped": [{"name": "user/ben@pve", "fate": "stays", "command": ["pveum", "userdel", "ben@pve"]}],
      "permissions": [{"fate": "keeps", "holder": "ben@pve", "role": "PVEAdmin", "path": "/", "group": "admins"}],
+     "surviving_keys": [{"fingerprint": "SHA256:...", "label": "ben", "place": "ssh.root_keys", "nodes": ["pve1"]}],
      "chapters_added": ["firewall"],
      "runtime_changed": false, "hands_changed": false, "chapters_changed": [], "own_parts_changed": []}
 
@@ -16,7 +17,7 @@ The JSON object:
 fate is "gets", "loses" or "keeps". "chapters_added" is the shared code that the change brings into the scripts.
 "dropped" lists the objects that are no longer described; their fate is "removed" (by the next plan), "stays" or
 "excepted", and for the host tables "undone" (by the next apply), "no-host-code", "installed" or "not-undone".
-"reverted" maps a node
+"surviving_keys" lists the places where a deleted SSH key still gives access. "reverted" maps a node
 to the commit whose script it gets again. The last four fields are null if there are no built
 scripts to compare. For a new cluster, all nodes are in "added", and "changes" adds each node and table.
 """
@@ -105,6 +106,8 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
         lines += ["", _format("permissions"), *(f"  {_format_permission(one)}" for one in report.compared.permissions)]
     if report.dropped:
         lines += ["", format_dropped_objects_as_text(report.dropped)]
+    if surviving_keys := _format_surviving_keys(report.compared):
+        lines += ["", _format("surviving_keys"), *(f"  {line}" for line in surviving_keys)]
     rest = _format_footer(report)
     return "\n".join([*lines, *([""] if report.compared.changes or report.new else []), *rest]) + "\n"
 
@@ -124,6 +127,9 @@ def format_diff_markdown(report: DiffReport) -> str:
         lines += [f"- {escape_markdown(_format_permission(one))}" for one in report.compared.permissions]
     if report.dropped:
         lines += ["", format_dropped_objects_as_markdown(report.dropped)]
+    if surviving_keys := _format_surviving_keys(report.compared):
+        lines += ["", f"**{_format('surviving_keys')}**", ""]
+        lines += [f"- {escape_markdown(line)}" for line in surviving_keys]
     for line in _format_footer(report):
         lines += ["", escape_outside_code(line)]
     return "\n".join(lines).replace("\n\n\n", "\n\n") + "\n"
@@ -145,6 +151,7 @@ def format_diff_json(report: DiffReport) -> str:
         "removed": compared.removed,
         "dropped": [{"name": one.name, "fate": one.fate, "command": one.command} for one in report.dropped],
         "permissions": [{"fate": one.fate, **one.grant._asdict()} for one in compared.permissions],
+        "surviving_keys": [one._asdict() for one in compared.surviving_keys],
         "chapters_added": list(report.added_code),
         "reverted": dict(report.reverted),
         "built_otherwise": list(code.scripts) if code else [],
@@ -283,3 +290,10 @@ def _format_permission(change: PermissionChange) -> str:
         holder = _format("holder_group", group=holder[1:])
     through = _format("through_group", group=group) if group else ""
     return _format(f"permission_{change.fate}", holder=holder, role=role, path=path, through=through)
+
+
+def _format_surviving_keys(compared: Comparison) -> list[str]:
+    return [
+        _format("surviving_key", label=one.label, place=one.place, nodes=", ".join(one.nodes))
+        for one in compared.surviving_keys
+    ]

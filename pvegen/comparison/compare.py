@@ -20,6 +20,7 @@ from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import find_renamed_nodes
 from pvegen.comparison.risks import get_rank, load_risks
 from pvegen.comparison.rules import assess_edit
+from pvegen.comparison.surviving_keys import SurvivingKey, find_surviving_keys
 from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
 from pvegen.compose import Script, Step, plan_node_scripts
@@ -80,6 +81,7 @@ class Comparison(NamedTuple):
     added: list[str]
     removed: list[str]
     permissions: Sequence[PermissionChange] = ()
+    surviving_keys: Sequence[SurvivingKey] = ()
 
 
 def compare_clusters(
@@ -163,6 +165,7 @@ def compare_clusters(
         added,
         [node for node in before if node not in after],
         [change for find in finders for change in find(old.description, new.description, fates)],
+        find_surviving_keys(old, new),
     )
 
 

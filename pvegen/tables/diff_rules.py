@@ -32,6 +32,14 @@ class PermissionChange(NamedTuple):
     grant: Grant
 
 
+class KeyUse(NamedTuple):
+    """A place in a description, such as "ssh.root_keys", that gives access to the SSH key with this label."""
+
+    fingerprint: str
+    label: str
+    place: str
+
+
 class EntryPart(NamedTuple):
     """One of the objects that an entry groups, as an entry of its own. `position` is that of the written entry."""
 
@@ -52,6 +60,7 @@ class DiffRules(NamedTuple):
     - `refine_risk`: maps a step's usual risk to a more specific one, after removals have been assessed.
     - `only_drops`: returns whether an edit that drops objects changes nothing else, or None for the general rule.
     - `find_permission_changes`: takes the old and the new description, and the fate of each dropped object by name.
+    - `list_key_uses`: takes a description and the name of a node, and returns the SSH keys that get access to it.
     - `data_risks`: the risks that affect stored data. A change runbook repeats them.
     """
 
@@ -61,4 +70,5 @@ class DiffRules(NamedTuple):
     refine_risk: Callable[[Edit], Mapping[str, str]] = lambda _: {}
     only_drops: Callable[[Edit], bool | None] | None = None
     find_permission_changes: Callable[[Description, Description, dict[str, str]], list[PermissionChange]] | None = None
+    list_key_uses: Callable[[Description, str], list[KeyUse]] = lambda *_: []
     data_risks: tuple[str, ...] = ()

@@ -11,6 +11,7 @@ has_key() {
 
 # grant_key OWNER FINGERPRINT LINE ENTRY: reports a missing key. apply adds it, and records it as ENTRY.
 grant_key() {
+    track_key granted "account/$1" "$2"
     differs {{ fault("key.missing", name=v("$1"), fingerprint=v("$2")) }} "$(name_key "$1" "$2")" {{ m("key.add") }} "+$3" \
         add_key_of "$1" "$3" "$4"
 }

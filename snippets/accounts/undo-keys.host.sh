@@ -105,6 +105,7 @@ leave_key_file() {
 # node removes it from the cluster's file. Fails if it stays in any.
 revoke_key_of() {
     note_unseen_keys "$1"
+    track_key revoked "account/$1" "$2"
     files_with_key=$(list_files_with_key "$1" "$2")
     if [ -z "$files_with_key" ]; then return 0; fi
     if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi

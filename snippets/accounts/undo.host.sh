@@ -89,6 +89,7 @@ read_regular_accounts() {
 
 # want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
 want_account_closed() {
+    track_closed_account "$1"
     if [ -n "$(print_account_access "$1")" ]; then
         if is_login_account "$1"; then spare_revocation "$1" {{ m("account.close") }} || return 1; fi
         note_unrevoked "account/$1"

@@ -8,6 +8,7 @@ want_bundle_signer() {
     if [ -n "$(print_bundle_signer "$1")" ]; then
         want_entry "bundle-signer/$1" "$1"
     else
+        track_key granted bundle-signers "$1"
         differs {{ fault("signer.missing", fingerprint=v("$1")) }} "bundle-signer/$1" {{ m("signer.add") }} "+$2" \
             add_bundle_signer "$1" "$2"
     fi

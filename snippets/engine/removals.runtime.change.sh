@@ -1,5 +1,5 @@
-# --- The lists of what applies at a console have removed. The workstation has no record of such an apply, and reads them
-# to keep a clone that is behind from restoring it. A line is "SCRIPT STEP NAME", with the name that the records had
+# --- The lists of what applies at a console have removed. The workstation has no record of such an apply, and reads
+# them to keep a stale clone from restoring it. A line is "SCRIPT STEP NAME", with the name that the records had
 
 # record_cluster_removals LINES: lists objects in /etc/pve, because any node can create them again. Each line is
 # "STEP NAME". Writing needs quorum, like the removal itself.

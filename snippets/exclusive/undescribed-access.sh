@@ -9,6 +9,7 @@ want_exclusive_accounts() {
     for other_account in $(list_regular_accounts | cut -d ' ' -f 1); do
         if is_word "$other_account" "$kept_accounts" || is_excepted "account/$other_account" "$@" ||
             has_entry "$other_account"; then continue; fi
+        track_closed_account "$other_account"
         if [ -z "$(print_account_access "$other_account")" ]; then
             require_nothing_left "$other_account"
         elif is_login_account "$other_account"; then
@@ -64,6 +65,7 @@ is_key_excepted() {
 # remove_undescribed_root_key 'KIND PATH': handles $other_key, which neither the description nor a node has, in one
 # file. The cluster's file is changed by $maker.
 remove_undescribed_root_key() {
+    track_key revoked account/root "$other_key"
     set -- "$other_key" "${1#* }" "${1%% *}" "$node"
     if [ "$3" = cluster ]; then
         if defer_for_upgrade "root-key/$1"; then return 0; fi

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 from helpers.account_support import ALL_KEY_OPTIONS, declare_account, format_table, make_key
+from helpers.messages import has_script_message
 from sandbox import Sandbox
 
 from . import plan_support, support
@@ -24,7 +25,7 @@ ACCOUNTS, ROOT_KEYS = ("--only", "accounts"), ("--only", "root-keys")
 RESTART = "systemctl reset-failed ssh; systemctl restart ssh"
 RESET = f"""
 rm -rf /var/lib/pvegen /var/lib/systemd/linger /etc/sudoers.d/pvegen-* /etc/keys {SECOND_FILE}
-rm -f /etc/pve/pvegen-described
+rm -f /etc/pve/pvegen-described /usr/local/sbin/pvegen-bundle
 for name in $(ls /home); do userdel -f -r "$name"; done
 cp /root/sshd_config /etc/ssh/sshd_config && cp /root/keys {CLUSTER_KEYS}
 {RESTART}
@@ -234,6 +235,21 @@ def test_the_administrators_own_account_is_named_as_remaining_access(box: Sandbo
     done = box.run(f"sudo -n sh {support.PLACE} apply --only accounts --text", user="anna")
     assert done.status == 2 and "Access remains on pve1 for: account/anna." in done.stdout, done.stdout
     assert can_log_in(box, "anna")
+
+
+def test_a_plan_names_each_place_where_a_deleted_key_still_gives_access(box: Sandbox, key: str) -> None:
+    def plan(tables: str) -> str:
+        describe(box, tables)
+        box.run(f"sh {support.PLACE} plan /root/keys.plan --from accounts", timeout=300)
+        return box.read("/root/keys.plan")
+
+    others = format_table("[ssh]", root_keys=[key]) + format_table("[bundle]", signers=[key])
+    describe(box, declare_account("anna", keys=[key]) + others)
+    support.apply(box, "--from", "accounts").expect(0)
+    add_account(box, "manual", key)
+    add_account(box, "expired", key, "-e 1")
+    assert has_script_message(plan(others), "key.survives", places="root-keys, account/manual, bundle-signers")
+    assert not has_script_message(plan(format_table("[exclusive]", tables=["account"])), "key.survives")
 
 
 def test_an_older_script_stays_older_after_a_run_that_reverts_nothing(box: Sandbox, key: str) -> None:

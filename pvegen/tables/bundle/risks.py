@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from pvegen.describe.model.description import Description
+from pvegen.tables.accounts.key_uses import make_key_uses
 from pvegen.tables.accounts.model import compute_fingerprint
+from pvegen.tables.diff_rules import KeyUse
 from pvegen.tables.edit import ChangedStep, Edit
 
 
@@ -15,3 +18,8 @@ def assess_risk(edit: Edit) -> list[ChangedStep] | None:
     if old - new:
         return edit.set_risk("signer_retired")
     return None
+
+
+def list_key_uses(description: Description, _node: str) -> list[KeyUse]:
+    """Return the signers, whose bundles run as root on every node."""
+    return make_key_uses(description.bundle.signers, "bundle.signers")
