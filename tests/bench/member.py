@@ -99,7 +99,9 @@ def compare_with_baseline(node: Machine, text: str) -> None:
     for action, aim in AIMS.items():
         now = compute_median(times["now", action])
         then = compute_median(times["then", action])
-        print_ratio(f"{action} of an unchanged member, to {BASELINE}", now.node, then.node, aim, f"{now}, against {then}")
+        print_ratio(
+            f"{action} of an unchanged member, to {BASELINE}", now.node, then.node, aim, f"{now}, against {then}"
+        )
 
 
 def bench_sandbox() -> None:
