@@ -46,7 +46,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "services": target.time["services"],
         "masked": " ".join(target.time["mask"]),
         "config_of": list(target.time["config"].items()),
-        "servers": list(view.description.time.servers),
+        "servers": time_servers.list_configured_servers(view),
         "other_servers": {None: "", True: "disable", False: "enable"}[view.description.time.disable_other_servers],
         "chrony_files": _format_chrony_files(view, node),
         "chrony_unit": chrony_unit,

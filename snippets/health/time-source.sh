@@ -27,8 +27,17 @@ expect_time_source() {
 # wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
 # it would take many minutes to notice that a server has become available.
 wait_for_time_source() {
+    wait_for {{ m("health.time_started") }} 75 has_chrony_started
     timeout 10 chronyc refresh >/dev/null 2>&1
     wait_for {{ m("health.time") }} 15 poll_time_sources
+}
+
+# has_chrony_started: returns false while a first burst of queries may be waiting for DNS. chronyd queries no server
+# before it has tried to resolve all names (ntp_source_resolving_end in main.c): 20 seconds for each silent DNS server.
+has_chrony_started() {
+    timeout 10 chronyc -c activity 2>/dev/null | awk -F , '
+        { in_burst = $3; unresolved = $5 }
+        END { exit (in_burst > 0 && unresolved > 0) }'
 }
 
 # poll_time_sources: works like has_time_source, and starts a burst of queries unless one is running

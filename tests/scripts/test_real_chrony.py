@@ -69,8 +69,6 @@ def test_a_named_node_serves_its_own_clock_to_the_cluster_until_the_table_is_del
     original = server.read(CHRONY)
     assert has_script_message(apply_time(server, servers=["pve1"]), "time.own_clock", name="pve1")
     assert not has_script_message(apply_time(client, servers=["pve1"]), "time.own_clock")
-    # As in a first set-up, the name resolves only after chronyd has started.
-    client.run("echo '10.0.0.251 pve1' >>/etc/hosts").check()
     assert is_healthy(server) and query(server, "tracking")[0] == OWN_CLOCK
     assert is_healthy(client) and query(client, "tracking")[1] == "10.0.0.251"
     assert not serves(server, "10.0.0.9") and not serves(client, "10.0.0.251")
@@ -86,6 +84,25 @@ def test_a_dead_server_fails_verify_until_it_answers(pair: Pair) -> None:
     assert has_script_message(support.apply(client, "--only", "health").expect(0).stdout, "health.time_failed")
     assert not is_healthy(client)
     apply_time(server, servers=["10.0.0.251"])
+    assert is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_a_name_that_resolves_only_after_the_start_of_chrony_is_no_alarm(pair: Pair) -> None:
+    server, client = pair
+    apply_time(server, servers=["pve1"])
+    apply_time(client, servers=["ntp.example.org"])
+    client.run("echo '10.0.0.251 ntp.example.org' >>/etc/hosts").check()
+    assert is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_a_silent_dns_server_that_delays_the_start_of_chrony_is_no_alarm(pair: Pair) -> None:
+    _, client = pair
+    client.run("ip neighbour add 10.0.0.53 lladdr 02:00:00:00:00:99 dev vmbr0").check()
+    client.put("/etc/resolv.conf", "search example.org\nnameserver 10.0.0.53\n")
+    for box in pair:
+        apply_time(box, servers=["pve1"])
     assert is_healthy(client)
 
 

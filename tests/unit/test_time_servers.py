@@ -6,6 +6,7 @@ import pytest
 from helpers.account_support import format_table
 
 from pvegen.compose.node import plan_time_sync
+from pvegen.describe.derivation.time_servers import list_configured_servers
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
 from pvegen.tables.firewall.plan import list_cluster_traffic_lines
@@ -40,6 +41,7 @@ def test_only_the_named_node_serves(server: str) -> None:
     view = load(server)
     assert list_directives(view) == [[*ALLOW, LOCAL], []]
     assert list_ntp_rules(view) == RULES
+    assert list_configured_servers(view) == ["10.0.0.11"]
 
 
 def test_no_own_clock_is_served_beside_an_external_server() -> None:
@@ -57,3 +59,4 @@ def test_no_node_serves_without_its_name_or_in_older_formats(server: str, versio
     view = load(server, version=version)
     assert list_directives(view) == [[], []]
     assert list_ntp_rules(view) == []
+    assert list_configured_servers(view) == [server]

@@ -20,6 +20,21 @@ def list_serving_nodes(view: View) -> list[NodeView]:
     return list_named_nodes(view) if view.description.format >= 3 else []
 
 
+def list_configured_servers(view: View) -> list[str]:
+    """Return the servers for the time service, with each serving node as its address.
+
+    The service starts before /etc/hosts has the nodes. With a silent DNS server, chrony would need minutes to retry.
+    """
+    serving_nodes, configured = list_serving_nodes(view), []
+    for server in view.description.time.servers:
+        node = find_server_node(view, server)
+        if node and node in serving_nodes:
+            configured.append(str(_resolve(view, server) or node.host or server))
+        else:
+            configured.append(server)
+    return list(dict.fromkeys(configured))
+
+
 def has_external_server(view: View) -> bool:
     """Return whether one of the time servers is not a node."""
     return any(find_server_node(view, server) is None for server in view.description.time.servers)
