@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import fcntl
+import gc
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 
 import pytest
@@ -54,7 +56,7 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
         return
     config.option.tier = tiers.get_requested_tiers(config)
     if config.option.tier == ["quick"] and getattr(config.option, "numprocesses", 0) is None:
-        config.option.numprocesses, config.option.dist = tiers.count_processors() + 1, "worksteal"
+        config.option.numprocesses, config.option.dist = tiers.count_processors(), "worksteal"
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
@@ -62,6 +64,21 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int | None:
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" in os.environ:
         return None
     return tiers.count_processors() + 2 * bool({"ci", "weekly"} & set(tiers.get_requested_tiers(config)))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, object, object]:
+    """Lets one worker at a time import a module, so that only the first one compiles it."""
+    if not isinstance(collector, pytest.Module):
+        return (yield)
+    with collector.path.open() as module:
+        fcntl.flock(module, fcntl.LOCK_EX)
+        return (yield)
+
+
+def pytest_collection_finish() -> None:
+    """Exempts the modules and the collected tests from garbage collection, which would scan them again and again."""
+    gc.freeze()
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -72,6 +89,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_configure(config: pytest.Config) -> None:
     """Registers the reports that the controller assembles from the results of all workers."""
+    gc.set_threshold(100_000)
     restore_signals_for_children()
     sys.addaudithook(python_only.refuse_other_programs)
     # In a hook or a rebase, git passes its repository to child processes. Tests create their own repositories.

@@ -52,13 +52,14 @@ def is_quick(item: pytest.Item) -> bool:
 
 
 def _get_declared_tier(item: pytest.Item) -> str:
-    if item.get_closest_marker("vm"):
+    markers = {marker.name for marker in item.iter_markers()}
+    if "vm" in markers:
         return ""
-    if not any(item.get_closest_marker(name) for name in REQUIREMENT_MARKERS):
-        quick_folders = {item.config.rootpath / path for path in item.config.getini("testpaths")}
-        is_fast = quick_folders & set(item.path.parents) and not item.get_closest_marker("not_quick")
+    if markers.isdisjoint(REQUIREMENT_MARKERS):
+        quick_folders = tuple(f"{path}/" for path in item.config.getini("testpaths"))
+        is_fast = item.nodeid.startswith(quick_folders) and "not_quick" not in markers
         return "quick" if is_fast else "core"
-    if item.get_closest_marker("weekly"):  # also if its module is marked `core`
+    if "weekly" in markers:  # also if its module is marked `core`
         return "weekly"
     for tier in ("core", "ci"):
         if any(_selects_variant(marker, item) for marker in item.iter_markers(tier)):

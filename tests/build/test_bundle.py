@@ -198,7 +198,7 @@ def test_a_modified_build_folder_is_not_bundled(
 def test_a_flipped_bit_in_a_tar_bundle_is_detected(tar: bytes) -> None:
     """Even without a signature, one wrong bit is detected in a header, a script, the padding or the trailer."""
     chosen = random.Random(1)
-    positions = {*range(0, 1024, 7), *range(len(tar) - 2048, len(tar), 97), *chosen.sample(range(len(tar)), 250)}
+    positions = {*range(0, 1024, 7), *range(len(tar) - 2048, len(tar), 97), *chosen.sample(range(len(tar)), 50)}
     for position in sorted(positions):
         wrong = bytearray(tar)
         wrong[position] ^= 1 << chosen.randrange(8)

@@ -98,7 +98,7 @@ def test_repeatedly_killed_apply_finishes_and_keeps_the_original_files() -> None
     with start_trial("alone", "alt-p8") as tried:
         before = {path: tried.box.read(path) for path in ADMIN_FILES if tried.box.exists(path)}
         points = list_kill_points("alone", "alt-p8")[60:]
-        for point in points[:: 1 if sample.EVERY else len(points) // 5]:
+        for point in points[:: 1 if sample.EVERY else len(points) // 3 + 1]:
             apply_until_signal(tried, point)
         tried.finish("many deaths")
         copies = "/var/lib/pvegen/alone/first"

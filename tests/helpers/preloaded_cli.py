@@ -6,6 +6,7 @@ arguments, working directory, environment and output, so no command affects the 
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import signal
@@ -80,6 +81,7 @@ def _serve(place: socket.socket) -> None:
 
     for name in PRELOADED_MODULES:
         importlib.import_module(name)
+    gc.freeze()
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     while True:
         asked, files, _, _ = socket.recv_fds(place, 1 << 20, 4)

@@ -11,11 +11,11 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
+from helpers.workstation import get_renderer
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
 from pvegen.shell.library import link_library
-from pvegen.shell.render import Renderer
 
 TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
@@ -54,7 +54,7 @@ def extract_functions(text: str) -> str:
     """Returns the runtime functions that compare values, from the script of the description's first node."""
     seen = load_view(text)
     script = (
-        Renderer()
+        get_renderer()
         .render_script(plan_node_scripts(seen, targets.load_builtin_target(seen.description.cluster.target))[0])
         .text
     )

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import shlex
 import subprocess
+import tempfile
 from collections.abc import Mapping
+from functools import cache
 from pathlib import Path
 
 from helpers import workstation
@@ -31,7 +33,11 @@ def run_runtime(
         runtime = runtime.replace(path, str(replacement))
     wrapper = f'awk() {{ command {shlex.join(get_awk_command(awk))} "$@"; }}'
     script = f"export LC_ALL=C\n{runtime}\n{wrapper}\n{commands}\n"
-    done = subprocess.run(["sh", "-s"], input=script, capture_output=True, text=True, check=False, timeout=120)
+    # The shell reads a long script faster from a file than from a pipe.
+    with tempfile.TemporaryFile("w+") as file:
+        file.write(script)
+        file.seek(0)
+        done = subprocess.run(["sh", "-s"], stdin=file, capture_output=True, text=True, check=False, timeout=120)
     assert done.stderr == ""
     return done.stdout
 
@@ -41,6 +47,7 @@ def mock_output(function: str, text: str) -> str:
     return f"{function}() {{ printf %s {shlex.quote(text)}; }}\n"
 
 
+@cache
 def read_chapters(*names: str) -> str:
     """Return the function definitions of these chapters, and of the shared readers that they call."""
     chapters = workstation.get_renderer().get_runtime("etcnet").chapters

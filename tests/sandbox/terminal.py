@@ -34,13 +34,13 @@ def _open_terminal(pid: int) -> tuple[int, int]:
 
 
 def _reads_terminal(process: str) -> bool:
-    """Returns whether a process is blocked in read(2) on a terminal."""
+    """Returns whether the process with this folder in /proc is blocked in read(2) on a terminal."""
     try:
-        with open(f"/proc/{process}/syscall") as file:
+        with open(f"{process}/syscall") as file:
             number, descriptor, *_ = file.read().split()
         if int(number) != _READ:
             return False
-        path = os.readlink(f"/proc/{process}/fd/{int(descriptor, 16)}")
+        path = os.readlink(f"{process}/fd/{int(descriptor, 16)}")
     except (OSError, ValueError):
         return False
     return path == "/dev/tty" or path.startswith("/dev/pts/")
@@ -52,18 +52,13 @@ def _find_waiting_readers(pid: int) -> set[tuple[str, str]]:
     The count distinguishes a process that has not yet woken up for a typed line from one that waits for the next
     line.
     """
-    node = os.stat(f"/proc/{pid}/ns/pid").st_ino
     found = set()
-    for process in os.listdir("/proc"):
-        if process.isdigit():
-            try:
-                inside = os.stat(f"/proc/{process}/ns/pid").st_ino == node
-                if inside and _reads_terminal(process):
-                    with open(f"/proc/{process}/status") as file:
-                        slept = next(line for line in file if line.startswith("voluntary_ctxt_switches"))
-                    found.add((process, slept))
-            except (OSError, StopIteration):
-                continue
+    node_proc = f"/proc/{pid}/root/proc"
+    processes = [f"{node_proc}/{name}" for name in os.listdir(node_proc) if name.isdigit()]
+    for process in filter(_reads_terminal, processes):
+        with contextlib.suppress(OSError, StopIteration), open(f"{process}/status") as file:
+            slept = next(line for line in file if line.startswith("voluntary_ctxt_switches"))
+            found.add((process, slept))
     return found
 
 
@@ -137,7 +132,7 @@ def run_on_terminal(
                 raise TerminalClosed
             # Output may still arrive shortly after the process has exited.
             ended = process.poll() is not None
-            if select.select([ours], [], [], 0.5 if ended else 0.02)[0]:
+            if select.select([ours], [], [], 0.5 if ended else 0.1)[0]:
                 try:
                     shown += os.read(ours, 65536)
                 except OSError:  # the last holder of the terminal has closed it

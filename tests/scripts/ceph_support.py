@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
+import py_compile
 import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
 from sandbox.machine import Machine, Result
+from sandbox.once import create_shared_folder
 from sandbox.systems import MOCKS
 
 from .disks_support import install_block_programs
@@ -44,6 +47,14 @@ def write_disk(box: Machine, disk: str, content: dict[str, Any]) -> None:
     box.put(f"/var/lib/standin/disks/{Path(disk).name}", json.dumps(content))
 
 
+@functools.cache
+def compile_ceph_mock() -> Path:
+    """Returns the mock's bytecode, which starts faster than its source."""
+    compiled = create_shared_folder() / "cephmon.pyc"
+    py_compile.compile(str(CEPH_MOCK), str(compiled), doraise=True)
+    return compiled
+
+
 class MockCeph:
     """The mock of `ceph` outside a sandbox: `program` runs it. It starts healthy.
 
@@ -53,7 +64,7 @@ class MockCeph:
     def __init__(self, program: Path) -> None:
         self.program, self.conf = program, program.with_name("ceph.conf")
         state = program.with_name("ceph.json")
-        program.write_text(f'#!/bin/sh\nCEPH_MOCK={state} exec {sys.executable} -IS {CEPH_MOCK} "$@"\n')
+        program.write_text(f'#!/bin/sh\nCEPH_MOCK={state} exec {sys.executable} -IS {compile_ceph_mock()} "$@"\n')
         program.chmod(0o755)
         self.conf.touch()
         hosts = ["pve1", "pve2", "pve3"]

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from helpers.import_facts_support import FACTS, extend_facts, import_as_toml
+from helpers.workstation import get_renderer
 
 from pvegen.comparison.compare import compare_clusters
 from pvegen.compose import plan_node_scripts
@@ -44,7 +45,7 @@ def load_node(lines: str = "", target: str = "pve-9") -> LoadResult:
 def build_scripts(loaded: LoadResult) -> list[str]:
     assert loaded.view is not None, [one.code for one in loaded.diagnostics]
     target = load_builtin_target(loaded.view.description.cluster.target)
-    return [Renderer().render_script(script).text for script in plan_node_scripts(loaded.view, target)]
+    return [get_renderer().render_script(script).text for script in plan_node_scripts(loaded.view, target)]
 
 
 def find_network_code(script: str) -> set[str]:

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-import time
+import cProfile
 
 import pytest
 
 from pvegen.describe.diagnostics.headers import find_missing_headers
 
 
+def count_calls(unknown_keys: int) -> int:
+    lines = ["[cluster]", *(f"key{number} = 1" for number in range(unknown_keys))]
+    with cProfile.Profile() as profile:
+        assert find_missing_headers(lines) == {}
+    return sum(entry.callcount for entry in profile.getstats())
+
+
 @pytest.mark.not_quick
-def test_thousands_of_unknown_keys_take_seconds() -> None:
-    lines = ["[cluster]", *(f"key{number} = 1" for number in range(20_000))]
-    began = time.process_time()
-    assert find_missing_headers(lines) == {}
-    assert time.process_time() - began < 20
+def test_the_work_grows_linearly_with_the_number_of_unknown_keys() -> None:
+    assert count_calls(1000) < 6 * count_calls(250)

@@ -197,9 +197,10 @@ def _add_example_values(text: str) -> str:
     return text
 
 
-def list_errors(folder: Path, text: str) -> list[tuple[str, str]]:
+@cache  # the keys of a table share one description
+def list_errors(text: str) -> list[tuple[str, str]]:
     """Returns the code and the line of each error in a description. Its source files are beside every_key.toml."""
-    loaded = load_description_text(str(folder / "x.toml"), text, None, DiskFolder(Path(__file__).parent).read_file)
+    loaded = load_description_text("x.toml", text, None, DiskFolder(Path(__file__).parent).read_file)
     lines = text.splitlines()
     return [
         (diagnostic.code, lines[diagnostic.source.locate(diagnostic.path, diagnostic.part).line - 1])
@@ -245,26 +246,26 @@ def test_every_model_key_is_covered() -> None:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_target_accepts_the_common_keys(name: str, tmp_path: Path) -> None:
-    assert list_errors(tmp_path, build_description(name)) == []
+def test_every_target_accepts_the_common_keys(name: str) -> None:
+    assert list_errors(build_description(name)) == []
 
 
 @pytest.mark.not_quick
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("name", NAMES)
-def test_every_target_accepts_every_bond_mode(name: str, mode: str, tmp_path: Path) -> None:
+def test_every_target_accepts_every_bond_mode(name: str, mode: str) -> None:
     text = (
         build_description(name)
         .replace('mode = "802.3ad"', f'mode = "{mode}"')
         .replace('hash_policy = "layer3+4"\n', "")
     )
-    assert list_errors(tmp_path, text) == []
+    assert list_errors(text) == []
 
 
 @pytest.mark.not_quick
 @pytest.mark.parametrize("key", TARGET_DEPENDENT)
 @pytest.mark.parametrize("name", NAMES)
-def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str, tmp_path: Path) -> None:
+def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str) -> None:
     for behind, lines, code, has in TARGET_DEPENDENT[key]:
         text = build_description(name).replace(behind, f"{behind}\n{lines}")
         wanted = (
@@ -272,7 +273,7 @@ def test_a_key_is_honoured_or_refused_at_its_line(name: str, key: str, tmp_path:
             if has(targets.load_builtin_target(name))
             else [(code, line) for line in text.splitlines() if line.endswith(HERE)]
         )
-        assert [found for found in list_errors(tmp_path, text) if found[0] == code] == wanted, lines
+        assert [found for found in list_errors(text) if found[0] == code] == wanted, lines
 
 
 def test_each_target_dependent_key_has_targets_with_and_without_support() -> None:

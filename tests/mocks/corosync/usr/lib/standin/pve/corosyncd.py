@@ -69,30 +69,6 @@ def quorumtool(option: str) -> int:
     return imitation.run(option, CONF, view())
 
 
-def cmapctl(words: list[str]) -> int:
-    """Runs `corosync-cmapctl -m stats`, which prints the state of each link (exec/stats.c: cs_knet_stats).
-
-    The real program would treat a further argument as a complete key name (tools/corosync-cmapctl.c: ACTION_GET).
-    `corosync-cmapctl nodelist.node.` prints the loaded addresses; the real program also has names, IDs and votes.
-    """
-    found = _read_state()
-    if found is None:
-        complain("Failed to initialize the cmap API. Error CS_ERR_LIBRARY")
-        return 1
-    if words == ["nodelist.node."]:
-        for position, addresses in enumerate(found["nodelist"]):
-            for link, address in addresses.items():
-                say(f"nodelist.node.{position}.ring{link}_addr (str) = {address}")
-        return 0
-    if words != ["-m", "stats"]:
-        complain(f"the stand-in of corosync-cmapctl does not know: {' '.join(words)}")
-        return 1
-    for nodeid, link, works in found["links"]:
-        say(f"stats.knet.node{nodeid}.link{link}.connected (u8) = {works}")
-        say(f"stats.knet.node{nodeid}.link{link}.enabled (u8) = 1")
-    return 0
-
-
 def _read_state() -> dict[str, Any] | None:
     try:
         found: dict[str, Any] = json.loads(VIEW.read_text())

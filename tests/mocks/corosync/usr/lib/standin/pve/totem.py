@@ -23,14 +23,14 @@ from pathlib import Path
 
 from .corosyncconf import Conf, parse
 from .daemon import daemonize, on_signal
-from .settings import RUNNING, complain, seconds
+from .settings import RUNNING, complain, replace, seconds
 from .wire import is_local, load_key, resolve, seal, unseal
 
 CONF = Path("/etc/corosync/corosync.conf")
 VIEW = RUNNING / "corosync.json"  # corosync's view of the cluster
+CMAP = RUNNING / "corosync.cmap"  # the process ID, and the keys for corosync-cmapctl
 EXPECTED = RUNNING / "corosync.expected"  # `pvecm expected` writes its number here, then signals corosync
 PORT = 5405
-SIGNAL_DELAY = 0.05  # seconds until the main loop acts on a signal
 
 
 class Corosync:
@@ -71,6 +71,8 @@ class Corosync:
 
     def serve(self) -> None:
         """Sends and receives datagrams until the process exits."""
+        signals, signal_writer = os.pipe2(os.O_NONBLOCK)
+        signal.set_wakeup_fd(signal_writer)
         with contextlib.ExitStack() as stack:
             wires = {
                 link: stack.enter_context(self._open_socket(name)) for link, name in self._get_own_addresses().items()
@@ -90,7 +92,9 @@ class Corosync:
                     self._send(wires)
                     self._publish_state()
                     self.next_send = time.monotonic() + self.token / 10
-                select.select(wires.values(), [], [], SIGNAL_DELAY)
+                pause = max(0.0, self.next_send - time.monotonic())
+                if signals in select.select([signals, *wires.values()], [], [], pause)[0]:
+                    os.read(signals, 64)
 
     def _get_own_addresses(self) -> dict[int, str]:
         return self.me.addresses if self.me else {0: "127.0.0.1"}
@@ -154,9 +158,18 @@ class Corosync:
         text = json.dumps(view)
         if text != self.shown:
             self.shown = text
-            new = VIEW.with_suffix(".new")
-            new.write_text(text)
-            new.rename(VIEW)
+            replace(CMAP, self._format_cmap(links))
+            replace(VIEW, text)
+
+    def _format_cmap(self, links: dict[tuple[int, int], int]) -> str:
+        lines = [str(os.getpid())]
+        for position, node in enumerate(self.conf.nodes.values()):
+            for link, address in node.addresses.items():
+                lines.append(f"nodelist.node.{position}.ring{link}_addr (str) = {address}")
+        for (nodeid, link), works in sorted(links.items()):
+            lines.append(f"stats.knet.node{nodeid}.link{link}.connected (u8) = {works}")
+            lines.append(f"stats.knet.node{nodeid}.link{link}.enabled (u8) = 1")
+        return "".join(f"{line}\n" for line in lines)
 
 
 def start() -> int:
