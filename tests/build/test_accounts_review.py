@@ -8,7 +8,7 @@ import pytest
 from helpers.account_support import declare_account, format_table, make_key
 from helpers.diff_support import compare_views, format_comparison
 from helpers.import_facts_support import extend_facts, import_as_toml
-from scripts.nodes import description
+from scripts.nodes import describe_nodes
 from scripts.support import load_view
 
 from pvegen.compose import plan_node_scripts
@@ -22,14 +22,14 @@ EXCLUSIVE = format_table("[exclusive]", tables=["account", "ssh.root_keys"])
 
 
 def plan_steps(target: str, tables: str, nodes: tuple[str, ...] = ("", "")) -> list[dict[str, dict]]:
-    scripts = plan_node_scripts(load_view(description(target, nodes, tables=tables)), load_builtin_target(target))
+    scripts = plan_node_scripts(load_view(describe_nodes(target, nodes, tables=tables)), load_builtin_target(target))
     return [{step.name: step.values for step in script.steps} for script in scripts]
 
 
 def test_a_node_has_only_the_steps_that_it_uses() -> None:
     tables = ROOT + "disable_password_login = true\n" + declare_account("anna", nodes=["pve2"])
     first, second = plan_steps("pve-9", tables, ("", "[node.ssh]\ndisable_password_login = false"))
-    names = {"accounts", "root-keys", "password-login", "exclusive"}
+    names = {"accounts", "root-keys", "password-login"}
     assert (names & {*first}, names & {*second}) == ({"root-keys", "password-login"}, {"accounts", "root-keys"})
     assert names & {*plan_steps("pve-9", EXCLUSIVE)[1]} == {"accounts", "root-keys"}
 
@@ -43,7 +43,9 @@ def test_a_node_has_only_the_steps_that_it_uses() -> None:
     ],
 )
 def test_the_account_of_a_pam_user_needs_a_password(tables: str, expected: bool) -> None:
-    second = plan_node_scripts(load_view(description("pve-9", tables=ANNA + tables)), load_builtin_target("pve-9"))[1]
+    second = plan_node_scripts(load_view(describe_nodes("pve-9", tables=ANNA + tables)), load_builtin_target("pve-9"))[
+        1
+    ]
     assert list(list_prompted_secrets(second)) == ["account/anna"] * expected
 
 
@@ -62,7 +64,7 @@ def test_the_account_of_a_pam_user_needs_a_password(tables: str, expected: bool)
     ],
 )
 def test_risks_of_an_edit(old: str, new: str, risks: set[str]) -> None:
-    before, after = (load_view(description("pve-9", tables=tables)) for tables in (old, new))
+    before, after = (load_view(describe_nodes("pve-9", tables=tables)) for tables in (old, new))
     comparison = compare_views(before, after)
     found = {effect.risk for change in comparison.changes for effect in change.effects} - {"harmless"}
     assert found == risks, format_comparison(comparison, before)

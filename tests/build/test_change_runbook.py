@@ -29,7 +29,7 @@ from pvegen.targets import Targets
         (describe_cluster(1, 2, more=QDEVICE), describe_cluster(1, 2), ["qdevice"]),
         (describe_cluster(1, 2, more=QDEVICE), describe_cluster(1, 2, 3, more=QDEVICE), ["comes pve3", "qdevice"]),
         (describe_cluster(1, 2, target="pve-8"), describe_cluster(1, 2), ["upgrade"]),
-        (describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2), ["things"]),
+        (describe_cluster(1, 2, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, 2, file_format=2), ["things"]),
         (describe_cluster(1, 2), describe_cluster(1, 2, own="10.9.0"), ["none_stays"]),
         (describe_cluster(1, 2), describe_cluster(1, 2).replace("eth0", "eth3"), []),
     ],

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from helpers import deleted_keys_support, pve_values
 from helpers.diff_support import compare_views
+from helpers.formats import set_format
 from helpers.removal_descriptions import BEN, HEAD
 
 from pvegen.comparison.deleted_keys import list_deleted_keys
@@ -21,7 +20,7 @@ CLASSES = {header.strip("[]"): table for header, table, _ in list_tables()}
 
 
 def load_view(tables: str, description_format: int = 3) -> View:
-    view: View = pve_values.load_view(re.sub(r"format = \d", f"format = {description_format}", HEAD) + tables)
+    view: View = pve_values.load_view(set_format(HEAD, description_format) + tables)
     return view
 
 

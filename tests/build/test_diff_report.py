@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
+from helpers.formats import set_format
 from helpers.messages import has_command_message
 from scripts.support import PLAIN, load_view
 
@@ -33,8 +34,12 @@ EXCLUSIVE = '[exclusive]\ntables = ["user", "acl"]\n'
     ],
 )
 def test_diff_says_who_gets_and_loses_a_role(old: str, new: str, expected: list[str]) -> None:
-    changes = compare_views(load_view(PLAIN + old), load_view(PLAIN + new)).permissions
-    assert [f"{fate} {grant.holder} {grant.role}" for fate, grant in changes] == expected
+    def list_fates(head: str) -> list[str]:
+        changes = compare_views(load_view(head + old), load_view(head + new)).permissions
+        return [f"{fate} {grant.holder} {grant.role}" for fate, grant in changes]
+
+    assert list_fates(set_format(PLAIN, 1)) == expected
+    assert list_fates(PLAIN) == [line.replace("keeps", "loses") for line in expected]
 
 
 def describe_permissions(entries: str) -> str:

@@ -17,6 +17,7 @@ from typing import Any
 
 import pytest
 from helpers import workstation
+from helpers.formats import set_format
 
 from pvegen import targets
 from pvegen.commands.targets import find_differing_os_properties
@@ -101,13 +102,8 @@ def build_golden_files(view: View) -> dict[str, str]:
     return found
 
 
-@pytest.mark.parametrize("cluster", CLUSTERS)
-@pytest.mark.parametrize("name", TARGET_NAMES)
-def test_output_matches_the_golden_files(
-    name: str, cluster: str, views: dict[tuple[str, str], View], renew: bool
-) -> None:
-    folder = GOLDEN / name / cluster
-    files = build_golden_files(views[cluster, name])
+def assert_golden_files(view: View, folder: Path, renew: bool) -> None:
+    files = build_golden_files(view)
     if renew:
         folder.mkdir(parents=True, exist_ok=True)
         for stale in {path.name for path in folder.iterdir()} - files.keys():
@@ -117,6 +113,21 @@ def test_output_matches_the_golden_files(
     assert {path.name: path.read_text("utf-8") for path in folder.iterdir()} == files, (
         "read what changed, and renew it: pytest tests/build/test_each_target.py --renew"
     )
+
+
+@pytest.mark.parametrize("cluster", CLUSTERS)
+@pytest.mark.parametrize("name", TARGET_NAMES)
+def test_output_matches_the_golden_files(
+    name: str, cluster: str, views: dict[tuple[str, str], View], renew: bool
+) -> None:
+    assert_golden_files(views[cluster, name], GOLDEN / name / cluster, renew)
+
+
+@pytest.mark.parametrize(("cluster", "number"), [("rich", 1), ("small", 2)])
+def test_older_formats_match_their_golden_files(cluster: str, number: int, tmp_path: Path, renew: bool) -> None:
+    text = set_format(describe_for_target(cluster, "pve-9"), number)
+    view = workstation.load_view_from_text(text, tmp_path)
+    assert_golden_files(view, GOLDEN / "pve-9" / f"{cluster}-format-{number}", renew)
 
 
 def test_there_is_exactly_one_golden_folder_per_target() -> None:
@@ -212,7 +223,7 @@ def make_different_value(value: Any) -> Any:
     if isinstance(value, bool):
         return not value
     if isinstance(value, list):
-        return [*value, "another"]
+        return [*value, "99"]
     if isinstance(value, dict):
         return {key: f"{path}x" for key, path in value.items()}
     if isinstance(value, date):

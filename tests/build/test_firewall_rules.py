@@ -5,12 +5,12 @@ See enable_host_firewall in PVE::Firewall.
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
 from helpers import workstation
 from helpers.diff_support import compare_views, format_comparison
+from helpers.formats import set_format
 from helpers.removal_descriptions import HEAD, declare_exclusive, load_view
 
 from pvegen.comparison.dropped import list_dropped_objects
@@ -83,7 +83,7 @@ def test_dns_is_open_only_to_the_subnets_of_a_dhcp_zone_and_dhcpv6_only_on_its_v
         "OUT ACCEPT -i dual -p ipv6-icmp -icmp-type router-advertisement",
     ]
     own = ["[group pvegen]", "OUT ACCEPT -p udp -dport 68"]
-    assert values["described"] == [*own, *dhcpv6, "@file node/pve1", *dhcpv6, "IN DROP"]
+    assert values["described"] == [*own, *dhcpv6, "@file node/pve1", *dhcpv6, "IN DROP", "@undo"]
 
 
 def test_exclusive_does_not_promise_to_remove_what_proxmox_ve_uses_by_itself() -> None:
@@ -111,13 +111,17 @@ def test_the_clusters_own_traffic_is_allowed_in_both_directions(tmp_path: Path) 
 def test_a_name_has_a_scope_only_where_proxmox_ve_knows_scopes(tmp_path: Path, target: str, name: str) -> None:
     rule = '[[node.firewall.rule]]\ntype = "in"\naction = "ACCEPT"\nsource = "+dc/Management"\n'
     lines = plan_lines(workstation.describe_small_cluster(target=target, nodes=["pve1"]) + rule + FIREWALL, tmp_path)
-    assert lines == ["@file node/pve1", "[RULES]", f"IN ACCEPT -source {name}"]
+    assert lines == ["@file node/pve1", "[RULES]", f"IN ACCEPT -source {name}", "@undo"]
 
 
 def test_the_ports_of_an_undescribed_ceph_are_also_opened_for_outgoing_traffic(tmp_path: Path) -> None:
     allow = 'allow = ["6789/tcp from 10.0.7.0/24", "6800:7300/tcp", "3300/udp", "9100/tcp"]\n'
     lines = plan_lines(workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + FIREWALL + allow, tmp_path)
-    assert lines[1:] == ["OUT ACCEPT -dest 10.0.7.0/24 -p tcp -dport 6789", "OUT ACCEPT -p tcp -dport 6800:7300"]
+    assert lines[1:] == [
+        "OUT ACCEPT -dest 10.0.7.0/24 -p tcp -dport 6789",
+        "OUT ACCEPT -p tcp -dport 6800:7300",
+        "@undo",
+    ]
 
 
 ALLOW = 'allow = ["9100/tcp"]\n'
@@ -141,7 +145,7 @@ def test_a_port_that_stays_open_without_the_key_allow_is_reported(new: str, fate
 
 
 def load_format_3(tables: str) -> View:
-    loaded = load_description_text("x", re.sub("format = .", "format = 3", HEAD) + tables)
+    loaded = load_description_text("x", set_format(HEAD, 3) + tables)
     assert loaded.view is not None, [one.code for one in loaded.diagnostics]
     return loaded.view
 

@@ -10,6 +10,7 @@ import pytest
 import tomli_w
 from helpers import workstation
 from helpers.deletion_support import describe_node
+from helpers.formats import set_format
 
 from pvegen.describe.load import load_description_text
 from pvegen.describe.writing.expanded import expand_description
@@ -24,7 +25,7 @@ pytestmark = pytest.mark.not_quick
 
 HOST_CODE = "".join(read_builtin_file(path).decode() for path in layout.list_shell_files("host"))
 HOST_FUNCTIONS = set(re.findall(r"(?m)^(\w+)\(\)", HOST_CODE))
-BARE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]).replace("format = 1", "format = 2")
+BARE = set_format(workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]), 2)
 ACCOUNT = '[[account]]\nname = "anna"\n'
 EMPTY_TABLES = [
     "[sysctl]",

@@ -8,7 +8,7 @@ import pytest
 from helpers.account_support import declare_account, format_table, make_key
 from helpers.diff_support import compare_views
 from helpers.messages import has_command_message
-from scripts.nodes import description
+from scripts.nodes import describe_nodes
 from scripts.support import load_view
 
 from pvegen.comparison.baseline import Baseline
@@ -22,7 +22,7 @@ ROOT, SIGNERS = format_table("[ssh]", root_keys=[f"no-pty {KEY} at home"]), form
 
 
 def load(tables: str) -> View:
-    return load_view(description("pve-9", ("", ""), tables=tables))
+    return load_view(describe_nodes("pve-9", ("", ""), tables=tables))
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ from sandbox import SHELLS, Entry, Result, Sandbox, Saved, Tree, diff_trees, mak
 from scripts import support
 from scripts.join_support import start_pair, wait
 from scripts.nodes import LIMITS as SECONDS
-from scripts.nodes import Nodes, description, get_bail_reason, list_leftover_files
+from scripts.nodes import Nodes, describe_nodes, get_bail_reason, list_leftover_files
 from scripts.support import Run
 
 from . import sample
@@ -169,11 +169,11 @@ def start_trial(role: str, target: str) -> Iterator[Trial]:
             box.put(support.PLACE, support.build(support.ONE.format(target=target) + LIMITS)["pve1"])
             yield Trial(role, target, box)
     elif role == "first":
-        with Nodes(description(target, 2), ["pve1"], files=files) as nodes:
+        with Nodes(describe_nodes(target, 2), ["pve1"], files=files) as nodes:
             yield Trial(role, target, nodes["pve1"], nodes)
     else:
         saved = make_once(f"joiner {target}", functools.partial(_save_joiner, target, files))
-        with Nodes(description(target, 2), saved=saved) as nodes:
+        with Nodes(describe_nodes(target, 2), saved=saved) as nodes:
             wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
             yield Trial(role, target, nodes["pve2"], nodes)
 

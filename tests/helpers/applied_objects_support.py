@@ -16,7 +16,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.pve.removal_rules import define_kind, list_kinds
 from pvegen.tables.exclusive.plan import plan_exclusive_step
 
-HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]).replace("format = 1", "format = 3")
+HEAD = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
 _CHAPTERS = ("cluster", "deleted-objects", "exclusive", "objects", "references")
 
 

@@ -9,15 +9,23 @@ from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.targets import Targets
 
+# Their removal is a manual step only before format 3.
 STORAGE_AND_USER = '[[storage]]\nid = "tank"\ntype = "dir"\npath = "/srv/tank"\n[[user]]\nname = "petr@pve"\n'
 QDEVICE = '[qdevice]\naddress = "10.0.0.9"\n'
 SECOND_LINK = '[[link]]\nnetwork = "10.1.0.0/24"\n'
 
 
 def describe_cluster(
-    *nodes: int, target: str = "pve-9", more: str = "", own: str = "10.0.0", second: str = "10.1.0"
+    *nodes: int,
+    target: str = "pve-9",
+    more: str = "",
+    own: str = "10.0.0",
+    second: str = "10.1.0",
+    file_format: int = 3,
 ) -> str:
-    head = f'format = 1\n[cluster]\nname = "mypve"\ntarget = "{target}"\ndomain = "example.org"\n[network]\n'
+    head = (
+        f'format = {file_format}\n[cluster]\nname = "mypve"\ntarget = "{target}"\ndomain = "example.org"\n[network]\n'
+    )
     tables = "".join(
         f'[[node]]\nname = "pve{number}"\naddress = "{own}.{number}/24"\n'
         f'[[node.interface]]\nname = "eth1"\naddress = "{second}.{number}/24"\n'

@@ -14,7 +14,7 @@ from helpers.awk_support import AWKS
 from helpers.runtime_support import run_runtime
 
 DESCRIPTION = """\
-format = 1
+format = 3
 [cluster]
 name = "alone"
 target = "alt-p9"

@@ -26,7 +26,7 @@ MERGE_PROGRAM = (
     *(f"network/interfaces/edit_{name}" for name in _EDITS),
 )
 _DESCRIPTION = """\
-format = 1
+format = 3
 [cluster]
 name = "alone"
 target = "pve-8"

@@ -10,6 +10,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from helpers.account_support import format_table
+from helpers.formats import set_format
 from helpers.import_facts_support import extend_facts
 from helpers.workstation import describe_small_cluster, load_view
 from pvegen.compose.table_steps import plan_stage
@@ -29,8 +30,8 @@ from pvegen.pve.collections import (
 )
 from pvegen.targets import get_builtin_targets
 
-HEAD = describe_small_cluster("mypve", "pve-9")
-HEAD_3 = re.sub("format = .", "format = 3", HEAD)
+HEAD_3 = describe_small_cluster("mypve", "pve-9")
+HEAD = set_format(HEAD_3, 1)
 TARGETS = get_builtin_targets()
 
 

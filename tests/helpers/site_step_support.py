@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-DESCRIPTION = """format = 1
+DESCRIPTION = """format = 3
 [cluster]
 name = "lab"
 target = "pve-9"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-HEAD = """format = 1
+HEAD = """format = 3
 [cluster]
 name = "mypve"
 target = "{target}"

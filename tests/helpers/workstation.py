@@ -34,7 +34,7 @@ COMMITTED_EXAMPLES = [ROOT / "examples" / name for name in ("mypve.toml", "offic
 """The examples whose builds are committed in dist/."""
 
 SMALL_TEMPLATE = """\
-format = 1
+format = 3
 [cluster]
 name = "{name}"
 target = "{target}"
@@ -44,7 +44,7 @@ gateway = "10.0.0.254"
 nic = "eth0"
 """
 WITHOUT_NIC = """\
-format = 1
+format = 3
 cluster = { name = "small", target = "pve-9", domain = "example.org" }
 network = { nameservers = ["10.0.0.53"], extra_hosts = ["10.0.0.9 nas"] }
 time = { servers = ["10.0.0.5"], disable_other_servers = true }

@@ -12,7 +12,7 @@ from . import etcnet, interfaces
 from .words import SHORT, NodeSpec, load_additions
 
 SHORT_DESCRIPTION = """\
-format = 1
+format = 3
 [cluster]
 name = "alone"
 target = "{system}"

@@ -6,7 +6,7 @@ import pytest
 from scripts.nodes import Nodes
 from scripts.support import ROOT
 
-DESCRIPTION = """format = 1
+DESCRIPTION = """format = 3
 cluster = { name = "alone", target = "pve-9", domain = "example.org" }
 node = [{ name = "pve1", address = "10.0.0.251/24" }]
 file = [{ path = "/etc/site.conf", content = "kept\\n" }]

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from sandbox import Sandbox, Saved, make_once
 
 from .join_support import wait
-from .nodes import PASSWORD, Nodes, get_bail_reason, plain_description
+from .nodes import PASSWORD, Nodes, describe_plain_nodes, get_bail_reason
 from .support import Run
 
 BY_API = 'join = "api"'
@@ -37,7 +37,7 @@ def list_join_calls(box: Sandbox) -> list[list[str]]:
 @contextmanager
 def start_pair() -> Iterator[Nodes]:
     """Yields pve1 with its cluster, and pve2 with all steps before the join applied. They resume from saved disks."""
-    text = plain_description("alt-p11", 2, cluster=BY_API)
+    text = describe_plain_nodes("alt-p11", 2, cluster=BY_API)
     with Nodes(text, saved=make_once("ready to join through the API", lambda: _save_pair(text))) as nodes:
         wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         yield nodes

@@ -12,7 +12,7 @@ from sandbox import Sandbox, Saved, make_once
 from sandbox.machine import Machine
 from sandbox.patience import LONGEST
 
-from .nodes import Nodes, is_quorate, list_leftover_files, plain_description, read_members
+from .nodes import Nodes, describe_plain_nodes, is_quorate, list_leftover_files, read_members
 
 Condition = Callable[[Nodes], Iterator[None]]
 
@@ -28,7 +28,7 @@ def authorize_joiner(nodes: Nodes, joiner: str, member: str = "pve1") -> None:
 @contextmanager
 def start_pair(target: str, **options: object) -> Iterator[Nodes]:
     """Yields pve1 with its cluster, and pve2 ready to join with its root key authorized."""
-    with Nodes(plain_description(target, 2), **options) as nodes:  # type: ignore[arg-type]
+    with Nodes(describe_plain_nodes(target, 2), **options) as nodes:  # type: ignore[arg-type]
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         authorize_joiner(nodes, "pve2")
@@ -117,7 +117,7 @@ def get_link_test_program(script: str) -> str:
 def restore_pair(target: str, **options: object) -> Iterator[Nodes]:
     """Yields the same nodes as `start_pair`. They are built and saved once, then booted from their saved disks."""
     saved = make_once(f"ready {target}", functools.partial(_save_pair, target))
-    with Nodes(plain_description(target, 2, **options), saved=saved) as nodes:  # type: ignore[arg-type]
+    with Nodes(describe_plain_nodes(target, 2, **options), saved=saved) as nodes:  # type: ignore[arg-type]
         wait(nodes["pve1"], "grep -q '\"quorate\": 1' /etc/pve/.members")
         yield nodes
 

@@ -7,12 +7,12 @@ import json
 from sandbox import Sandbox
 
 from . import support
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 
 
 def describe_single_node(target: str, own: str = "", **more: str) -> str:
     """Returns the description of one standalone node."""
-    return description(target, [own], **more)
+    return describe_nodes(target, [own], **more)
 
 
 def run_only_bridge(nodes: Nodes, call: str = "apply", *words: str) -> support.Run:

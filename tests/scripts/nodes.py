@@ -13,6 +13,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
+from helpers.formats import set_format
 from sandbox import Sandbox, Saved, Switch, make_once
 from sandbox.machine import Machine
 from sandbox.patience import LONGEST
@@ -38,7 +39,7 @@ def get_node_address(number: int) -> str:
     return f"10.0.0.{250 + number}"
 
 
-def description(
+def describe_nodes(
     target: str = "alt-p8",
     nodes: int | Sequence[str] = 2,
     *,
@@ -51,7 +52,7 @@ def description(
 
     Each node gets its default address and the NIC eth0, unless its own lines set them.
     """
-    lines = ["format = 1", "[cluster]", 'name = "mypve"', f'target = "{target}"', 'domain = "example.org"', cluster]
+    lines = ["format = 3", "[cluster]", 'name = "mypve"', f'target = "{target}"', 'domain = "example.org"', cluster]
     lines += [] if "timezone" in cluster else ['timezone = "UTC"']
     lines += ["[network]", f'gateway = "{GATEWAY}"', network, "[limits]"]
     lines += [f"{name} = {value}" for name, value in {**LIMITS, **(limits or {})}.items()]
@@ -65,9 +66,19 @@ def description(
     return "\n".join(line for line in lines if line) + "\n"
 
 
-def plain_description(target: str = "alt-p8", nodes: int | Sequence[str] = 2, **options: Any) -> str:
-    """Works like `description`, for nodes that keep their network. Their runs take a fraction of the time."""
-    return support.remove_nic(description(target, nodes, **options))
+def describe_plain_nodes(target: str = "alt-p8", nodes: int | Sequence[str] = 2, **options: Any) -> str:
+    """Works like `describe_nodes`, for nodes that keep their network. Their runs take a fraction of the time."""
+    return support.remove_nic(describe_nodes(target, nodes, **options))
+
+
+def description(*arguments: Any, **options: Any) -> str:
+    """Works like `describe_nodes` in format 1, for tests that also build with an old release."""
+    return set_format(describe_nodes(*arguments, **options), 1)
+
+
+def plain_description(*arguments: Any, **options: Any) -> str:
+    """Works like `describe_plain_nodes` in format 1, for tests that also build with an old release."""
+    return set_format(describe_plain_nodes(*arguments, **options), 1)
 
 
 @functools.cache

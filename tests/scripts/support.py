@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from helpers.formats import set_format
 from sandbox import Change, Sandbox, Tree, diff_trees
 from sandbox.patience import LONGEST
 
@@ -20,14 +21,13 @@ from .tap import Tap, parse
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
 WIKI_EXAMPLE = (EXAMPLES / "mypve.toml").read_text("utf-8")
-# In format 1, all releases can build it, and its scripts undo the host tables that a test has added and deleted.
-WIKI = WIKI_EXAMPLE.replace("format = 2", "format = 1")
+WIKI = set_format(WIKI_EXAMPLE, 3)
 """The example description of the wiki's two nodes on alt-p8."""
 P11 = WIKI.replace('target = "alt-p8"', 'target = "alt-p11"')
 """The same two nodes on alt-p11."""
 TEXTS = {"alt-p8": WIKI, "alt-p11": P11}
 ONE = """
-format = 1
+format = 3
 [cluster]
 name = "alone"
 target = "{target}"

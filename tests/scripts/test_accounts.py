@@ -18,7 +18,7 @@ ALL = SSH + declare_account("anna", keys=[ANNA], sudo=True, uid=1500, comment="Ã
 
 
 def describe(box: Sandbox, tables: str) -> None:
-    box.put(support.PLACE, support.build(nodes.description("alt-p8", 2, tables=tables))["pve1"])
+    box.put(support.PLACE, support.build(nodes.describe_nodes("alt-p8", 2, tables=tables))["pve1"])
 
 
 def run_step(box: Sandbox, action: str, step: str = "accounts", **options: object) -> support.Run:

@@ -19,7 +19,7 @@ ROOT_KEYS, CLUSTER_KEYS = "/root/.ssh/authorized_keys", "/etc/pve/priv/authorize
 @pytest.mark.weekly
 def test_an_administrator_needs_sudo_installed_and_the_link_to_the_cluster_keys_stays() -> None:
     with Sandbox("pve-9:iso-lvm", "pve1") as box:
-        box.put(support.PLACE, support.build(nodes.plain_description("pve-9", 1, tables=TABLES))["pve1"])
+        box.put(support.PLACE, support.build(nodes.describe_plain_nodes("pve-9", 1, tables=TABLES))["pve1"])
         own_key = box.read("/root/.ssh/id_rsa.pub")
         assert "packages are not installed: sudo" in support.apply(box).expect(78).stdout
         assert not box.exists("/home/anna")

@@ -10,7 +10,7 @@ from sandbox import Sandbox
 
 from . import support
 from .join_support import wait
-from .nodes import Nodes, list_leftover_files, plain_description, read_root_login_settings
+from .nodes import Nodes, describe_plain_nodes, list_leftover_files, read_root_login_settings
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -24,7 +24,7 @@ POLICY = '[ssh]\nroot_login = "{}"'
 
 def create_first_node(target: str, policy: str = "prohibit-password") -> Nodes:
     """Returns only pve1 of a two-node description."""
-    return Nodes(plain_description(target, 2, tables=POLICY.format(policy)), ["pve1"])
+    return Nodes(describe_plain_nodes(target, 2, tables=POLICY.format(policy)), ["pve1"])
 
 
 @pytest.fixture(scope="module")

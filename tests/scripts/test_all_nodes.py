@@ -12,7 +12,7 @@ from helpers.account_support import declare_account, format_table
 from sandbox import Saved, make_once
 
 from .medium import ALL_NODES, MOUNT, PASSWORD, REPORT, Medium, create_key
-from .nodes import Nodes, get_node_address, plain_description
+from .nodes import Nodes, describe_plain_nodes, get_node_address
 from .workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -22,7 +22,7 @@ EVE = format_table("[[user]]", name="eve@pve") + format_table("[[token]]", user=
 
 
 def describe(tables: str = "", count: int = 2) -> str:
-    return plain_description("pve-9", count, tables=tables).replace("format = 1", "format = 3")
+    return describe_plain_nodes("pve-9", count, tables=tables)
 
 
 @pytest.fixture

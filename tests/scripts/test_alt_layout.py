@@ -10,7 +10,7 @@ from sandbox.systems import load_system
 
 from . import support
 from .acme_support import ACCOUNT, BY_HTTP, make_certificate
-from .nodes import description
+from .nodes import describe_nodes
 
 pytestmark = pytest.mark.sandbox
 CERTIFICATE = "/etc/pve/local/pveproxy-ssl.pem"
@@ -41,7 +41,7 @@ iface vmbr0 inet static
 
 @pytest.mark.weekly
 def test_a_network_change_on_p11_keeps_the_guests_and_uses_the_ifup_of_ifupdown2() -> None:
-    text = description("alt-p11", ['[[node.interface]]\nname = "eth1"\naddress = "10.2.0.251/24"'])
+    text = describe_nodes("alt-p11", ['[[node.interface]]\nname = "eth1"\naddress = "10.2.0.251/24"'])
     held = [unit for unit in load_system("alt-p11").units if unit != "networking"]
     files = {"/etc/network/interfaces": (INTERFACES.encode(), 0o644)}
     with Sandbox("alt-p11", "pve1", {"eth0": [], "eth1": []}, held=held, files=files, real_network=True) as box:

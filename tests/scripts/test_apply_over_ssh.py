@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from helpers.terminal import CTRL_C, Terminal
 
-from scripts.nodes import Nodes, plain_description
+from scripts.nodes import Nodes, describe_plain_nodes
 from scripts.workstation import SSHWorkstation
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
@@ -17,7 +17,7 @@ USER = '[[user]]\nname = "anna@pve"\n'
 
 def test_a_setup_that_is_interrupted_during_a_join_is_finished(tmp_path: Path) -> None:
     """The first run has not yet asked for the password, so the second one does."""
-    with Nodes(plain_description("pve-9", 2, tables=USER), key=False) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2, tables=USER), key=False) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         command = workstation.words("apply", "--no-lint")
         with Terminal(command, tmp_path, workstation.env, timeout=300) as terminal:
@@ -36,7 +36,7 @@ def test_a_setup_that_is_interrupted_during_a_join_is_finished(tmp_path: Path) -
 
 def test_a_failed_backup_job_fails_verify_but_not_apply(tmp_path: Path) -> None:
     job = '[[backup]]\nid = "night"\nstorage = "local"\ntime = "03:30"\nkeep_last = 4\nguests = [100]\n'
-    with Nodes(plain_description("pve-9", 1, tables=job)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=job)) as nodes:
         box, workstation = nodes["pve1"], SSHWorkstation(nodes, tmp_path)
         nodes.apply("pve1").expect(0)
         box.run("/usr/lib/standin/run-job night && echo 'memory: 64' >/etc/pve/qemu-server/100.conf").check()

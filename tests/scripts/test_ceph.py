@@ -11,7 +11,7 @@ import pytest
 from sandbox import Sandbox
 
 from .ceph_support import INTERRUPT, install_ceph, read_disk, write_disk
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -37,7 +37,7 @@ OSDS_DOWN = "Ceph has OSDs that are down"
 @pytest.fixture(scope="module")
 def nodes() -> Iterator[Nodes]:
     own = [f'ceph_disks = ["{A}"]', f'ceph_disks = ["{B}"]']
-    with Nodes(plain_description("pve-9", own, tables=CEPH)) as fresh:
+    with Nodes(describe_plain_nodes("pve-9", own, tables=CEPH)) as fresh:
         install_ceph(fresh["pve1"], A)
         install_ceph(fresh["pve2"], B)
         yield fresh

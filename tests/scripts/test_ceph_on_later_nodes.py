@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from .ceph_support import install_ceph
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
@@ -27,7 +27,7 @@ storages = ["guests"]
 
 
 def test_the_first_monitor_sets_up_ceph_after_its_join() -> None:
-    with Nodes(description("pve-9", 2, tables=TABLES)) as nodes:
+    with Nodes(describe_nodes("pve-9", 2, tables=TABLES)) as nodes:
         install_ceph(nodes["pve2"])
         for box in nodes.node.values():
             box.put("/usr/bin/rbd", "#!/bin/sh\n", 0o755)

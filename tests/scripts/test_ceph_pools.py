@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from .ceph_support import install_ceph
-from .nodes import ANSWERS, Nodes, description
+from .nodes import ANSWERS, Nodes, describe_nodes
 from .plan_support import apply_plan, make_plan
 from .support import Run
 
@@ -78,7 +78,9 @@ def run_step(nodes: Nodes, call: str, name: str = "pve1") -> Run:
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[Nodes]:
     """Plans both fresh nodes and applies each plan once. A node that is not described adds a second OSD of class ssd."""
-    with Nodes(description("pve-9", [f'ceph_disks = ["{disk}"]' for disk in DISKS.values()], tables=TABLES)) as nodes:
+    with Nodes(
+        describe_nodes("pve-9", [f'ceph_disks = ["{disk}"]' for disk in DISKS.values()], tables=TABLES)
+    ) as nodes:
         for name, disk in DISKS.items():
             install_ceph(nodes[name], disk)
             make_plan(nodes[name], path=f"/root/{name}.sh")

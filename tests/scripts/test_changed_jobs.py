@@ -34,7 +34,7 @@ def test_apply_corrects_a_changed_key_of_a_backup_job(make: Make, pve: str) -> N
 
 
 def test_a_plan_unsets_deleted_keys_and_widens_the_job(make: Make) -> None:
-    head = re.sub(r"format = \d", "format = 3", support.ONE.format(target="pve-9"))
+    head = support.ONE.format(target="pve-9")
     box = make(head + JOB + '[datacenter]\nkeyboard = "de"\nlanguage = "de"\n')
     support.apply(box).expect(0)
     box.run("pvesh set /cluster/backup/nightly --vmid 100").check()

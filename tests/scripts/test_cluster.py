@@ -11,7 +11,7 @@ from helpers.messages import has_script_message
 from . import support
 from .applied_nodes import restore_first_member
 from .join_support import list_join_calls, wait
-from .nodes import ANSWERS, Nodes, get_pve_ssh_options, plain_description, read_members
+from .nodes import ANSWERS, Nodes, describe_plain_nodes, get_pve_ssh_options, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -21,7 +21,7 @@ THREE = ["", "", 'joins = "pve2"']
 @pytest.fixture(scope="module")
 def formed_cluster() -> Iterator[Nodes]:
     """Yields three nodes that joined by password, the third through the second. The admissions are closed."""
-    with Nodes(plain_description("alt-p11", THREE)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", THREE)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         nodes.join("pve2")
@@ -188,7 +188,7 @@ def test_verify_fails_on_an_older_pve_that_cannot_reach_newer_nodes(formed_clust
 @pytest.mark.weekly
 def test_a_node_that_has_not_joined_is_not_reported_as_down() -> None:
     """For the first node, the other nodes are in no cluster until their own scripts have run."""
-    with restore_first_member(plain_description("alt-p11", 2)) as nodes:
+    with restore_first_member(describe_plain_nodes("alt-p11", 2)) as nodes:
         assert not has_script_message(nodes.verify("pve1").expect(0).stdout, "ssh.reaches", name="pve2")
 
 
@@ -237,7 +237,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
     applied.
     """
     trust = '[ssh]\ntrust = "keys"'
-    with Nodes(plain_description("alt-p8", 2, tables=trust)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2, tables=trust)) as nodes:
         refused = nodes.apply("pve1").expect(78)
         assert "the description lacks the SSH keys of pve2" in str(refused.failures)
         printed = []
@@ -246,7 +246,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
             lines = nodes.call(name, "keys").expect(0).stdout
             assert lines.startswith(f"# [[node]] {name}\n")
             printed.append(lines)
-        nodes.rebuild(plain_description("alt-p8", printed, tables=trust))
+        nodes.rebuild(describe_plain_nodes("alt-p8", printed, tables=trust))
         for name in nodes.node:
             nodes.apply(name).expect(0)
         nodes.agree()
@@ -261,7 +261,7 @@ def test_nodes_join_without_a_password_once_their_keys_are_described() -> None:
 @pytest.mark.trap("K7")
 def test_ids_and_votes_are_those_of_the_description() -> None:
     own = ["nodeid = 7", "nodeid = 3\nvotes = 2"]
-    with Nodes(plain_description("alt-p11", own)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", own)) as nodes:
         nodes.form()
         conf = nodes["pve1"].read("/etc/pve/corosync.conf")
         found = {n: (i, v) for n, i, v in re.findall(r"name: (\w+)\s+nodeid: (\d+)\s+quorum_votes: (\d+)", conf)}
@@ -270,7 +270,7 @@ def test_ids_and_votes_are_those_of_the_description() -> None:
 
 @pytest.mark.weekly
 def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
-    with Nodes(plain_description("alt-p8", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         done = nodes.apply("pve2", answers=ANSWERS)

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from scripts import support
-from scripts.nodes import Nodes, plain_description
+from scripts.nodes import Nodes, describe_plain_nodes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
@@ -40,7 +40,7 @@ WRITERS = {"pveum", "pvesh", "pvesm"}
 @pytest.fixture(scope="module")
 def pair() -> Iterator[Nodes]:
     """Yields a cluster of two nodes that joined by password."""
-    with Nodes(plain_description("alt-p11", 2, tables=OBJECTS)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, tables=OBJECTS)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         nodes.join("pve2")
@@ -95,7 +95,7 @@ def test_no_write_is_attempted_without_quorum(pair: Nodes) -> None:
 
 @pytest.mark.weekly
 def test_all_nodes_skip_an_ha_resource_whose_guest_does_not_exist_yet() -> None:
-    with Nodes(plain_description("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2, tables='[[ha.resource]]\nsid = "vm:100"\n')) as nodes:
         nodes.form()
         for name in ("pve1", "pve2"):
             assert "guest vm:100 does not exist. Once it does" in nodes.verify(name).expect(0).stdout

@@ -18,7 +18,7 @@ from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.collections.probe import import_section_config_objects
 from scripts.import_cluster_support import PROBE
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
@@ -83,7 +83,7 @@ ABSENT = "  node {\n    name: pve2\n    nodeid: 2\n    quorum_votes: 0\n    ring
 @pytest.fixture(scope="module", params=[pytest.param("pve-7", marks=pytest.mark.weekly), "pve-9"])
 def member(request: pytest.FixtureRequest) -> Iterator[Nodes]:
     """Yields a node that has created its cluster and has two guests."""
-    with Nodes(plain_description(request.param, 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes(request.param, 2), ["pve1"]) as nodes:
         nodes.apply("pve1").expect(0)
         box = nodes["pve1"]
         box.run(
@@ -111,7 +111,7 @@ def reconfigure(box: Sandbox, old: str, new: str) -> None:
 
 def test_every_kind_of_object_is_created_verified_and_imported(member: Nodes) -> None:
     described = list(generate_tables(targets.load_builtin_target(member.system)))
-    text = plain_description(member.system, 2) + "\n".join(described)
+    text = describe_plain_nodes(member.system, 2) + "\n".join(described)
     member.rebuild(text)
     box = member["pve1"]
     made = member.apply("pve1")
@@ -166,7 +166,7 @@ def test_a_subnet_change_keeps_settings_that_are_not_described(member: Nodes) ->
     box = member["pve1"]
     zone = '[[sdn.zone]]\nzone = "simple"\ntype = "simple"\n[[sdn.vnet]]\nvnet = "web"\nzone = "simple"\n'
     subnet = '[[sdn.subnet]]\nsubnet = "10.1.0.0/24"\nvnet = "web"\n'
-    member.rebuild(plain_description(member.system, 2) + zone + subnet + "snat = false\n")
+    member.rebuild(describe_plain_nodes(member.system, 2) + zone + subnet + "snat = false\n")
     assert member.apply("pve1", "--only", "sdn").expect(0).changes == 1
     text = box.read("/etc/pve/sdn/subnets.cfg")
     assert "snat 0" in text and "gateway 10.1.0.1" in text and "dnszoneprefix web" in text
@@ -180,7 +180,7 @@ def test_a_disabled_ha_rule_is_enabled_again(member: Nodes) -> None:
     box = member["pve1"]
     rule = '[[ha.rule]]\nrule = "resource-affinity"\ntype = "resource-affinity"\nresources = ["vm:100", "vm:101"]\naffinity = "positive"\n'
     guests = '[[ha.resource]]\nsid = "vm:100"\n[[ha.resource]]\nsid = "vm:101"\n'
-    member.rebuild(plain_description(member.system, 2) + guests + rule + "disable = false\n")
+    member.rebuild(describe_plain_nodes(member.system, 2) + guests + rule + "disable = false\n")
     box.run("pvesh set /cluster/ha/rules/resource-affinity --type resource-affinity --disable 1").check()
     assert member.apply("pve1", "--only", "ha").expect(0).changes == 1
     assert "disable" not in box.read("/etc/pve/ha/rules.cfg")
@@ -189,7 +189,7 @@ def test_a_disabled_ha_rule_is_enabled_again(member: Nodes) -> None:
 def test_references_to_missing_objects_are_refused(member: Nodes) -> None:
     """An unknown SDN zone and an unresponsive server are refused before any change. A missing guest is not."""
     member.rebuild(
-        plain_description(member.system, 2)
+        describe_plain_nodes(member.system, 2)
         + """
 [[ha.resource]]
 sid = "vm:777"

@@ -8,14 +8,14 @@ import pytest
 
 from scripts.text_output_support import PROMPT, SCREEN, run_on_console
 
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 
 pytestmark = pytest.mark.sandbox
 
 
 @pytest.mark.weekly
 def test_skipped_items_are_reported_with_the_reason() -> None:
-    with Nodes(description("pve-9"), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("systemctl mask ksmtuned lxcfs").check()
         expected = "\n  skipped services      ksmtuned: masked"
@@ -28,7 +28,7 @@ def test_skipped_items_are_reported_with_the_reason() -> None:
 
 
 def test_a_long_diff_does_not_push_the_result_off_the_screen() -> None:
-    with Nodes(description("pve-8", nodes=1), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("pve-8", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         run_on_console(box, "apply")
         box.put("/etc/timezone", "Europe\n" * 100)
@@ -41,7 +41,7 @@ def test_a_long_diff_does_not_push_the_result_off_the_screen() -> None:
 
 
 def test_the_message_of_a_damaged_script_fits_the_screen_width() -> None:
-    with Nodes(description("pve-9", nodes=1), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("pve-9", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("sed -i s/UTC/ABC/ /root/pve1.sh").check()
         done = box.run("sh /root/pve1.sh apply", tty=True)
@@ -50,7 +50,7 @@ def test_the_message_of_a_damaged_script_fits_the_screen_width() -> None:
 
 
 def test_check_suggests_unmasking_a_masked_time_service() -> None:
-    with Nodes(description("pve-9", nodes=1), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("pve-9", nodes=1), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("systemctl mask chrony").check()
         done = run_on_console(box, "check")
@@ -59,7 +59,7 @@ def test_check_suggests_unmasking_a_masked_time_service() -> None:
 
 def test_usage_errors_and_admit_failures_are_human_readable() -> None:
     """A usage error appears below the usage text, and a failed command shows how to run it again."""
-    with Nodes(description("pve-9"), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("pve-9"), ["pve1"]) as nodes:
         box = nodes["pve1"]
         done = run_on_console(box, "--only nothing")
         assert done.status == 64 and "This script has no step nothing." in done.stdout.rstrip().split("\n\n")[-1], done

@@ -12,7 +12,7 @@ from pvegen.runbook.change.running import compare_with_running_cluster
 from pvegen.runbook.change.steps import build_change_steps, render_change_script
 
 from .join_support import authorize_joiner, list_join_calls, wait
-from .nodes import Nodes, description, get_node_address
+from .nodes import Nodes, describe_nodes, get_node_address
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -25,7 +25,7 @@ def build_description(count: int, tables: str = LINKS) -> str:
     """Returns a description of `count` nodes, each with an address on eth1 and eth2."""
     own = '[[node.interface]]\nname = "eth{nic}"\naddress = "10.{nic}.0.{number}/24"\n'
     nodes = ["".join(own.format(nic=nic, number=250 + number) for nic in (1, 2)) for number in range(1, count + 1)]
-    return description("alt-p11", nodes, tables=tables)
+    return describe_nodes("alt-p11", nodes, tables=tables)
 
 
 @pytest.fixture(scope="module")

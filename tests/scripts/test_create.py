@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .nodes import Nodes, get_bail_reason, plain_description, read_members
+from .nodes import Nodes, describe_plain_nodes, get_bail_reason, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.sandbox
 @pytest.mark.core
 def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
     """Since 5.0-21, pvecm exits with 0 even if it fails."""
-    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         key = box.read("/etc/openssh/ssh_host_rsa_key.pub")
         box.remove("/etc/openssh/ssh_host_rsa_key.pub")
@@ -28,7 +28,7 @@ def test_a_failed_pvecm_create_stops_the_run_and_its_error_is_quoted() -> None:
 @pytest.mark.weekly
 def test_a_signal_stops_the_run_only_after_pvecm_create_has_finished() -> None:
     """The signal goes to the process group, like ^C on a terminal. pvecm finishes, and no later step starts."""
-    with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         signals = "for pid in $(pgrep -f '/root/pve1.sh apply'); do kill -INT $pid; done"
         box.put(
@@ -60,7 +60,7 @@ def test_members_keep_backups_for_cluster_recovery() -> None:
 
     At most five distinct backups are kept, and rollback does not remove them from a member.
     """
-    with Nodes(plain_description("pve-9", 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2), ["pve1"]) as nodes:
         box, copies = nodes["pve1"], "/var/lib/pvegen/mypve/copies"
         box.run("mv /usr/bin/sqlite3 /usr/bin/sqlite3.real").check()
         box.put("/usr/bin/sqlite3", GUARDED_SQLITE, 0o755)

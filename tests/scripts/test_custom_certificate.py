@@ -29,7 +29,7 @@ from .certificate_support import (
     run_openssl,
 )
 from .disks_support import import_description
-from .nodes import Nodes, get_bail_reason, plain_description
+from .nodes import Nodes, describe_plain_nodes, get_bail_reason
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("custom-certificate")]
@@ -255,7 +255,7 @@ def test_a_name_mismatch_near_expiry_and_acme_domains_cause_warnings(box: Sandbo
 
 def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(authority: Authority) -> None:
     """Without a login, only the certificate shows that pve2 is in a cluster, and it is not from the cluster's CA."""
-    with Nodes(plain_description("alt-p11", ["", CUSTOM])) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", ["", CUSTOM])) as nodes:
         nodes.prepare("pve2")
         nodes["pve2"].run("pvecm updatecerts").check()
         place(nodes["pve2"], authority.issue("pve2.example.org"))
@@ -267,7 +267,7 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
 def test_backups_of_every_member_leave_out_the_described_keys(authority: Authority) -> None:
     """pve1 backs up a /etc/pve in which pve2 has a described certificate, and pve1 one that is not described."""
     described, other = authority.issue("pve2.example.org"), authority.issue()
-    with Nodes(plain_description("alt-p11", ["", CUSTOM])) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", ["", CUSTOM])) as nodes:
         nodes.apply("pve1").expect(0)
         node = nodes["pve1"]
         node.run(

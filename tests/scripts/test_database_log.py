@@ -7,7 +7,7 @@ from sandbox import Sandbox
 
 from . import support
 from .conftest import Make
-from .nodes import plain_description
+from .nodes import describe_plain_nodes
 
 pytestmark = pytest.mark.sandbox
 
@@ -28,9 +28,9 @@ def delete_open_log(box: Sandbox) -> None:
 @pytest.mark.core("member")
 @pytest.mark.parametrize("count", [2, 1], ids=["member", "standalone"])
 def test_apply_is_refused_until_pmxcfs_is_restarted(make: Make, count: int) -> None:
-    box = make(plain_description("pve-9", count))
+    box = make(describe_plain_nodes("pve-9", count))
     support.apply(box).expect(0)
-    box.put(support.PLACE, support.build(plain_description("pve-9", count, tables=STORAGE))["pve1"])
+    box.put(support.PLACE, support.build(describe_plain_nodes("pve-9", count, tables=STORAGE))["pve1"])
     delete_open_log(box)
     box.forget_calls()
     for words in (["apply"], ["apply", "--only", "storage"], ["check"]):

@@ -7,14 +7,14 @@ import re
 import pytest
 from helpers.dialogs_support import DIALOG_TABLES, DIALOGS
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 
 pytestmark = pytest.mark.sandbox
 
 
 @pytest.mark.weekly
 def test_saved_dialogs_leave_nothing_to_apply() -> None:
-    with Nodes(plain_description("pve-9", 1, tables=DIALOG_TABLES)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=DIALOG_TABLES)) as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1").expect(0)
         for dialog in DIALOGS.values():

@@ -50,7 +50,7 @@ firewall.rule = [
     { type = "in", action = "DROP", proto = "tcp", dport = 23, log = "info", enable = false },
 ]
 """
-    + support.PLAIN.replace("format = 1", "")
+    + support.PLAIN.replace("format = 3", "")
 ) | {"format": 1}
 
 Edit = tuple[tuple[str | int, ...], str]

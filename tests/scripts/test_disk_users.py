@@ -14,7 +14,7 @@ from pvegen.probe.script import build_probe_script
 from . import support
 from .ceph_support import install_ceph, write_disk
 from .disks_support import format_pool_table, get_disk_path, import_description, install_mock_disks, write_mock_disk
-from .nodes import plain_description
+from .nodes import describe_plain_nodes
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("disk-users")]
@@ -72,7 +72,7 @@ def test_pools_leave_the_disks_of_guests_and_other_nodes_alone(box: Sandbox) -> 
         write_mock_disk(box, serial, content)
     pools = format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
     pools += "".join(format_pool_table("lvmthin", f"thin-{serial}", serial) for serial in "cdef")
-    assert list_refusals(run_step(box, plain_description("pve-9", [pools, ""]), "apply", "disks")) == [
+    assert list_refusals(run_step(box, describe_plain_nodes("pve-9", [pools, ""]), "apply", "disks")) == [
         ("disks.used", False), ("disks.not_imported", False), ("disks.other_node", False), ("disks.used", False),
         ("disks.used", False), ("disks.used", True),
     ]  # fmt: skip
@@ -95,6 +95,6 @@ def test_the_osd_of_another_node_is_not_started(box: Sandbox) -> None:
     fsid = box.read("/etc/pve/ceph.conf").partition("fsid = ")[2].split()[0]
     tags = f"ceph.cluster_fsid={fsid},ceph.osd_fsid=uuid-1,ceph.osd_id=1,ceph.type=block"
     write_mock_disk(box, "h", {"group": "ceph-1", "volume": "osd-block-uuid-1", "tags": tags, "formatted": True})
-    text = plain_description("pve-9", [f'ceph_disks = ["{get_disk_path("h")}"]', ""], tables=CEPH)
+    text = describe_plain_nodes("pve-9", [f'ceph_disks = ["{get_disk_path("h")}"]', ""], tables=CEPH)
     assert list_refusals(run_step(box, text, "apply", "ceph")) == [("ceph.other_node", False)]
     write_mock_disk(box, "h", {})

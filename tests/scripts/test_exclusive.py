@@ -10,7 +10,7 @@ from sandbox import Sandbox
 
 from . import support
 from .conftest import Make
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .plan_support import PLAN, apply_exactly, apply_plan, make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
@@ -135,9 +135,9 @@ def test_an_older_script_removes_what_a_newer_one_added_only_with_take_back(make
 @pytest.mark.weekly
 def test_only_the_first_node_removes_and_its_plan_also_activates_the_sdn_change() -> None:
     tables = '[exclusive]\ntables = ["sdn.zone", "sdn.vnet"]\n'
-    with Nodes(description("pve-9", 2)) as nodes:
+    with Nodes(describe_nodes("pve-9", 2)) as nodes:
         nodes.form()
-        nodes.rebuild(description("pve-9", 2, tables=tables))
+        nodes.rebuild(describe_nodes("pve-9", 2, tables=tables))
         first = nodes["pve1"]
         first.run(SDN_BY_HAND).check()
         assert list_failure_ids(nodes.call("pve2", "verify", "--only", "exclusive").expect(1)) == [

@@ -39,7 +39,7 @@ def build_description(case: dict[str, Any]) -> str:
     """Returns the description of a standalone node. Its address is 10.0.0.251 unless the case sets another."""
     node = case.get("node", "")
     own = node.partition("[[")[0]
-    lines = ["format = 1", "[cluster]", 'name = "alone"', f'target = "{case["target"]}"', 'domain = "example.org"']
+    lines = ["format = 3", "[cluster]", 'name = "alone"', f'target = "{case["target"]}"', 'domain = "example.org"']
     lines += [case.get("cluster", ""), "[network]", case.get("network", 'gateway = "10.0.0.1"'), "[[node]]"]
     lines += ['name = "pve1"', *([] if re.search("^address =", own, re.M) else ['address = "10.0.0.251/24"'])]
     lines += [*([] if re.search("^nic =", own, re.M) else ['nic = "eth0"']), node]

@@ -36,7 +36,7 @@ def read_network(box: Sandbox) -> str:
 @pytest.mark.parametrize("target", ["pve-9", "alt-p9"])
 def test_two_nodes_form_a_cluster_on_their_existing_addresses(target: str) -> None:
     own = [f'addresses = ["10.1.0.{number}/24"]' for number in (1, 2)]
-    text = support.remove_nic(nodes.description(target, own, tables='[[link]]\nnetwork = "10.1.0.0/24"'))
+    text = support.remove_nic(nodes.describe_nodes(target, own, tables='[[link]]\nnetwork = "10.1.0.0/24"'))
     with nodes.Nodes(text, more_nics={"eth1": []}) as cluster:
         for number, box in enumerate(cluster.node.values(), 1):
             box.run(f"ip link set eth1 up && ip address add 10.1.0.{number}/24 dev eth1").check()

@@ -162,7 +162,7 @@ def test_only_a_plan_removes_an_exclusive_object(make: Make) -> None:
 
 
 def test_a_plan_removes_a_deleted_rule_and_any_apply_closes_a_deleted_port(make: Make) -> None:
-    text = re.sub("format = .", "format = 3", FIREWALL) + "enable = false\n"
+    text = FIREWALL + "enable = false\n"
     box = make_node(make, text + DROP_SSH)
     box.run("pvesh create /cluster/firewall/rules --type in --action DROP --proto tcp --dport 23 --enable 1").check()
     support.apply(box, *STEP).expect(0)

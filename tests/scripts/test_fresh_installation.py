@@ -12,7 +12,7 @@ from sandbox.fixtures import HOSTS
 from scripts import support
 from scripts.nodes import (
     Nodes,
-    description,
+    describe_nodes,
     get_bail_reason,
     get_node_address,
     get_root_key,
@@ -38,7 +38,7 @@ def describe_with_keys(nodes: Nodes) -> str:
     for name in nodes.node:
         nodes.apply(name, "--only", "trust").expect(0)
         printed.append(nodes.call(name, "keys").expect(0).stdout)
-    return description("alt-p11", printed, tables=TRUST)
+    return describe_nodes("alt-p11", printed, tables=TRUST)
 
 
 def can_log_in_with_key(box: Sandbox, key: str) -> bool:
@@ -78,7 +78,7 @@ def get_saved_cluster() -> tuple[str, dict[str, Saved]]:
 
 
 def _create_saved_cluster() -> tuple[str, dict[str, Saved]]:
-    with create_installed_nodes(description("alt-p11", 2, tables=TRUST)) as nodes:
+    with create_installed_nodes(describe_nodes("alt-p11", 2, tables=TRUST)) as nodes:
         for name, box in nodes.node.items():
             assert box.run(f"readlink {LINK}").stdout == f"{CLUSTER_KEYS}\n"
             box.run(f"cat >>{CLUSTER_KEYS}", stdin=get_root_key(f"admin of {name}")[1]).check()

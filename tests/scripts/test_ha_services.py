@@ -9,7 +9,7 @@ from pvegen.compose import plan_node_scripts
 
 from . import support
 from .conftest import Make
-from .nodes import plain_description
+from .nodes import describe_plain_nodes
 
 RESOURCE = '[[ha.resource]]\nsid = "vm:100"\n'
 RULE = '[[ha.rule]]\nrule = "home"\ntype = "node-affinity"\nresources = ["vm:100"]\nnodes = ["pve1:2", "pve2"]\n'
@@ -32,7 +32,7 @@ GROUP = 'group = "home"\n[[ha.group]]\ngroup = "home"\nnodes = ["pve1:2", "pve2"
 )
 def test_ha_services_are_required_on_the_nodes_that_may_run_a_resource(target: str, tables: str, expected: str) -> None:
     scripts = plan_node_scripts(
-        support.load_view(plain_description(target, 3, tables=tables)), targets.load_builtin_target(target)
+        support.load_view(describe_plain_nodes(target, 3, tables=tables)), targets.load_builtin_target(target)
     )
     found = [
         script.node for script in scripts for step in script.steps if step.name == "ha" and step.values["ha_services"]
@@ -43,14 +43,14 @@ def test_ha_services_are_required_on_the_nodes_that_may_run_a_resource(target: s
 @pytest.mark.weekly
 @pytest.mark.sandbox
 def test_verify_fails_while_a_service_is_turned_off(make: Make) -> None:
-    box = make(plain_description("pve-9", 2))
+    box = make(describe_plain_nodes("pve-9", 2))
     box.run("for unit in pve-ha-lrm pve-ha-crm; do systemctl disable $unit; systemctl stop $unit; done").check()
     support.apply(box).expect(0)
     support.verify(box).expect(0)
     box.run(
         "mkdir -p /etc/pve/nodes/pve1/qemu-server; echo 'memory: 512' >/etc/pve/nodes/pve1/qemu-server/100.conf"
     ).check()
-    box.put(support.PLACE, support.build(plain_description("pve-9", 2, tables=RESOURCE))["pve1"])
+    box.put(support.PLACE, support.build(describe_plain_nodes("pve-9", 2, tables=RESOURCE))["pve1"])
     assert "the HA services are not enabled on pve1 # TODO" in support.apply(box).expect(0).stdout
     [failure] = support.verify(box).expect(1).tap.failures()
     assert failure.description == "the HA services are not enabled on pve1"

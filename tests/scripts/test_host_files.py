@@ -14,7 +14,7 @@ from . import support
 pytestmark = pytest.mark.sandbox
 
 HEAD = """
-format = 1
+format = 3
 [cluster]
 name = "alone"
 target = "{target}"

@@ -17,7 +17,7 @@ from sandbox import SHELLS, Sandbox
 
 from . import support
 from .conftest import Make
-from .nodes import ANSWERS, PASSWORD, Nodes, description, list_leftover_files
+from .nodes import ANSWERS, PASSWORD, Nodes, describe_nodes, list_leftover_files
 
 pytestmark = pytest.mark.sandbox
 
@@ -282,7 +282,7 @@ class SecretMonitor:
 def test_a_join_by_password_leaks_no_secret() -> None:
     """Neither the password nor the new private key is ever exposed in a process, a file, a log or the output."""
     answers = {prompt: SECRET if answer == PASSWORD else answer for prompt, answer in ANSWERS.items()}
-    with Nodes(description("alt-p11", 2), ["pve1"], root_password=SECRET) as nodes:
+    with Nodes(describe_nodes("alt-p11", 2), ["pve1"], root_password=SECRET) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.call("pve1", "admit").expect(0)
         nodes._key = False

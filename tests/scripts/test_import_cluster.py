@@ -16,7 +16,7 @@ from pvegen.probe.facts import parse_facts
 from pvegen.targets import get_builtin_targets
 from scripts import support
 from scripts.import_cluster_support import PROBE
-from scripts.nodes import ANSWERS, Nodes, description, get_node_address, is_quorate
+from scripts.nodes import ANSWERS, Nodes, describe_nodes, get_node_address, is_quorate
 
 pytestmark = pytest.mark.sandbox
 
@@ -40,8 +40,8 @@ def test_importing_a_cluster_formed_by_scripts_leaves_nothing_to_do() -> None:
     tables += '[[backup]]\nid = "job1"\nstorage = "backup"\ntime = "21:05"\ndays = ["sat"]\n'
     tables += '[firewall]\nmanagement = ["10.0.5.0/24"]\nallow = ["9100/tcp from 10.0.6.0/24"]\n'
     tables += '[[link]]\nnetwork = "10.30.0.0/24"\npriority = 20'
-    text = description("pve-9", own, cluster='timezone = "Europe/Moscow"', tables=tables)
-    with Nodes(text.replace("format = 1", "format = 3"), more_nics={"eth1": []}) as nodes:
+    text = describe_nodes("pve-9", own, cluster='timezone = "Europe/Moscow"', tables=tables)
+    with Nodes(text, more_nics={"eth1": []}) as nodes:
         nodes.form()
         # Scripts enable the firewall permanently only after a confirmation.
         nodes["pve1"].run("pvesh set /cluster/firewall/options --enable 1").check()
@@ -75,7 +75,7 @@ via = "10.0.0.9"
 """
     plain = "auto lo\niface lo inet loopback\nauto eth0\niface eth0 inet static\n\taddress 10.0.0.251/24\n\tgateway 10.0.0.1\n"
     files = {**read_unpacked_programs("firewall"), **({"/etc/network/interfaces": plain} if target == "pve-9" else {})}
-    with Nodes(description(target, [own]), files=files) as nodes:
+    with Nodes(describe_nodes(target, [own]), files=files) as nodes:
         nodes.apply("pve1").expect(0)
         found = probe_and_import(nodes)
         assert all(line in found for line in (f"{way} = true", 'address_on = "nic"', 'via = "10.0.0.9"')), found
@@ -105,7 +105,7 @@ def test_importing_a_manually_formed_cluster_leaves_nothing_to_do(target: str, l
     """Its files are equivalent to the generated ones, but spelled differently. /etc/hosts may list only the node
     itself.
     """
-    with Nodes(description(target, 2)) as nodes:
+    with Nodes(describe_nodes(target, 2)) as nodes:
         for number, box in enumerate(nodes.node.values(), 1):
             hosts = [
                 f"{get_node_address(one)} pve{one}.example.org pve{one}" for one in (1, 2) if not lacks or one == number
@@ -144,13 +144,13 @@ def wait_until(holds: Callable[[], bool]) -> None:
 
 
 def test_the_probe_prints_the_same_output_in_every_shell() -> None:
-    with Nodes(description("alt-p11", 1)) as nodes:
+    with Nodes(describe_nodes("alt-p11", 1)) as nodes:
         found = {name: nodes["pve1"].run(PROBE, shell=name).check() for name in SHELLS}
         assert len({(done.stdout, done.stderr) for done in found.values()}) == 1 and not found["dash"].stderr
 
 
 def test_the_probe_prints_no_secret() -> None:
-    with Nodes(description("pve-9", 1)) as nodes:
+    with Nodes(describe_nodes("pve-9", 1)) as nodes:
         box = nodes["pve1"]
         path = "/etc/network/interfaces"
         box.put(

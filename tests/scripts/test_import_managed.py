@@ -13,7 +13,7 @@ from pvegen.targets import get_builtin_targets
 from . import support
 
 ANNA, BEN, OTHER = map(make_key, ("anna", "ben", "other"))
-DESCRIPTION = f"""format = 1
+DESCRIPTION = f"""format = 3
 [cluster]
 name = "lab"
 target = "pve-9"

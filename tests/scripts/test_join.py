@@ -34,10 +34,10 @@ from .nodes import (
     PASSWORD,
     TARGETS,
     Nodes,
+    describe_plain_nodes,
     get_bail_reason,
     get_root_key,
     is_quorate,
-    plain_description,
     read_members,
 )
 from .support import Run
@@ -332,7 +332,7 @@ def test_an_authkey_without_a_cluster_is_refused(unjoined_pair: Nodes) -> None:
 
 @pytest.mark.trap("K2")
 def test_a_join_is_refused_if_the_member_is_in_another_cluster(unjoined_pair: Nodes) -> None:
-    other = plain_description(TARGETS[1], 2).replace('name = "mypve"', 'name = "other"')
+    other = describe_plain_nodes(TARGETS[1], 2).replace('name = "mypve"', 'name = "other"')
     box = unjoined_pair["pve2"]
     box.put("/root/other.sh", support.build(other)["pve2"])
     refused = support.run(box, "apply", path="/root/other.sh").expect(78)
@@ -504,14 +504,14 @@ def test_a_join_succeeds_if_the_working_directory_is_etc_pve() -> None:
 def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
     """With trust = "keys" there is no prompt, and no host key is accepted unchecked."""
     trust = '[ssh]\ntrust = "keys"'
-    with Nodes(plain_description("alt-p8", 2, tables=trust)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2, tables=trust)) as nodes:
         printed = []
         for name in nodes.node:
             nodes.apply(name, "--only", "trust").expect(0)
             printed.append(nodes.call(name, "keys").expect(0).stdout)
         strange = '"' + " ".join(get_root_key("a strange host")[1].split()[:2]) + '",'
         wrong = re.sub(r'    "ssh-.*\n', "", printed[0]).replace("ssh_host_keys = [", f"ssh_host_keys = [{strange}")
-        nodes.rebuild(plain_description("alt-p8", [wrong, printed[1]], tables=trust))
+        nodes.rebuild(describe_plain_nodes("alt-p8", [wrong, printed[1]], tables=trust))
         nodes.apply("pve1").expect(0)
         stopped = nodes.apply("pve2", answers=ANSWERS)
         assert (
@@ -520,7 +520,7 @@ def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
         ), str(stopped)
         assert "correct ssh_host_keys if the description has it; otherwise remove the old key here" in stopped.stdout
         assert "assword" not in stopped.stderr and list_join_calls(nodes["pve2"]) == []
-        nodes.rebuild(plain_description("alt-p8", printed, tables=trust))
+        nodes.rebuild(describe_plain_nodes("alt-p8", printed, tables=trust))
         nodes.apply("pve2").expect(0)
         assert_joined(nodes)
 
@@ -528,7 +528,7 @@ def test_a_host_key_that_is_not_the_described_one_ends_the_join() -> None:
 @pytest.mark.core
 @pytest.mark.trap("K1", "B7")
 def test_a_node_that_belongs_to_another_cluster_is_refused() -> None:
-    with Nodes(plain_description("alt-p8", 2), ["pve2"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2), ["pve2"]) as nodes:
         box = nodes["pve2"]
         box.run("printf '10.0.0.252 pve2\\n' >>/etc/hosts; rm /etc/corosync/corosync.conf").check()
         box.run("systemctl start pve-cluster && pvecm create other").check()
@@ -623,7 +623,7 @@ def test_the_suggested_commands_remove_the_leftovers_of_an_interrupted_join() ->
 @pytest.mark.trap("K7")
 def test_two_concurrent_joins_do_not_break_the_member() -> None:
     """Each node either joins at once, or is asked to wait and joins in its next run."""
-    with Nodes(plain_description("alt-p11", 3)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 3)) as nodes:
         nodes.apply("pve1").expect(0)
         for name in ("pve2", "pve3"):
             nodes.prepare(name)

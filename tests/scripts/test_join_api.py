@@ -27,9 +27,9 @@ from .join_support import apply_condition, register_offline_node, round_clock_of
 from .nodes import (
     PASSWORD,
     Nodes,
+    describe_plain_nodes,
     get_bail_reason,
     list_leftover_files,
-    plain_description,
     read_members,
     read_root_login_settings,
 )
@@ -63,7 +63,7 @@ def unjoined_pair(pair: Nodes) -> Iterator[Nodes]:
 
 def test_nodes_join_with_a_password_from_a_terminal_or_a_file_descriptor() -> None:
     """The systems are fresh. The third node joins through the second, which has a new certificate by then."""
-    text = plain_description("alt-p11", ["", "", 'joins = "pve2"'], cluster=BY_API)
+    text = describe_plain_nodes("alt-p11", ["", "", 'joins = "pve2"'], cluster=BY_API)
     with Nodes(text, key=False) as nodes:
         assert read_root_login_settings(nodes["pve1"]) == ("prohibit-password", "yes")
         nodes.apply("pve1").expect(0)
@@ -88,7 +88,7 @@ ODD_PASSWORD = "-n %41&+=\\n\\\\'\"$(x)`x`#~*? \t\u043f\u00e9\ufffd\\ "
 
 @pytest.mark.weekly
 def test_a_password_with_special_characters_works_in_every_shell() -> None:
-    with Nodes(plain_description("alt-p11", 2, cluster=BY_API), root_password=ODD_PASSWORD) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, cluster=BY_API), root_password=ODD_PASSWORD) as nodes:
         nodes.apply("pve1").expect(0)
         with apply_condition(skew_clock, nodes):  # so that it ends right after the login
             for shell in KINDS[1:]:
@@ -170,7 +170,9 @@ def test_another_certificate_is_refused_before_a_password_is_asked_for(unjoined_
 
 def test_a_fingerprint_option_that_contradicts_the_description_is_refused(unjoined_pair: Nodes) -> None:
     text = unjoined_pair.text
-    unjoined_pair.rebuild(plain_description("alt-p11", [f'fingerprint = "{UNKNOWN_FINGERPRINT}"', ""], cluster=BY_API))
+    unjoined_pair.rebuild(
+        describe_plain_nodes("alt-p11", [f'fingerprint = "{UNKNOWN_FINGERPRINT}"', ""], cluster=BY_API)
+    )
     try:
         refused = join(unjoined_pair, "pve2").expect(78)
         assert f"the description has the fingerprint {UNKNOWN_FINGERPRINT} for pve1" in refused.failures[0]
@@ -295,7 +297,7 @@ def test_a_pve_cluster_version_without_the_join_api_is_refused(unjoined_pair: No
 @pytest.mark.weekly
 def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> None:
     """A standalone node has a web interface too."""
-    with Nodes(plain_description("alt-p11", 2, cluster=BY_API)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, cluster=BY_API)) as nodes:
         alone = nodes["pve1"]
         alone.run("systemctl start pve-cluster; echo 10.0.0.251 pve1.example.org pve1 >>/etc/hosts").check()
         alone.run("systemctl start pve-cluster; pvecm updatecerts; systemctl restart pveproxy").check()

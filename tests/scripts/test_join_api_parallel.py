@@ -11,11 +11,11 @@ from scripts.join_api_parallel_support import start_background_join
 
 from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
 from .join_support import wait
-from .nodes import Nodes, description, get_bail_reason
+from .nodes import Nodes, describe_nodes, get_bail_reason
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
-TEXT = description("alt-p11", 3, cluster=BY_API)
+TEXT = describe_nodes("alt-p11", 3, cluster=BY_API)
 
 
 @pytest.fixture(scope="module")

@@ -11,12 +11,12 @@ from sandbox import Saved
 
 from . import support
 from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
-from .nodes import Nodes, get_bail_reason, plain_description, read_members
+from .nodes import Nodes, describe_plain_nodes, get_bail_reason, read_members
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
 
-TEXT = plain_description("alt-p11", 2, cluster=BY_API)
+TEXT = describe_plain_nodes("alt-p11", 2, cluster=BY_API)
 PROMPT = "Root's password on pve1: "
 SECRET = "Tell nobody, 41%"
 ENCODED = "".join(f"%{byte:02x}" for byte in SECRET.encode())

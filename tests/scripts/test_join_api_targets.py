@@ -18,7 +18,14 @@ from pvegen.describe.load import load_description
 from . import support
 from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
 from .matrix_support import EXTRA_INTERFACES, LINK, SHELLS, TARGETS, get_extra_nics
-from .nodes import Nodes, description, get_bail_reason, get_node_address, list_leftover_files, read_root_login_settings
+from .nodes import (
+    Nodes,
+    describe_nodes,
+    get_bail_reason,
+    get_node_address,
+    list_leftover_files,
+    read_root_login_settings,
+)
 from .rollback_support import assert_same_files, read_managed_units, snapshot_managed_files
 from .support import assert_converged
 
@@ -49,7 +56,7 @@ def test_every_major_version_since_pve_6_supports_the_api_join() -> None:
 def test_the_api_join_is_a_description_error_on_older_targets(target: str, tmp_path: Path) -> None:
     """These targets are alt-p8, and alt-p8-pve5, which covers 5.0 and 5.1."""
     path = tmp_path / "cluster.toml"
-    path.write_text(description(target, 3, cluster=BY_API))
+    path.write_text(describe_nodes(target, 3, cluster=BY_API))
     assert [(found.code, found.path) for found in load_description(str(path)).diagnostics] == [
         ("PVE510", ("cluster", "join"))
     ]
@@ -61,7 +68,7 @@ def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: st
     require_system(target)
     own = [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)]
     with Nodes(
-        description(target, own, tables=LINK, cluster=BY_API),
+        describe_nodes(target, own, tables=LINK, cluster=BY_API),
         more_nics=get_extra_nics(3),
         held=["pve-cluster", "pveproxy"],
     ) as nodes:
@@ -95,7 +102,7 @@ def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: st
 @pytest.mark.weekly
 def test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4() -> None:
     """PVE 6.0 and 6.1 have this version."""
-    text = description(
+    text = describe_nodes(
         "alt-p9",
         [EXTRA_INTERFACES.format(number=251), EXTRA_INTERFACES.format(number=252)],
         tables=LINK,

@@ -15,7 +15,7 @@ from sandbox.waiting import wait_until
 
 from .join_stages import CREATE_STAGES, JOIN_STAGES, wait_for_stage
 from .join_support import assert_joined, restore_pair, wait
-from .nodes import TARGETS, Nodes, get_bail_reason, is_quorate, list_leftover_files, plain_description, read_members
+from .nodes import TARGETS, Nodes, describe_plain_nodes, get_bail_reason, is_quorate, list_leftover_files, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -92,7 +92,7 @@ def follow_advice(nodes: Nodes, name: str) -> None:
 @pytest.mark.weekly
 def test_apply_completes_the_cluster_creation_after_a_power_cut() -> None:
     for cut_at in CREATE_STAGES if EVERY else ["configuration written"]:
-        with Nodes(plain_description("alt-p8", 2), ["pve1"]) as nodes:
+        with Nodes(describe_plain_nodes("alt-p8", 2), ["pve1"]) as nodes:
             thread = threading.Thread(target=lambda n=nodes: apply_ignoring_errors(n, "pve1"))
             thread.start()
             wait_for_stage(nodes, cut_at, thread.is_alive)

@@ -14,7 +14,7 @@ from .join_support import (
     list_join_calls,
     restore_pair,
 )
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 
@@ -29,7 +29,7 @@ def test_a_forced_join_reports_the_lost_quorum_and_its_advice_repairs_both_nodes
 
 def test_a_third_node_needs_a_link_to_each_member() -> None:
     """The members' corosync holds the port by then."""
-    with Nodes(plain_description("pve-9", 3)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 3)) as nodes:
         nodes.apply("pve1").expect(0)
         for name in ("pve2", "pve3"):
             authorize_joiner(nodes, name)

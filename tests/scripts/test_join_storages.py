@@ -9,22 +9,22 @@ from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 from . import support
 from .conftest import Make
 from .join_api_support import read_fingerprint
-from .nodes import PASSWORD, Nodes, plain_description
+from .nodes import PASSWORD, Nodes, describe_plain_nodes
 
 pytestmark = pytest.mark.sandbox
 
 
 def test_check_warns_without_suggesting_a_table(make: Make) -> None:
     """check cannot know whether the member has the storage too. If it has, a table would disable it there."""
-    box = make(plain_description("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
+    box = make(describe_plain_nodes("pve-9", 2), "pve2", nics={"eth0": ["10.0.0.252/24"]})
     box.put("/etc/hosts", "127.0.0.1 localhost\n10.0.0.252 pve2.example.org pve2\n")
     box.run("systemctl reset-failed pve-cluster; systemctl start pve-cluster").check()
     box.put("/etc/pve/storage.cfg", LOCAL + LVM)
-    box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2))["pve2"])
+    box.put("/root/pve2.sh", support.build(describe_plain_nodes("pve-9", 2))["pve2"])
     [warning] = list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout)
     assert "local-lvm" in warning
     table = '[[storage]]\nid = "local-lvm"\ntype = "lvmthin"\nvgname = "pve"\nthinpool = "data"\nnodes = ["pve2"]'
-    box.put("/root/pve2.sh", support.build(plain_description("pve-9", 2, tables=table))["pve2"])
+    box.put("/root/pve2.sh", support.build(describe_plain_nodes("pve-9", 2, tables=table))["pve2"])
     assert list_notes(support.check(box, path="/root/pve2.sh").expect(2).stdout) == []
 
 
@@ -32,7 +32,7 @@ def test_check_warns_without_suggesting_a_table(make: Make) -> None:
 @pytest.mark.parametrize("join", ["ssh", "api"])
 @pytest.mark.parametrize("own", [ZFS, LVM], ids=["zfs", "lvm"])
 def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: str) -> None:
-    with Nodes(plain_description("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2, cluster=f'join = "{join}"')) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.apply("pve2", "--only", "names").expect(0)
         nodes.apply("pve2", "--only", "services").expect(0)

@@ -8,7 +8,7 @@ from sandbox import Sandbox
 from scripts import support
 from scripts.keep_address_support import ZONE, format_mock_getent
 from scripts.network_support import read_addresses, read_default_routes, run_only_bridge
-from scripts.nodes import Nodes, description, list_leftover_files
+from scripts.nodes import Nodes, describe_nodes, list_leftover_files
 
 pytestmark = pytest.mark.sandbox
 
@@ -38,7 +38,7 @@ source /etc/network/interfaces.d/*
 
 
 def create_node(target: str, **options: object) -> Nodes:
-    text = description(target, [KEEP])
+    text = describe_nodes(target, [KEEP])
     return Nodes(text, ["pve1"], key=False, nics={"eth0": ["10.0.0.251/24"], "eth1": []}, **options)
 
 
@@ -137,7 +137,7 @@ DNS = 'names = "dns"'
 
 @pytest.mark.weekly
 def test_dns_names_are_verified_and_leave_etc_hosts_unchanged() -> None:
-    with Nodes(description("alt-p8", 2, cluster=DNS), ["pve1"], key=False) as nodes:
+    with Nodes(describe_nodes("alt-p8", 2, cluster=DNS), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         hosts = box.read("/etc/hosts")
         stopped = nodes.call("pve1", "apply", "--only", "names").expect(1)

@@ -23,7 +23,7 @@ from .disks_support import (
     read_mock_disk,
     write_mock_disk,
 )
-from .nodes import ANSWERS, Nodes, plain_description
+from .nodes import ANSWERS, Nodes, describe_plain_nodes
 from .support import Run
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.xdist_group("mock-disks")]
@@ -279,7 +279,7 @@ def test_a_failed_task_stops_the_run_although_pvesh_succeeds(box: Sandbox) -> No
 def test_each_node_adds_itself_to_the_shared_storage() -> None:
     pools = format_pool_table("zfs", "tank", "a", raidlevel="single") + format_pool_table("lvmthin", "thin", "b")
     storage = '[[storage]]\nid = "guests"\ntype = "lvmthin"\nvgname = "thin"\nthinpool = "thin"\n'
-    with Nodes(plain_description("pve-9", [pools, pools], tables=storage)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", [pools, pools], tables=storage)) as nodes:
         for name in ("pve1", "pve2"):
             install_mock_disks(nodes[name], "ab")
         nodes.form()
@@ -297,7 +297,7 @@ def test_each_node_adds_itself_to_the_shared_storage() -> None:
 
 @pytest.mark.weekly
 def test_the_plan_of_a_joining_node_includes_its_storage() -> None:
-    with Nodes(plain_description("pve-9", ["", format_pool_table("lvmthin", "thin", "a")])) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", ["", format_pool_table("lvmthin", "thin", "a")])) as nodes:
         install_mock_disks(nodes["pve2"], "a")
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")

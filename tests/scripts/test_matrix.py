@@ -16,7 +16,7 @@ from pvegen import targets
 from scripts.matrix_support import EXTRA_INTERFACES, LINK, SHELLS, TARGETS, get_extra_nics
 
 from . import support
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .rollback_support import (
     FIRST_START,
     assert_same_files,
@@ -41,9 +41,9 @@ def list_cases(*sizes: int) -> list[tuple[str, int, str]]:
 def build_description(name: str, size: int) -> str:
     """Returns a description of `size` nodes. Three nodes also get OWN, and a second link if the target supports one."""
     if size < 3:
-        return description(name, size)
+        return describe_nodes(name, size)
     link = LINK if targets.load_builtin_target(name).corosync["links"] > 1 else ""
-    return description(name, [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)], tables=link)
+    return describe_nodes(name, [EXTRA_INTERFACES.format(number=250 + number) for number in (1, 2, 3)], tables=link)
 
 
 @pytest.mark.parametrize(("target", "size", "shell"), list_cases(1))

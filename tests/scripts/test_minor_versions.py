@@ -13,7 +13,7 @@ from .conftest import Make
 pytestmark = pytest.mark.sandbox
 
 TWO = """
-format = 1
+format = 3
 [cluster]
 name = "minor"
 target = "{target}"

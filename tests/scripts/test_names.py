@@ -10,18 +10,18 @@ from helpers.messages import has_script_message
 from scripts.applied_nodes import restore_first_member
 from scripts.keep_address_support import ZONE, format_mock_getent
 
-from .nodes import Nodes, description, get_node_address
+from .nodes import Nodes, describe_nodes, get_node_address
 
 pytestmark = pytest.mark.sandbox
 
-UNMANAGED = description("pve-9", 2, cluster='names = "dns"')
+UNMANAGED = describe_nodes("pve-9", 2, cluster='names = "dns"')
 INSTALLER_HOSTS = f"127.0.0.1 localhost\n{get_node_address(1)} pve1.example.org pve1\n"
 
 
 @pytest.fixture
 def member() -> Iterator[Nodes]:
     """Yields the nodes after pve1 has created the cluster. It has the installer's /etc/hosts and no DNS."""
-    with restore_first_member(description("pve-9", 2)) as nodes:
+    with restore_first_member(describe_nodes("pve-9", 2)) as nodes:
         nodes["pve1"].put("/etc/hosts", INSTALLER_HOSTS)
         nodes["pve1"].put("/etc/resolv.conf", "")
         yield nodes
@@ -109,7 +109,7 @@ def test_a_second_wrong_answer_from_dns_fails(member: Nodes) -> None:
 
 def test_verify_accepts_hosts_entries_that_may_be_a_nodes_own_address(member: Nodes) -> None:
     """One is described for pve2, one is in a network that the description does not cover, one is on this node."""
-    member.rebuild(description("pve-9", ["", 'addresses = ["10.0.0.60/24"]']))
+    member.rebuild(describe_nodes("pve-9", ["", 'addresses = ["10.0.0.60/24"]']))
     box = member["pve1"]
     member.apply("pve1", "--only", "names").expect(0)
     box.run("ip address add 10.0.0.61/24 dev vmbr0").check()

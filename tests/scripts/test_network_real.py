@@ -14,7 +14,7 @@ from sandbox import Sandbox
 from sandbox.systems import SYSTEMS, load_system
 
 from . import support
-from .nodes import description
+from .nodes import describe_nodes
 
 pytestmark = pytest.mark.sandbox
 
@@ -75,7 +75,7 @@ def run_bridge_step(box: Sandbox, word: str) -> support.Run:
 @pytest.mark.weekly
 @pytest.mark.parametrize(("target", "network"), CASES)
 def test_network_is_as_described_when_applied_and_after_a_reboot(target: str, network: str) -> None:
-    text = description(target, [NETWORKS[network]])
+    text = describe_nodes(target, [NETWORKS[network]])
     with create_network_only_node(target, text) as box:
         box.switch.ip("address add fd00::1/64 dev sw0 nodad")
         box.put(support.PLACE, support.build(text)["pve1"])
@@ -97,8 +97,8 @@ sed -i "/condone_regex)$/{n;s/return None/return re.compile('^(tap|veth|fwpr)')/
 
 def test_guests_stay_on_their_bridge_when_another_interface_changes() -> None:
     """The change is refused if ifreload would detach them."""
-    text = description("pve-9", [""])
-    more = description("pve-9", ['[[node.interface]]\nname = "eth1"\naddress = "10.1.0.251/24"'])
+    text = describe_nodes("pve-9", [""])
+    more = describe_nodes("pve-9", ['[[node.interface]]\nname = "eth1"\naddress = "10.1.0.251/24"'])
     with create_network_only_node("pve-9", text) as box:
         box.put(support.PLACE, support.build(text)["pve1"])
         run_bridge_step(box, "apply").expect(0)

@@ -8,7 +8,7 @@ import pytest
 
 from . import support
 from .disks_support import format_pool_table, get_disk_path, install_mock_disks
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .plan_support import make_plan
 from .scheduled_check_support import inject_drift
 
@@ -25,7 +25,7 @@ A, B, SPARE = (get_disk_path(serial) + "-part1" for serial in "abc")
 @pytest.fixture(scope="module")
 def nodes() -> Iterator[Nodes]:
     own = SECOND_NIC + format_pool_table("zfs", "tank", "ab", raidlevel="mirror")
-    text = description("pve-9", [own], network=f"nameservers = {list(SERVERS)}", tables=JOB)
+    text = describe_nodes("pve-9", [own], network=f"nameservers = {list(SERVERS)}", tables=JOB)
     files = {"/etc/resolv.conf": "".join(f"nameserver {server}\n" for server in SERVERS)}
     with Nodes(text, more_nics={"eth1": []}, files=files) as made:
         install_mock_disks(made["pve1"], "abc")

@@ -15,7 +15,7 @@ from .login_support import is_key_accepted
 pytestmark = pytest.mark.sandbox
 
 HEAD = (
-    'format = 1\n[cluster]\nname = "alone"\ntarget = "pve-9"\ndomain = "example.org"\n'
+    'format = 3\n[cluster]\nname = "alone"\ntarget = "pve-9"\ndomain = "example.org"\n'
     '[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n'
 )
 HOSTS = "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n"

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from helpers.account_support import declare_account
 
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -25,7 +25,7 @@ REVOCATIONS = {
 
 
 def describe(tables: str, count: int = 1, mtu: int = 1500) -> str:
-    return description("pve-9", count, tables=tables).replace("[network]", f"[network]\nmtu = {mtu}")
+    return describe_nodes("pve-9", count, tables=tables).replace("[network]", f"[network]\nmtu = {mtu}")
 
 
 @pytest.mark.parametrize("step", REVOCATIONS)

@@ -7,7 +7,7 @@ from sandbox.requirements import require_system
 
 from .ceph_support import install_ceph
 from .join_api_support import BY_API, read_fingerprint
-from .nodes import ANSWERS, PASSWORD, Nodes, description
+from .nodes import ANSWERS, PASSWORD, Nodes, describe_nodes
 from .plan_support import OBJECTS, apply_exactly, apply_plan, make_plan, parse_changes
 from .qdevice_support import install_qdevice
 
@@ -40,7 +40,7 @@ def apply_all(nodes: Nodes) -> None:
 @pytest.mark.parametrize("target", ["pve-9", "pve-6", "alt-p11", "alt-p10", "alt-p8"])
 def test_two_fresh_nodes_form_a_cluster_as_planned(target: str) -> None:
     require_system(target)
-    text = description(target, 2, tables=OBJECTS + '[ssh]\nroot_login = "prohibit-password"\n')
+    text = describe_nodes(target, 2, tables=OBJECTS + '[ssh]\nroot_login = "prohibit-password"\n')
     with Nodes(text, key=target != "alt-p11") as nodes:
         plans = plan_all(nodes)
         [join] = [change for change in parse_changes(plans["pve2"]) if "mark irreversible" in change.lines][:1]
@@ -53,7 +53,7 @@ def test_two_fresh_nodes_form_a_cluster_as_planned(target: str) -> None:
 @pytest.mark.weekly
 def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
     own = f'ceph_disks = ["{DISK}"]'
-    with Nodes(description("pve-9", [own] * 3, tables=CEPH)) as nodes:
+    with Nodes(describe_nodes("pve-9", [own] * 3, tables=CEPH)) as nodes:
         for box in nodes.node.values():
             install_ceph(box, DISK)
         for plan in plan_all(nodes).values():
@@ -61,7 +61,7 @@ def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
             assert "mark irreversible" in osd.lines and not osd.is_conditional
         apply_all(nodes)
 
-        nodes.rebuild(description("pve-9", [own] * 4, tables=CEPH + QDEVICE))
+        nodes.rebuild(describe_nodes("pve-9", [own] * 4, tables=CEPH + QDEVICE))
         install_ceph(nodes.add("pve4"), DISK)
         for box in nodes.node.values():
             install_qdevice(box)
@@ -76,7 +76,7 @@ def test_ceph_and_a_fourth_node_with_a_qdevice_are_applied_as_planned() -> None:
 def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> None:
     """The member has no fingerprint yet when the plans are made, and the replication job needs a second run on pve1."""
     job = '[[replication]]\nid = "100-0"\ntarget = "pve2"\n'
-    with Nodes(description("pve-9", 2, tables=job, cluster=BY_API), system="pve-9:iso") as nodes:
+    with Nodes(describe_nodes("pve-9", 2, tables=job, cluster=BY_API), system="pve-9:iso") as nodes:
         nodes["pve1"].put("/etc/pve/nodes/pve1/qemu-server/100.conf", "memory: 512\n")
         [planned_job] = [change for change in parse_changes(plan_all(nodes)["pve1"]) if change.step == "replication"]
         assert planned_job.is_conditional
@@ -91,9 +91,9 @@ def test_an_api_join_and_a_job_that_depends_on_it_are_applied_as_planned() -> No
 def test_a_cluster_with_key_based_trust_is_formed_from_plans() -> None:
     """Starting pve-cluster turns root's authorized_keys into a link between the plan and the step that adds keys."""
     trust = '[ssh]\ntrust = "keys"'
-    with Nodes(description("alt-p8", 2, tables=trust)) as nodes:
+    with Nodes(describe_nodes("alt-p8", 2, tables=trust)) as nodes:
         keys = [nodes.call(name, "keys").expect(0).stdout for name in nodes.node]
-        nodes.rebuild(description("alt-p8", keys, tables=trust))
+        nodes.rebuild(describe_nodes("alt-p8", keys, tables=trust))
         plan_all(nodes)
         for name, box in nodes.node.items():
             apply_plan(box, path=f"/root/{name}.sh").expect(0)

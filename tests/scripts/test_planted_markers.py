@@ -27,7 +27,7 @@ SYSTEM_FILES = {
 }
 # The planted objects that hold credentials. Each differs in a credential, or in another option that causes an update.
 DESCRIPTION = f"""
-format = 1
+format = 3
 storage = [
     {{ id = "cifs", type = "cifs", server = "10.0.0.9", share = "pve", options = "vers=3.0", disable = true }},
     {{ id = "nfs", type = "nfs", server = "10.0.0.9", export = "/srv/pve", options = "vers=4.2", disable = true }},

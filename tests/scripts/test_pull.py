@@ -8,7 +8,7 @@ import pytest
 from helpers.account_support import format_table
 
 from pvegen.probe.script import build_probe_script
-from scripts.nodes import Nodes, plain_description
+from scripts.nodes import Nodes, describe_plain_nodes
 from scripts.workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -18,7 +18,7 @@ JOB = format_table("[[backup]]", id="nightly", storage="local", time="21:00", ke
 
 
 def test_outside_changes_are_named_and_kept_and_leave_no_warning(tmp_path: Path) -> None:
-    with Nodes(plain_description("pve-9", 1, tables=GROUP + JOB)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=GROUP + JOB)) as nodes:
         workstation, path = SSHWorkstation(nodes, tmp_path), tmp_path / "cluster.toml"
 
         def run(status: int, *words: str) -> str:

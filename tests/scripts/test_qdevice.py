@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .qdevice_support import DOWN, SETUP, SSH, UP
 from .support import Run
 
@@ -21,7 +21,7 @@ NO_VOTE = "the QDevice is unreachable or does not give its vote"
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[Nodes]:
     """Yields a cluster of two nodes whose description has a QDevice. The corosync tools report that it votes."""
-    with Nodes(plain_description("alt-p11", 2, tables=DEVICE)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, tables=DEVICE)) as nodes:
         for box in nodes.node.values():
             installed = "/var/lib/standin/packages"
             box.put(installed, box.read(installed) + "corosync-qdevice 3.0.3-alt1\n")
@@ -72,6 +72,6 @@ def test_the_last_node_sets_up_the_qdevice_or_shows_the_command(cluster: Nodes) 
 
 
 def test_apply_refuses_without_the_corosync_qdevice_package() -> None:
-    with Nodes(plain_description("alt-p11", 2, tables=DEVICE), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, tables=DEVICE), ["pve1"]) as nodes:
         refused = nodes.apply("pve1").expect(78)
         assert refused.failures == ["qdevice: packages are not installed: corosync-qdevice"]

@@ -10,7 +10,7 @@ from sandbox.requirements import require_system
 
 from . import support
 from .ceph_support import install_ceph
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .plan_support import OBJECTS
 from .read_only_support import assert_read_only, run_confined
 
@@ -24,7 +24,7 @@ CEPH = '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\npools = ["guests"]
 
 @pytest.fixture(scope="module")
 def fresh() -> Iterator[Sandbox]:
-    with Nodes(description("pve-9", 2, tables=OBJECTS), ["pve1"], system="pve-9:iso") as nodes:
+    with Nodes(describe_nodes("pve-9", 2, tables=OBJECTS), ["pve1"], system="pve-9:iso") as nodes:
         yield nodes["pve1"]
 
 
@@ -58,7 +58,7 @@ def test_check_plan_and_verify_are_read_only_before_and_after_apply(target: str)
     require_system(target)
     has_ceph = target == "pve-9"
     own = [f'ceph_disks = ["{DISK}"]' if has_ceph else "", ""]
-    with Nodes(description(target, own, tables=OBJECTS + (CEPH if has_ceph else ""))) as nodes:
+    with Nodes(describe_nodes(target, own, tables=OBJECTS + (CEPH if has_ceph else ""))) as nodes:
         for name, box in nodes.node.items():
             install_ceph(box, DISK)
             # verify calls "pvesm status", which activates storages. On a real node pvestatd has done so already.

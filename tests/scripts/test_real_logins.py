@@ -12,7 +12,7 @@ from sandbox import Sandbox
 
 from . import support
 from .login_support import OPTIONS, is_key_accepted
-from .nodes import Nodes, get_node_address, plain_description
+from .nodes import Nodes, describe_plain_nodes, get_node_address
 from .test_host_files import OTHER_NODE, format_file, install, list_faults
 from .test_site_steps import ONLY, install_script
 from .workstation import SSHWorkstation
@@ -67,7 +67,7 @@ class Site:
         self.box.run("systemctl start ssh").check()
 
     def apply(self, tables: str, step: str = "files") -> subprocess.CompletedProcess[str]:
-        (self.workstation.folder / "cluster.toml").write_text(plain_description("pve-9", 1, tables=tables))
+        (self.workstation.folder / "cluster.toml").write_text(describe_plain_nodes("pve-9", 1, tables=tables))
         self.workstation.pvegen("build", "--no-lint").check_returncode()
         return self.workstation.pvegen("run", "apply", "--", "--only", step)
 
@@ -80,7 +80,7 @@ class Site:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
-    with Nodes(plain_description("pve-9", 1)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1)) as nodes:
         yield Site(nodes, tmp_path)
 
 

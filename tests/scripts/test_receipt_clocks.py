@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from scripts.nodes import Nodes, get_node_address, plain_description
+from scripts.nodes import Nodes, describe_plain_nodes, get_node_address
 
 pytestmark = pytest.mark.sandbox
 
@@ -24,7 +24,7 @@ CLOCKS = [
 
 @pytest.mark.weekly
 def test_a_receipt_records_the_clock_offset_of_another_node() -> None:
-    with Nodes(plain_description("alt-p11", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2)) as nodes:
         box = nodes["pve1"]
         for (first, second, wanted), shell in itertools.product(CLOCKS, ("dash", "busybox")):
             output = f"PING\\n64 bytes\\nTS: \\t{first}\\n\\t{second}\\n\\t0\\n\\t0\\n"

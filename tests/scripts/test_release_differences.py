@@ -15,7 +15,7 @@ from sandbox.requirements import require_system
 
 from pvegen import targets
 from scripts import support
-from scripts.nodes import Nodes, description
+from scripts.nodes import Nodes, describe_nodes
 
 pytestmark = pytest.mark.sandbox
 
@@ -50,7 +50,7 @@ class FirstNode:
 @pytest.fixture(scope="module", params=NAMES)
 def first(request: pytest.FixtureRequest) -> Iterator[FirstNode]:
     require_system(request.param)
-    text = description(request.param, 2, tables='[time]\nservers = ["10.0.0.1"]\n')
+    text = describe_nodes(request.param, 2, tables='[time]\nservers = ["10.0.0.1"]\n')
     with Nodes(text, ["pve1"]) as nodes:
         before = {path: nodes["pve1"].read(path) for path in ("/etc/hosts", "/etc/nsswitch.conf")}
         nodes.apply("pve1").expect(0)
@@ -153,7 +153,7 @@ def list_token_coefficients(box: Sandbox) -> list[str]:
 
 
 def test_token_coefficient_is_given_where_pvecm_takes_it() -> None:
-    with Nodes(description("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:
+    with Nodes(describe_nodes("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:
         done = nodes.apply("pve1").expect(0)
         assert "token_coefficient: pve-cluster is 9.1.0 or later; found: 9.1.1" in done.stdout
         creates = [words for words in nodes["pve1"].calls("pvecm") if words[1] == "create"]
@@ -171,7 +171,7 @@ def write_corosync_conf(box: Sandbox, text: str) -> None:
 @pytest.mark.weekly
 def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
     """verify compares it with the description. apply lists it as a manual task, because the cluster is running."""
-    with Nodes(description("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:
+    with Nodes(describe_nodes("pve-9", 2, cluster=COEFFICIENT), ["pve1"], system="pve-9") as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1").expect(0)
         nodes.verify("pve1").expect(0)
@@ -192,7 +192,7 @@ def test_a_token_coefficient_that_was_changed_later_is_reported() -> None:
 
 
 def test_token_coefficient_is_refused_by_an_older_release_of_the_same_target() -> None:
-    with Nodes(description("alt-p11", 2, cluster=COEFFICIENT), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("alt-p11", 2, cluster=COEFFICIENT), ["pve1"]) as nodes:
         box = nodes["pve1"]
         before = support.take_snapshot(box, skip=[support.LOG])
         refused = nodes.apply("pve1").expect(78)

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .reverted_support import BASE, UNDESCRIBED, add_and_revert, read_configuration, run_pvegen
 from .workstation import SSHWorkstation
 
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.sandbox
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_a_reverted_commit_is_undone_and_undescribed_objects_stay(tmp_path: Path, seed: int) -> None:
-    with Nodes(plain_description("pve-9", 1, tables=BASE).replace("format = 1", "format = 3")) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=BASE)) as nodes:
         node, workstation = nodes["pve1"], SSHWorkstation(nodes, tmp_path)
         run_pvegen(workstation, 0, "apply", "--yes")
         node.run(UNDESCRIBED).check()

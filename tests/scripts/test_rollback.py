@@ -25,7 +25,7 @@ from scripts.rollback_support import (
 
 from . import support
 from .join_support import restore_pair
-from .nodes import TARGETS, Nodes, description, get_root_key, list_leftover_files, read_root_login_settings
+from .nodes import TARGETS, Nodes, describe_nodes, get_root_key, list_leftover_files, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -94,7 +94,7 @@ def test_rollback_keeps_the_authorized_keys_of_root() -> None:
 def test_rollback_removes_a_key_pair_left_by_a_killed_run() -> None:
     """ssh-keygen is slow. A run that is killed meanwhile leaves a key pair that is not recorded in the store."""
     with make_fresh_sandbox("pve-9") as box:
-        box.put(support.PLACE, support.build(description("pve-9", tables='[ssh]\ntrust = "keys"'))["pve1"])
+        box.put(support.PLACE, support.build(describe_nodes("pve-9", tables='[ssh]\ntrust = "keys"'))["pve1"])
         before = snapshot_managed_files(box)
         box.put("/usr/sbin/ssh-keygen", '#!/bin/sh\n/usr/bin/ssh-keygen "$@"\nkill -KILL "$(cat /root/pid)"\n', 0o755)
         broken = box.run(f"sh -c 'echo $$ >/root/pid; exec sh {support.PLACE} apply --only trust'")
@@ -215,7 +215,7 @@ def test_rollback_does_not_attribute_an_existing_permit_root_login_line_to_pvecm
     original = "Port 22\nPermitRootLogin prohibit-password\nMatch Address 10.0.0.0/24\nPermitRootLogin yes\n"
     with make_fresh_sandbox("pve-9") as box:
         box.put("/etc/ssh/sshd_config", original)
-        two = description("pve-9", 2)
+        two = describe_nodes("pve-9", 2)
         box.put(support.PLACE, support.build(two)["pve1"])
         support.apply(box, "--only", "root-login").expect(0)
         box.run("sed -i 's/^Port 22/Port 22\\nUseDNS no/' /etc/ssh/sshd_config").check()
@@ -418,7 +418,7 @@ def test_rolling_back_one_step_at_a_time_restores_the_original_state() -> None:
 
 
 def test_a_file_shared_by_two_steps_is_restored_only_by_a_full_rollback() -> None:
-    with Nodes(description("alt-p11", 2, tables='[ssh]\nroot_login = "prohibit-password"'), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("alt-p11", 2, tables='[ssh]\nroot_login = "prohibit-password"'), ["pve1"]) as nodes:
         box = nodes["pve1"]
         first = box.read(SSHD)
         for name in ("ssh", "root-login"):
@@ -431,7 +431,7 @@ def test_a_file_shared_by_two_steps_is_restored_only_by_a_full_rollback() -> Non
 
 
 def test_rollback_does_not_restore_a_file_that_sshd_rejects() -> None:
-    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1", "--only", "ssh").expect(0)
         now = box.read(SSHD)

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import pytest
 from sandbox import Sandbox
 
-from .nodes import Nodes, get_root_key, plain_description
+from .nodes import Nodes, describe_plain_nodes, get_root_key
 
 pytestmark = pytest.mark.sandbox
 
@@ -20,7 +20,7 @@ SSHD = "/etc/ssh/sshd_config"
 @pytest.fixture(scope="module")
 def two() -> Iterator[tuple[Nodes, str]]:
     """Yields two unclustered nodes, where pve1 has pve2's key, and the original sshd_config of pve1."""
-    with Nodes(plain_description("pve-9", 2, tables="[ssh]\nroot_login = 'keep'"), ["pve1", "pve2"]) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2, tables="[ssh]\nroot_login = 'keep'"), ["pve1", "pve2"]) as nodes:
         nodes["pve1"].put("/root/.ssh/authorized_keys", get_root_key("pve2")[1], 0o600)
         yield nodes, nodes["pve1"].read(SSHD)
 

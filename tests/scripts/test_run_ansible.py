@@ -17,7 +17,7 @@ from sandbox.requirements import require
 
 from scripts.workstation import SSHWorkstation
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .support import ROOT
 
 PLAYBOOK = shutil.which("ansible-playbook", path=f"{Path(sys.executable).parent}:{os.environ['PATH']}")
@@ -59,7 +59,7 @@ def read_apply_interval(box: Sandbox, cluster: str) -> range:
 
 @pytest.mark.core
 def test_check_mode_reports_changes_and_makes_none(tmp_path: Path) -> None:
-    with Nodes(plain_description("pve-9", 1)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1)) as nodes:
         assert count_changes(run_playbook(SSHWorkstation(nodes, tmp_path), "--check")) == {"mypve": 1}
         assert not any(nodes["pve1"].exists(path) for path in ("/var/lib/pvegen", "/etc/pve/corosync.conf"))
 
@@ -67,7 +67,7 @@ def test_check_mode_reports_changes_and_makes_none(tmp_path: Path) -> None:
 @pytest.mark.weekly
 def test_the_playbook_forms_a_cluster_from_fresh_nodes(tmp_path: Path) -> None:
     """The nodes are applied one at a time, and a second run changes nothing."""
-    with Nodes(plain_description("pve-9", 2)) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 2)) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         assert count_changes(run_playbook(workstation)) == {"mypve": 2}
         nodes.agree()

@@ -10,7 +10,7 @@ from helpers.messages import has_command_message
 from sandbox import Sandbox
 
 from pvegen.remote import run_message
-from scripts.nodes import PASSWORD, Nodes, description, read_root_login_settings
+from scripts.nodes import PASSWORD, Nodes, describe_nodes, read_root_login_settings
 from scripts.workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.sandbox
 
 @pytest.mark.parametrize(("target", "count"), [("alt-p11", 3), pytest.param("alt-p8", 2, marks=pytest.mark.core)])
 def test_one_command_forms_a_cluster_from_fresh_nodes(tmp_path: Path, target: str, count: int) -> None:
-    with Nodes(description(target, count), key=target == "alt-p8") as nodes:
+    with Nodes(describe_nodes(target, count), key=target == "alt-p8") as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         done = workstation.pvegen("run", "apply")
         # Nodes that are up but have not joined yet cause no warning.
@@ -47,7 +47,7 @@ def test_the_suggested_commands_enable_and_then_disable_root_password_login(targ
 @pytest.mark.weekly
 def test_run_reconnects_to_a_node_at_its_new_address(tmp_path: Path) -> None:
     """ssh knows the host key only under the old address, and the session ends when that address is removed."""
-    text = description("alt-p11", 1)
+    text = describe_nodes("alt-p11", 1)
     with Nodes(text, nics={"eth0": ["10.0.0.99/24"]}) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         known = (tmp_path / "known").read_text()
@@ -73,7 +73,7 @@ management = ["10.0.0.0/24"]
 def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_done(
     tmp_path: Path,
 ) -> None:
-    with Nodes(description("pve-9", 2, tables=TABLES_WITH_MANUAL_TASKS), key=False) as nodes:
+    with Nodes(describe_nodes("pve-9", 2, tables=TABLES_WITH_MANUAL_TASKS), key=False) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         assert run_message("firewall_confirmed") in workstation.pvegen("run", "apply", "--node", "pve1").stdout
         # pve2 is up, and has not joined yet.
@@ -93,7 +93,7 @@ def test_run_confirms_the_firewall_and_lists_the_password_command_until_it_is_do
 
 @pytest.mark.weekly
 def test_one_step_a_secret_and_the_status_need_only_everyday_commands(tmp_path: Path) -> None:
-    text = description("pve-9", 1) + '\n[[user]]\nname = "petr@pve"\n'
+    text = describe_nodes("pve-9", 1) + '\n[[user]]\nname = "petr@pve"\n'
     with Nodes(text) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
 

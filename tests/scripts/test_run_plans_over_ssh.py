@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from scripts.join_api_support import BY_API
-from scripts.nodes import PASSWORD, Nodes, description
+from scripts.nodes import PASSWORD, Nodes, describe_nodes
 from scripts.workstation import SSHWorkstation
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
 )
 def test_fresh_nodes_become_a_cluster_as_planned(tmp_path: Path, target: str, cluster: str) -> None:
     """Root has no SSH key yet, so a join over ssh first creates one, which is also bound to the plan."""
-    with Nodes(description(target, 2, cluster=cluster), key=False) as nodes:
+    with Nodes(describe_nodes(target, 2, cluster=cluster), key=False) as nodes:
         workstation = SSHWorkstation(nodes, tmp_path)
         for status, arguments in (
             (4, ["run", "plan", "--plan", "plans"]),

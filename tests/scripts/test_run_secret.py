@@ -10,7 +10,7 @@ import pytest
 
 from pvegen.node_output.receipts.parser import load_receipt
 
-from .nodes import Nodes, description
+from .nodes import Nodes, describe_nodes
 from .workstation import SSHWorkstation
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.weekly]
@@ -37,7 +37,7 @@ BINARY = bytes(range(256)) + b"\r\n\n"
 
 
 def test_a_file_an_account_password_and_an_encryption_key_are_set(tmp_path: Path) -> None:
-    with Nodes(description("pve-9", 1, tables=TABLES), key=False) as nodes:
+    with Nodes(describe_nodes("pve-9", 1, tables=TABLES), key=False) as nodes:
         workstation, box = SSHWorkstation(nodes, tmp_path), nodes["pve1"]
         box.put("/usr/bin/proxmox-backup-client", "#!/bin/sh\n", 0o755)
         workstation.pvegen("run", "apply").check_returncode()

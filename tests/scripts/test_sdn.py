@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .nodes import Nodes, description, plain_description
+from .nodes import Nodes, describe_nodes, describe_plain_nodes
 from .plan_support import make_plan, parse_changes
 
 pytestmark = pytest.mark.sandbox
@@ -28,7 +28,7 @@ COMMIT_AT_BOOT = (
 
 
 def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid_one() -> None:
-    text = plain_description("pve-9", 1, tables=PLAN.replace('dhcp = "dnsmasq"', ""))
+    text = describe_plain_nodes("pve-9", 1, tables=PLAN.replace('dhcp = "dnsmasq"', ""))
     with Nodes(text, system="pve-9:iso-lvm") as nodes:
         box = nodes["pve1"]
         box.put(EXTRA_FILE, INVALID_BRIDGE)
@@ -55,9 +55,9 @@ def test_sdn_is_activated_beside_the_installers_bridge_but_not_beside_an_invalid
 
 @pytest.mark.weekly
 def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending() -> None:
-    with Nodes(description("pve-9", 2), system="pve-9:iso-lvm") as nodes:
+    with Nodes(describe_nodes("pve-9", 2), system="pve-9:iso-lvm") as nodes:
         nodes.form()
-        nodes.rebuild(description("pve-9", 2, tables=PLAN))
+        nodes.rebuild(describe_nodes("pve-9", 2, tables=PLAN))
         box, other = nodes["pve1"], nodes["pve2"]
         # All nodes will reload their network, so check must announce it.
         assert "TODO run pvesh set /cluster/sdn" in nodes.call("pve1", "check").expect(2).stdout
@@ -99,7 +99,7 @@ def test_sdn_is_activated_on_all_nodes_unless_another_network_change_is_pending(
 
 @pytest.mark.weekly
 def test_a_node_that_joins_after_the_activation_plans_and_reloads_its_own_network() -> None:
-    with Nodes(description("pve-9", 2, tables=PLAN)) as nodes:
+    with Nodes(describe_nodes("pve-9", 2, tables=PLAN)) as nodes:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         plan = parse_changes(make_plan(nodes["pve2"], path="/root/pve2.sh"))
@@ -114,9 +114,9 @@ def test_a_node_that_joins_after_the_activation_plans_and_reloads_its_own_networ
 
 @pytest.mark.weekly
 def test_a_version_raised_by_another_nodes_boot_fails_verify_only_if_sdn_changed() -> None:
-    with Nodes(description("pve-9", 2)) as nodes:
+    with Nodes(describe_nodes("pve-9", 2)) as nodes:
         nodes.form()
-        nodes.rebuild(description("pve-9", 2, tables=PLAN))
+        nodes.rebuild(describe_nodes("pve-9", 2, tables=PLAN))
         box, other = nodes["pve1"], nodes["pve2"]
         nodes.apply("pve1", "--from", "sdn").expect(0)
 

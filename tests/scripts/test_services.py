@@ -12,7 +12,7 @@ from .plan_support import apply_plan, make_plan
 
 pytestmark = pytest.mark.sandbox
 
-BASE = """format = 1
+BASE = """format = 3
 [cluster]
 name = "mypve"
 target = "pve-9"

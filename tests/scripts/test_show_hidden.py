@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from helpers.terminal import Terminal
 
-from scripts.nodes import Nodes, plain_description
+from scripts.nodes import Nodes, describe_plain_nodes
 from scripts.workstation import SSHWorkstation
 
 pytestmark = pytest.mark.sandbox
@@ -24,7 +24,7 @@ TABLES = "".join(f'[[file]]\npath = "{path}"\ncontent = "new\\n"\n' for path in 
 
 
 def test_hidden_lines_reach_only_the_terminal(tmp_path: Path) -> None:
-    with Nodes(plain_description("pve-9", 1, tables=TABLES), files=FILES) as nodes:
+    with Nodes(describe_plain_nodes("pve-9", 1, tables=TABLES), files=FILES) as nodes:
         box, workstation = nodes["pve1"], SSHWorkstation(nodes, tmp_path)
         box.run("chmod 750 /srv/closed").check()
         for command in (["plan"], ["apply", "--yes"]):

@@ -12,7 +12,7 @@ from sandbox import Sandbox
 from scripts import support
 from scripts.applied_nodes import restore_first_member
 from scripts.join_support import restore_pair, wait
-from scripts.nodes import Nodes, description, get_bail_reason, plain_description, read_root_login_settings
+from scripts.nodes import Nodes, describe_nodes, describe_plain_nodes, get_bail_reason, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -28,7 +28,7 @@ def list_create_and_add_calls(box: Sandbox) -> list[list[str]]:
 @pytest.mark.weekly
 def test_create_is_refused_until_the_root_login_step_has_run() -> None:
     """pvecm would set PermitRootLogin to yes, and the previous value would be lost."""
-    with Nodes(description("alt-p8", 2), ["pve1"]) as nodes:
+    with Nodes(describe_nodes("alt-p8", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.put(SSHD, "Port 22\nPermitRootLogin without-password\n", 0o600)
         for step in BEFORE:
@@ -43,7 +43,7 @@ def test_create_is_refused_until_the_root_login_step_has_run() -> None:
 
 def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -> None:
     """The node's name resolves to its address in the storage network."""
-    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run(
             "ip address add 192.168.5.10/24 dev eth0; echo '192.168.5.10 pve1.example.org pve1' >>/etc/hosts"
@@ -57,7 +57,7 @@ def test_create_is_refused_if_the_hostname_resolves_to_another_local_address() -
 
 @pytest.mark.weekly
 def test_create_is_refused_if_the_hostname_resolves_to_a_wrong_address() -> None:
-    with Nodes(plain_description("alt-p11", 2), ["pve1"]) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2), ["pve1"]) as nodes:
         box = nodes["pve1"]
         box.run("rm -f /etc/corosync/corosync.conf; echo '10.9.9.9 pve1.example.org pve1' >>/etc/hosts").check()
         box.run("systemctl start pve-cluster").check()
@@ -96,7 +96,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
 @pytest.mark.weekly
 def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
     """A first node that was reinstalled with another key cannot be distinguished from a new one."""
-    with Nodes(plain_description("alt-p8", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2)) as nodes:
         nodes["pve2"].run("setsid python3 -m http.server -d /var/empty 8006 >/dev/null 2>&1 &").check()
         wait(nodes["pve2"], "ss -tln | grep -q :8006")
         assert has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent", names="pve2")
@@ -105,14 +105,14 @@ def test_a_node_whose_membership_cannot_be_queried_is_reported() -> None:
 @pytest.mark.weekly
 @pytest.mark.parametrize("running", [["pve1", "pve2"], ["pve1"]])
 def test_a_node_that_is_off_or_not_set_up_is_not_reported(running: list[str]) -> None:
-    with Nodes(plain_description("alt-p8", 2), running) as nodes:
+    with Nodes(describe_plain_nodes("alt-p8", 2), running) as nodes:
         assert not has_script_message(nodes.apply("pve1").expect(0).stdout, "create.silent")
 
 
 @pytest.mark.weekly
 def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member() -> None:
     """Like a cluster member, it serves the second certificate issued by its CA. Root can log in by key."""
-    with Nodes(plain_description("alt-p11", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2)) as nodes:
         first, other = nodes["pve1"], nodes["pve2"]
         other.put("/root/.ssh/authorized_keys", first.read("/root/.ssh/id_rsa.pub"), 0o600)
         nodes.prepare("pve2")
@@ -128,7 +128,7 @@ def test_a_standalone_node_with_a_renewed_certificate_does_not_count_as_a_member
 @pytest.fixture(scope="module")
 def member() -> Iterator[Nodes]:
     """Yields the nodes after pve1 has created its cluster. Every test repairs what it damages."""
-    with restore_first_member(plain_description("alt-p11", 2)) as nodes:
+    with restore_first_member(describe_plain_nodes("alt-p11", 2)) as nodes:
         yield nodes
 
 
@@ -181,7 +181,7 @@ KILL = "pkill -KILL -f '^[^ ]*sh /root/pve1.sh apply'; sleep 1"
 @pytest.mark.weekly
 def test_a_killed_run_leaves_no_incomplete_key_pair() -> None:
     """ssh-keygen writes the two files one after the other. A run that is killed in between leaves neither."""
-    with Nodes(plain_description("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2, tables='[ssh]\ntrust = "keys"'), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         box.put("/usr/sbin/ssh-keygen", f'#!/bin/sh\n/usr/bin/ssh-keygen "$@"\n{KILL}\n', 0o755)
         assert nodes.apply("pve1", "--only", "trust", tap=False).status == 137
@@ -218,7 +218,7 @@ def test_a_missing_time_service_is_reported_as_one_failure(alone: Sandbox) -> No
 
 def test_a_bridge_with_stp_enabled_keeps_it() -> None:
     """The description has no key for STP."""
-    with Nodes(description("alt-p11", 1, network="mtu = 1400"), ["pve1"], key=False) as nodes:
+    with Nodes(describe_nodes("alt-p11", 1, network="mtu = 1400"), ["pve1"], key=False) as nodes:
         box = nodes["pve1"]
         box.run("sed -i 's/bridge-stp off/bridge-stp on/; s/bridge-fd 0/bridge-fd 2/' /etc/network/interfaces").check()
         box.run("ifreload -a").check()

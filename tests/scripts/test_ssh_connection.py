@@ -14,7 +14,7 @@ from helpers.account_support import declare_account, make_key
 from helpers.messages import has_command_message
 from sandbox.patience import LONGEST
 
-from .nodes import Nodes, get_node_address, plain_description
+from .nodes import Nodes, describe_plain_nodes, get_node_address
 from .test_host_files import format_file
 from .test_real_logins import JOURNALCTL
 from .workstation import SSHWorkstation
@@ -47,7 +47,7 @@ class Site:
         self.box.run("mkdir -p /etc/ssh/sshd_config.d && systemctl start ssh").check()
 
     def run(self, command: str, *options: str, tables: str = SITE_FILE) -> tuple[int, str]:
-        (self.folder / "cluster.toml").write_text(plain_description("pve-9", 1, tables=tables))
+        (self.folder / "cluster.toml").write_text(describe_plain_nodes("pve-9", 1, tables=tables))
         done = self.workstation.pvegen(command, "--no-lint", *options)
         return done.returncode, " ".join((done.stdout + done.stderr).split())
 
@@ -89,7 +89,7 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 @pytest.fixture
 def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Site]:
-    with Nodes(plain_description("pve-9", 1)) as nodes, tempfile.TemporaryDirectory(dir="/tmp") as temporary:
+    with Nodes(describe_plain_nodes("pve-9", 1)) as nodes, tempfile.TemporaryDirectory(dir="/tmp") as temporary:
         monkeypatch.setenv("TMPDIR", temporary)
         yield Site(nodes, tmp_path, Path(temporary))
 

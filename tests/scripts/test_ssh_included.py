@@ -15,7 +15,7 @@ from sandbox import Sandbox
 from sandbox.requirements import require_system
 
 from . import support
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .openssh import ONE_TARGET_PER_SUITE, install_nearest
 
 pytestmark = pytest.mark.sandbox
@@ -68,7 +68,7 @@ class SshConfig:
 def open_node(target: str, tables: str = BY_KEY) -> Iterator[tuple[Nodes, SshConfig]]:
     """Yields the first of two nodes, with the OpenSSH version closest to its target's."""
     require_system(target)
-    with Nodes(plain_description(target, 2, tables=tables), ["pve1"], system=target) as nodes:
+    with Nodes(describe_plain_nodes(target, 2, tables=tables), ["pve1"], system=target) as nodes:
         files = SshConfig(nodes["pve1"], target)
         install_nearest(nodes["pve1"], target, files.folder)
         yield nodes, files

@@ -8,7 +8,7 @@ import pytest
 from sandbox import Sandbox
 from sandbox.requirements import require_system
 
-from .nodes import ANSWERS, Nodes, plain_description, read_root_login_settings
+from .nodes import ANSWERS, Nodes, describe_plain_nodes, read_root_login_settings
 
 pytestmark = pytest.mark.sandbox
 
@@ -26,7 +26,7 @@ def count_pvecm_lines(box: Sandbox) -> int:
 @pytest.mark.parametrize("target", ["pve-9"])
 def test_the_permit_root_login_line_from_pvecm_never_takes_effect(target: str) -> None:
     require_system(target)
-    with Nodes(plain_description(target), system=target) as nodes:
+    with Nodes(describe_plain_nodes(target), system=target) as nodes:
         first = nodes["pve1"]
         path = get_sshd_config_path(first)
         own = re.sub(r"(?m)^#PermitRootLogin", "PermitRootLogin", first.read(path))
@@ -51,7 +51,7 @@ def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str
     """When a node is removed manually and joins again, pvecm sets every line that it recognizes to yes."""
     require_system(target)
     with Nodes(
-        plain_description(target, tables='[ssh]\nroot_login = "prohibit-password"\n'), ["pve1"], system=target
+        describe_plain_nodes(target, tables='[ssh]\nroot_login = "prohibit-password"\n'), ["pve1"], system=target
     ) as nodes:
         box = nodes["pve1"]
         nodes.apply("pve1").expect(0)
@@ -71,7 +71,7 @@ def test_a_later_pvecm_edit_does_not_change_the_effective_root_login(target: str
 def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(target: str) -> None:
     """The node leaves with the commands that rollback prints. The edit by pvecm is then reverted with the rest."""
     require_system(target)
-    with Nodes(plain_description(target, 2), ["pve1"], system=target) as nodes:
+    with Nodes(describe_plain_nodes(target, 2), ["pve1"], system=target) as nodes:
         box = nodes["pve1"]
         before, was = box.read(get_sshd_config_path(box)), read_root_login_settings(box)
         nodes.apply("pve1").expect(0)
@@ -89,7 +89,7 @@ def test_rollback_restores_sshd_config_after_leaving_a_single_node_cluster(targe
 @pytest.mark.weekly
 def test_a_failed_join_is_rolled_back_completely() -> None:
     """`pvecm add` edited sshd_config before it failed."""
-    with Nodes(plain_description("alt-p11", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2)) as nodes:
         nodes.apply("pve1").expect(0)
         box = nodes["pve2"]
         before = box.read(get_sshd_config_path(box))

@@ -8,7 +8,7 @@ import pytest
 from sandbox import Sandbox
 from sandbox.requirements import require_system
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .openssh import BEFORE_8_2, ONE_TARGET_PER_SUITE, install_nearest
 
 pytestmark = pytest.mark.sandbox
@@ -31,7 +31,7 @@ def query_setting(box: Sandbox, command: str, key: str) -> list[str]:
 @pytest.mark.parametrize("target", NAMES)
 def test_sshd_accepts_and_ssh_sends_the_ticket_variable(target: str) -> None:
     require_system(target)
-    with Nodes(plain_description(target), ["pve1"], system=target) as nodes:
+    with Nodes(describe_plain_nodes(target), ["pve1"], system=target) as nodes:
         box = nodes["pve1"]
         folder = "/etc/ssh" if target.startswith("pve-") else "/etc/openssh"
         for name, more in zip(("sshd_config", "ssh_config"), ENDS, strict=True):

@@ -23,7 +23,7 @@ datastore = "main"
 username = "pve@pbs"
 """
 DESCRIPTION = (
-    'format = 1\n[cluster]\nname = "alone"\ntarget = "pve-9"\ndomain = "example.org"\n'
+    'format = 3\n[cluster]\nname = "alone"\ntarget = "pve-9"\ndomain = "example.org"\n'
     f'[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n{STORAGES}'
 )
 

@@ -13,7 +13,7 @@ from .import_cluster_support import PROBE
 
 pytestmark = pytest.mark.sandbox
 
-HEAD = 'format = 1\n[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n[cluster]\nname = "alone"\ntarget = "pve-9"\n'
+HEAD = 'format = 3\n[[node]]\nname = "pve1"\naddress = "10.0.0.251/24"\n[cluster]\nname = "alone"\ntarget = "pve-9"\n'
 CHRONY, HOSTS, RESOLVER = "/etc/chrony/chrony.conf", "/etc/hosts", "/etc/resolv.conf"
 FILES = {
     HOSTS: "127.0.0.1 localhost\n10.0.0.251 pve1.example.org pve1\n",

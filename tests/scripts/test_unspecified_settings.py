@@ -7,7 +7,7 @@ from sandbox import Sandbox
 
 from scripts import support
 from scripts.conftest import Make
-from scripts.nodes import description
+from scripts.nodes import describe_nodes
 
 pytestmark = pytest.mark.sandbox
 
@@ -55,11 +55,11 @@ def format_corosync_conf(*names: str) -> str:
 
 @pytest.mark.weekly
 def test_a_member_removed_from_the_description_resolves_until_it_leaves_the_cluster(make: Make) -> None:
-    box = make(description("alt-p11", 3), held=HELD)
+    box = make(describe_nodes("alt-p11", 3), held=HELD)
     box.put("/etc/corosync/authkey", "key")
     box.put("/etc/corosync/corosync.conf", format_corosync_conf("pve1", "pve2", "pve3"))
     support.apply(box, "--only", "names").expect(0)
-    box.put(support.PLACE, support.build(description("alt-p11", 2))["pve1"], 0o755)
+    box.put(support.PLACE, support.build(describe_nodes("alt-p11", 2))["pve1"], 0o755)
     assert support.apply(box, "--only", "names").expect(0).changes == 0
     assert "10.0.0.253" in box.run("getent hosts pve3").stdout
     # As `pvecm delnode pve3` leaves it.

@@ -11,7 +11,7 @@ from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import parse_receipt
 from pvegen.remote.planned_stop import power_message
 
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .scheduled_check_support import fetch_subjects, inject_drift, run_scheduled_check
 from .workstation import SSHWorkstation
 
@@ -33,7 +33,7 @@ type = "node-affinity"
 resources = ["vm:100"]
 nodes = ["pve1"]
 """
-DESCRIPTION = plain_description("pve-9", 2) + TABLES
+DESCRIPTION = describe_plain_nodes("pve-9", 2) + TABLES
 ROLE_DRIFT = ("pveum rolemod Monitoring --privs Sys.Audit", "pveum rolemod Monitoring --privs VM.Audit")
 
 

@@ -10,7 +10,7 @@ from helpers.messages import has_script_message
 from . import support
 from .conftest import Make
 from .join_support import wait
-from .nodes import Nodes, plain_description
+from .nodes import Nodes, describe_plain_nodes
 from .scheduled_check_support import inject_drift
 
 pytestmark = pytest.mark.sandbox
@@ -23,7 +23,7 @@ cat /tmp/own.key >/etc/pve/local/pveproxy-ssl.key; cat /tmp/own.pem >/etc/pve/lo
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[Nodes]:
-    with Nodes(plain_description("alt-p11", 2)) as nodes:
+    with Nodes(describe_plain_nodes("alt-p11", 2)) as nodes:
         nodes.form()
         yield nodes
 

@@ -53,7 +53,9 @@ def test_no_osd_is_purged_while_ceph_does_not_report_its_status(tmp_path: Path) 
 
 
 def test_a_storage_stays_while_a_guest_configuration_cannot_be_read(tmp_path: Path) -> None:
-    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2))
+    pve = create_mock_cluster(
+        tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, 2, file_format=2)
+    )
     (pve.pve / "storage.cfg").write_text("dir: tank\n")
     # Unlike a file without permissions, a directory is also unreadable for root.
     (unreadable := pve.pve / "nodes/pve2/qemu-server/100.conf").mkdir()

@@ -20,7 +20,9 @@ pytestmark = pytest.mark.not_quick
 
 
 def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Path, shell: tuple[str, ...]) -> None:
-    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, more=STORAGE_AND_USER), describe_cluster(1, 2))
+    pve = create_mock_cluster(
+        tmp_path, describe_cluster(1, 2, 3, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, 2, file_format=2)
+    )
     pve.shell = shell
     guest = pve.pve / "nodes/pve3/qemu-server/100.conf"
     guest.write_text("scsi0: tank:vm-100-disk-0\n")
@@ -66,7 +68,9 @@ def test_node_removal_enforces_the_order_and_the_node_of_each_step(tmp_path: Pat
 
 def test_removing_a_user_or_storage_is_optional_and_depends_on_no_other_step(tmp_path: Path) -> None:
     pve = create_mock_cluster(
-        tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER), describe_cluster(1, 2, more=SECOND_LINK)
+        tmp_path,
+        describe_cluster(1, 2, more=STORAGE_AND_USER, file_format=2),
+        describe_cluster(1, 2, more=SECOND_LINK, file_format=2),
     )
     (pve.pve / "storage.cfg").write_text("dir: tank\n\tpath /srv/tank\n")
     (pve.pve / "user.cfg").write_text("user:petr@pve:1:0::::::\n")
@@ -430,8 +434,8 @@ def test_change_script_passes_shellcheck_with_default_settings(tmp_path: Path) -
     texts = [
         build_change_runbook(
             tmp_path,
-            describe_cluster(1, 2, 3, target="pve-8", more=STORAGE_AND_USER),
-            describe_cluster(1, 2, more=SECOND_LINK),
+            describe_cluster(1, 2, 3, target="pve-8", more=STORAGE_AND_USER, file_format=2),
+            describe_cluster(1, 2, more=SECOND_LINK, file_format=2),
         ),
         build_change_runbook(tmp_path, describe_cluster(1, 2), describe_cluster(1, 2, 3)),
     ]

@@ -24,7 +24,9 @@ def run_advised_backup(output: str) -> None:
 
 @pytest.fixture
 def pve(tmp_path: Path) -> MockCluster:
-    cluster = create_mock_cluster(tmp_path, describe_cluster(1, 2, more=VAULT), describe_cluster(1, 2))
+    cluster = create_mock_cluster(
+        tmp_path, describe_cluster(1, 2, more=VAULT, file_format=2), describe_cluster(1, 2, file_format=2)
+    )
     (cluster.pve / "storage.cfg").write_text("pbs: vault\n")
     write_private_file(cluster, "storage/vault.pw", "password")
     return cluster
@@ -68,7 +70,9 @@ def test_node_removal_advises_pvesm_remove_only_after_the_key_is_saved(tmp_path:
 
 
 def test_objects_are_removed_on_a_node_without_a_cluster(tmp_path: Path) -> None:
-    pve = create_mock_cluster(tmp_path, describe_cluster(1, more=VAULT), describe_cluster(1))
+    pve = create_mock_cluster(
+        tmp_path, describe_cluster(1, more=VAULT, file_format=2), describe_cluster(1, file_format=2)
+    )
     (pve.pve / "storage.cfg").write_text("pbs: vault\n")
     (pve.pve / "corosync.conf").unlink(missing_ok=True)
     (pve.pve / "local").unlink(missing_ok=True)

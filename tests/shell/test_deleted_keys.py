@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from helpers import deleted_keys_support, pve_values, workstation
+from helpers.formats import set_format
 from helpers.guest_references_support import ENVIRONMENT
 
 pytestmark = pytest.mark.not_quick
@@ -62,7 +63,7 @@ class Cluster:
     def run(self, tables: str, call: str, variables: str = "") -> list[list[str]]:
         """Run the steps, and return the object, the marks and the words of each change."""
         self._write_files()
-        head = re.sub(r"format = \d", f"format = {self.format}", workstation.describe_small_cluster(target="pve-9"))
+        head = set_format(workstation.describe_small_cluster(target="pve-9"), self.format)
         script = workstation.render_scripts(pve_values.load_view(head + tables))[0].text
         shared = script[script.index("\nnode=") :].rpartition('main "$@"')[0].replace("/etc/pve", str(self.pve))
         steps = [f"step={name}; step_{name}; record_applied_keys" for name in STEPS if f"step_{name}()" in script]

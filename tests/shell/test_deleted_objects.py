@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.awk_support import AWKS
+from helpers.formats import set_format
 from helpers.runtime_support import run_runtime
 
 BOB, TOKEN, ADMIN = "user/bob@pve", "token/bob@pve!ci", "acl//:bob@pve:Administrator"
@@ -194,7 +195,8 @@ def test_a_cluster_without_described_objects_gets_no_record(tmp_path: Path) -> N
     assert not (node.pve / "pvegen-described").exists()
 
 
-BASE = workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"])
+# Format 3 would remove these objects: see test_applied_objects.py.
+BASE = set_format(workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]), 1)
 GROUP = '[[group]]\nname = "ops"\n'
 USER = '[[user]]\nname = "bob@pve"\n'
 ACL = '[[acl]]\npath = "/"\ngroups = ["ops"]\nroles = ["PVEAuditor"]\n'

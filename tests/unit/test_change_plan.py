@@ -99,7 +99,11 @@ def test_a_new_node_joins_between_the_removal_and_the_setup_of_the_qdevice() -> 
 
 
 def test_no_step_waits_for_an_optional_one_and_removed_objects_wait_for_none() -> None:
-    steps = list_steps(compare(describe_cluster(1, 2, 3, more=STORAGE_AND_USER), describe_cluster(1, 2, 4)))
+    steps = list_steps(
+        compare(
+            describe_cluster(1, 2, 3, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, 2, 4, file_format=2)
+        )
+    )
     assert steps[7:] == [
         ("8 6 pve4 join pve4 pve1", result("join", node="pve4")),
         ("9 0 pve1 gone user.cfg user:petr@pve pveum userdel petr@pve", result("gone", table="user", name="petr@pve")),
@@ -169,9 +173,19 @@ def test_a_change_that_needs_another_description_has_no_steps() -> None:
 @pytest.mark.parametrize(
     ("old", "new", "standalone", "leaves"),
     [
-        (describe_cluster(1, more=STORAGE_AND_USER), describe_cluster(1), "pve1", False),
-        (describe_cluster(1, 2, more=STORAGE_AND_USER), TWO, "''", False),
-        (describe_cluster(1, 2, 3, more=STORAGE_AND_USER), TWO, "''", True),
+        (describe_cluster(1, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, file_format=2), "pve1", False),
+        (
+            describe_cluster(1, 2, more=STORAGE_AND_USER, file_format=2),
+            describe_cluster(1, 2, file_format=2),
+            "''",
+            False,
+        ),
+        (
+            describe_cluster(1, 2, 3, more=STORAGE_AND_USER, file_format=2),
+            describe_cluster(1, 2, file_format=2),
+            "''",
+            True,
+        ),
     ],
 )
 def test_the_script_has_only_the_commands_that_its_change_needs(

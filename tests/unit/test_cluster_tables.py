@@ -7,12 +7,11 @@ from pathlib import Path
 
 import pytest
 from helpers.storages_support import HEAD
-from helpers.workstation import load_view_from_text
+from helpers.workstation import get_renderer, load_view_from_text
 
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
-from pvegen.shell.render import Renderer
 from pvegen.tables.access.plan import plan_access_control_step
 
 COMMON_TABLES = """
@@ -74,7 +73,8 @@ def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) ->
     view = load_description(path).view
     assert view is not None
     first, second = (
-        Renderer().render_script(script).text for script in plan_node_scripts(view, targets.load_builtin_target(name))
+        get_renderer().render_script(script).text
+        for script in plan_node_scripts(view, targets.load_builtin_target(name))
     )
     for step in ("access", "datacenter", "backup", "firewall"):
         assert all(
@@ -82,7 +82,9 @@ def test_cluster_wide_tables_build_on_every_target(name: str, tmp_path: Path) ->
             for text in (first, second)
         )
     has_names = name not in ("alt-p8", "alt-p8-pve5", "alt-p9", "pve-6")
-    assert ("want_job nightly" in first) == has_names and ("want_nameless_job nightly" in first) != has_names
+    assert ("want_job_for_all_guests nightly" in first) == has_names and (
+        "want_nameless_job nightly" in first
+    ) != has_names
 
 
 @pytest.mark.not_quick
@@ -93,7 +95,7 @@ def test_version_dependent_privilege_is_checked_on_the_node(tmp_path: Path) -> N
         assert list_error_codes(path, HEAD.format(target=name) + role) == set()
         view = load_description(path).view
         assert view is not None
-        text = Renderer().render_script(plan_node_scripts(view, targets.load_builtin_target(name))[0]).text
+        text = get_renderer().render_script(plan_node_scripts(view, targets.load_builtin_target(name))[0]).text
         assert ("need_privilege Old VM.Monitor 9.0" in text) == (name == "alt-p11")
 
 

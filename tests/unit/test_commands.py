@@ -11,6 +11,7 @@ import tomllib
 from pathlib import Path
 
 import pytest
+from helpers.formats import set_format
 from helpers.messages import has_command_message
 from scripts.support import ONE
 
@@ -147,7 +148,8 @@ def test_commands_load_only_what_they_need() -> None:
 @pytest.mark.not_quick
 def test_a_build_loads_no_module_that_only_errors_or_other_commands_need(tmp_path: Path) -> None:
     description = tmp_path / "cluster.toml"
-    description.write_text(ONE.format(target="pve-9"))
+    # Format 3 always uses the tables that undo deletions.
+    description.write_text(set_format(ONE.format(target="pve-9"), 2))
     program = "import sys; from pvegen.main import run; run(sys.argv[1:]); print(*sys.modules)"
     words = [sys.executable, "-c", program, "build", "--no-lint", str(description), "-o", str(tmp_path / "dist")]
     loaded = set(subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split())
