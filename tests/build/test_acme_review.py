@@ -137,6 +137,7 @@ def test_diff_gives_each_change_its_risk(tmp_path: Path, old: str, new: str, ris
     assert ([change.risk for change in comparison.changes], comparison.run) == ([risk], run)
 
 
+@pytest.mark.not_quick
 def test_diff_warns_when_a_node_changes_between_acme_and_a_custom_certificate(tmp_path: Path) -> None:
     by_acme, custom = (
         workstation.load_view_from_text(describe(own), tmp_path) for own in (BY_HTTP, "custom_certificate = true\n")
@@ -159,6 +160,7 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
     ]
 
 
+@pytest.mark.not_quick
 def test_the_runbook_names_the_credentials_for_the_first_order(tmp_path: Path) -> None:
     text = workstation.describe_small_cluster(target="pve-9", nodes=["pve1"]) + BY_HTTP + BY_DNS + ACCOUNT + PLUGIN
     runbook = get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path)))

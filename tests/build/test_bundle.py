@@ -118,6 +118,7 @@ def test_the_output_option_accepts_a_folder_or_a_file_name(
     assert run(["verify-bundle", made[0], "--no-signature"]) == 0
 
 
+@pytest.mark.not_quick
 def test_an_image_gets_the_same_name_as_its_bundle(
     build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -143,6 +144,7 @@ def test_an_unsuitable_output_file_name_is_refused(
     )
 
 
+@pytest.mark.not_quick
 def test_a_bundle_does_not_depend_on_the_current_time(
     build_folder: Path, monkeypatch: pytest.MonkeyPatch, tar: bytes, image: bytes
 ) -> None:
@@ -153,6 +155,7 @@ def test_a_bundle_does_not_depend_on_the_current_time(
     assert iso.pack_iso(create_bundle_from_folder(build_folder)) == image
 
 
+@pytest.mark.not_quick
 def test_the_start_page_names_only_the_scripts_that_the_build_has(tar: bytes) -> None:
     manifest = read_manifest("small.tar", _unpack(tar).files)
     text = render_start_here(manifest)
@@ -219,6 +222,7 @@ def test_a_truncated_bundle_is_refused(tar: bytes, length: int) -> None:
     _expect_user_error(lambda: _unpack(tar[:length]))
 
 
+@pytest.mark.not_quick
 def test_a_bundle_with_trailing_data_is_refused(tar: bytes, image: bytes) -> None:
     for data in (tar, image):
         _expect_user_error(lambda data=data: _unpack(data + bytes(512)))
@@ -276,6 +280,7 @@ def test_members_in_another_order_are_refused(tar: bytes) -> None:
     assert "byte for byte" in _expect_user_error(lambda: _unpack(_repack(tar, order=-1)))
 
 
+@pytest.mark.not_quick
 def test_a_modified_script_with_an_updated_checksum_is_refused(tar: bytes) -> None:
     bundle = _unpack(tar)
     files = {name: content for name, content in bundle.files.items() if name != "SHA256SUMS"}
@@ -284,6 +289,7 @@ def test_a_modified_script_with_an_updated_checksum_is_refused(tar: bytes) -> No
     assert "pve1.sh was changed after it was built" in _expect_user_error(lambda: _unpack(archive.pack_tar(wrong)))
 
 
+@pytest.mark.not_quick
 def test_an_image_has_every_file_under_its_rock_ridge_and_joliet_name(image: bytes, build_folder: Path) -> None:
     import pycdlib
 
@@ -324,6 +330,7 @@ def test_an_image_supports_the_longest_node_names(tmp_path: Path, monkeypatch: p
     assert {line.split("  ")[1] for line in stream.getvalue().decode().splitlines()} == found - {"SHA256SUMS"}
 
 
+@pytest.mark.not_quick
 def test_a_missing_pycdlib_is_reported_with_the_install_command(
     build_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -104,6 +104,7 @@ def test_diff_gives_each_change_its_risk(
     assert ({effect.risk: effect.nodes for effect in change.effects}, comparison.run) == (effects, run)
 
 
+@pytest.mark.not_quick
 def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Path) -> None:
     before = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9", nodes=NODES), tmp_path)
     text = format_comparison(compare_views(before, workstation.load_view_from_text(describe(), tmp_path)), before)
@@ -116,6 +117,7 @@ def test_diff_says_that_disks_are_erased_when_ceph_or_a_node_is_new(tmp_path: Pa
     assert "  pve4: ceph (Ceph): each added disk is erased" in flatten_effects(text), text
 
 
+@pytest.mark.not_quick
 def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None:
     text = get_markdown(
         build_runbook(workstation.load_view_from_text(describe(more='cluster_network = "10.9.0.0/24"\n'), tmp_path))
@@ -133,6 +135,7 @@ def test_the_runbook_covers_installation_disks_and_ports(tmp_path: Path) -> None
     ]  # fmt: skip
 
 
+@pytest.mark.not_quick
 def test_a_runbook_without_ceph_does_not_mention_it(tmp_path: Path) -> None:
     assert "Ceph" not in get_markdown(
         build_runbook(workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9"), tmp_path))
@@ -245,6 +248,7 @@ def test_the_change_runbook_repeats_the_risks_of_pool_changes(tmp_path: Path) ->
     assert "`ceph.pool[guests].size`: reduces redundancy" in size and "Ceph moves or copies its data" in device_class
 
 
+@pytest.mark.not_quick
 def test_the_runbook_lists_pool_settings_with_their_risk(tmp_path: Path) -> None:
     text = describe(more=SERVERS + FS + '[[ceph.pool]]\nname = "fast"\nsize = 2\ndevice_class = "ssd"\n' + ERASURE)
     ceph = extract_section(get_markdown(build_runbook(workstation.load_view_from_text(text, tmp_path))), "Ceph")

@@ -66,6 +66,7 @@ def test_update_sh_is_used_only_for_an_upgrade_to_the_next_release(
     assert UPDATE in built or not by_update
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("new_nodes", [(1, 2), (1, 2, 3, 4)], ids=["leaves", "joins"])
 def test_an_undescribed_qdevice_is_only_checked_for(tmp_path: Path, new_nodes: tuple[int, ...]) -> None:
     _, files = build_change_runbook(tmp_path, describe_cluster(1, 2, 3), describe_cluster(*new_nodes))

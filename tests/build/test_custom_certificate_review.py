@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers import workstation
 
 from pvegen import targets
@@ -43,6 +44,7 @@ def test_the_change_runbook_installs_a_new_certificate_once_before_verify(tmp_pa
         assert text.rpartition("sh pve2.sh verify")[0].count("sh pve2.sh secret certificate") == count, text
 
 
+@pytest.mark.not_quick
 def test_diff_names_the_manual_step_and_leaves_a_certificate_that_is_no_longer_described(tmp_path: Path) -> None:
     without, custom = describe(tmp_path, False), describe(tmp_path, True)
     for old, new, risk in ((without, custom, "certificate"), (custom, without, "left")):

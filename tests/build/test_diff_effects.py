@@ -71,6 +71,7 @@ def list_reduced_descriptions(path: Path, chance: random.Random, count: int) -> 
             yield view
 
 
+@pytest.mark.not_quick
 def test_the_keys_of_a_new_firewall_have_its_risk(tmp_path: Path) -> None:
     old, new = load(BASE, tmp_path), load(BASE + FIREWALL, tmp_path)
     assert [change.risk for change in compare_views(old, new).changes] == ["firewall_on", *["firewall"] * 3]
@@ -96,6 +97,7 @@ def test_only_keys_without_which_the_scripts_are_the_same_are_without_effect(pat
         check_ineffective_keys(full, view)
 
 
+@pytest.mark.not_quick
 def test_every_format_shows_the_text_of_a_changed_source_file(tmp_path: Path) -> None:
     (tmp_path / "sudo").write_text("%adm ALL=(ALL) NOPASSWD: /usr/bin/uptime\n")
     old = load(BASE + SUDO, tmp_path)
@@ -126,6 +128,7 @@ def test_a_new_table_shows_all_of_its_text(tmp_path: Path, table: str, last_line
     assert next(reversed(change.lines), None) == last_line
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("key", "risk"), [('run = ["newaliases"]', "file_command"), ('restart = "postfix"', "service")]
 )

@@ -44,6 +44,7 @@ def test_read_only_code_of_a_release_is_recognized(commit: str, function: str, c
     assert changes.old != changes.new and changes.is_state_changing_code_changed == changes_state
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(("function", "changes_state"), [("main", False), ("set_unit", True)])
 def test_read_only_code_is_recognized_regardless_of_comments(current: str, function: str, changes_state: bool) -> None:
     script = re.sub(r"(?m)^# (?!-----|CHAPTER |RUNTIME |HANDS |INSPECT$).*", "# reworded", current)

@@ -78,11 +78,13 @@ def test_the_checksums_and_the_manifest_match_the_built_files(path: Path) -> Non
     assert sorted(manifest["order"]) == sorted(one["file"] for one in manifest["script"])
 
 
+@pytest.mark.not_quick
 def test_a_node_comes_after_the_member_that_it_joins() -> None:
     manifest = tomllib.loads((workstation.build_examples() / "trio" / "manifest.toml").read_text())
     assert manifest["order"] == ["pve1.sh", "pve2.sh", "pve3.sh"]
 
 
+@pytest.mark.not_quick
 def test_scripts_are_plain_text() -> None:
     for path in workstation.build_examples().glob("*/*.sh"):
         content = path.read_bytes()

@@ -69,5 +69,6 @@ def test_no_script_includes_or_redefines_a_shared_function() -> None:
     assert len(DEFINED.findall(SHARED)) == len({*DEFINED.findall(SHARED)})
 
 
+@pytest.mark.not_quick
 def test_every_shared_definition_is_used() -> None:
     assert library.load_definitions().keys() - library.select_definitions(CALLERS).keys() == set()

@@ -123,6 +123,7 @@ def test_lower_interfaces_are_indented_below_their_parent() -> None:
     ]
 
 
+@pytest.mark.not_quick
 def test_storages_are_in_the_diagram_of_the_nodes_that_have_them(tmp_path: Path) -> None:
     """Each storage is connected to the network of its server."""
     text = (workstation.ROOT / "examples/company.toml").read_text("utf-8")
@@ -178,6 +179,7 @@ def assert_valid_command(command: str, scripts: dict[str, str]) -> None:
     assert all(word in options for word in words if word.startswith("--")), command
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("path", DESCRIPTIONS, ids=lambda path: path.stem)
 def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     one = load_runbook(path)
@@ -204,6 +206,7 @@ def test_no_node_is_visited_more_than_twice() -> None:
     ]
 
 
+@pytest.mark.not_quick
 def test_a_join_through_the_api_asks_for_the_password_and_needs_the_fingerprint(tmp_path: Path) -> None:
     one = build_runbook(workstation.load_view_from_text(BY_API, tmp_path))
     order = extract_section(get_markdown(one), "Procedure")
@@ -230,6 +233,7 @@ def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> 
     ]
 
 
+@pytest.mark.not_quick
 def test_the_ports_match_the_corosync_version_of_the_target(tmp_path: Path) -> None:
     for name, ports in (("alt-p8", "udp ports 5404-5405 (multicast)"), ("pve-8", "udp ports 5405-5412")):
         text = get_markdown(

@@ -117,6 +117,7 @@ def test_an_or_list_used_as_a_conditional_is_detected(shell: str, count: int) ->
     assert len(find_or_conditionals(shell)) == count
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("manager", ["etcnet", "ifupdown2", "none"])
 def test_state_changing_functions_use_if_instead_of_or_lists(manager: str) -> None:
     runtime = workstation.get_renderer().get_runtime(manager)

@@ -43,17 +43,20 @@ def test_diff_reports_a_changed_source_with_its_risk(repository: Path, options: 
     assert change["old"] != change["new"] and (found["run"], found["built_otherwise"]) == (["pve1"], [])
 
 
+@pytest.mark.not_quick
 def test_build_check_fails_on_a_changed_source(repository: Path) -> None:
     done = workstation.run_pvegen("build", "--check", "--no-lint", FILE, cwd=repository)
     assert done.returncode != 0 and "pve1.sh" in done.stdout + done.stderr
 
 
+@pytest.mark.not_quick
 def test_show_reads_standard_input_and_keeps_path_and_content(repository: Path) -> None:
     done = workstation.run_pvegen("show", "-", cwd=repository / "site", input=TEXT)
     shown = [{key: value for key, value in file.items() if value} for file in tomllib.loads(done.stdout)["file"]]
     assert shown == tomllib.loads(TEXT)["file"]
 
 
+@pytest.mark.not_quick
 def test_bundle_needs_no_source_file_and_lists_the_secret(repository: Path, tmp_path: Path) -> None:
     from pvegen.bundle.start import render_start_here
     from pvegen.comparison.built_folder import open_built_folder

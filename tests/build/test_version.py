@@ -28,6 +28,7 @@ def test_a_changed_runtime_has_a_new_version(target: str, tmp_path: Path) -> Non
     )
 
 
+@pytest.mark.not_quick
 def test_an_unversioned_change_is_detected(tmp_path: Path) -> None:
     script = workstation.render_scripts(
         workstation.load_view_from_text(workstation.describe_small_cluster(nodes=["pve1"]), tmp_path)

@@ -62,6 +62,7 @@ def test_every_page_is_in_the_index() -> None:
     assert ROOT / "docs" / "tutorial.md" in {(ROOT / link).resolve() for link in list_links(ROOT / "README.md")}
 
 
+@pytest.mark.not_quick
 def test_pages_that_released_or_current_messages_name_exist() -> None:
     search = ["git", "-C", str(ROOT), "grep", "-ohE", r"docs/[a-z/-]+\.md"]
     catalogues = ["--", "pvegen/messages", "pvegen/tables/*.toml", "snippets/*messages.toml"]

@@ -26,6 +26,7 @@ def describe(second: str = "", tables: str = ACCOUNT + PLUGIN, target: str = "pv
     return workstation.describe_small_cluster(target=target, nodes=("pve1", "pve2")) + second + tables
 
 
+@pytest.mark.not_quick
 def test_a_ca_may_be_indented_but_not_incomplete(tmp_path: Path) -> None:
     pem, _ = make_certificate(tmp_path)
     lines = pem.splitlines()
@@ -48,6 +49,7 @@ def run_import(*lines: str) -> tuple[dict[str, Any], str]:
     return data, str(import_acme([facts], data))
 
 
+@pytest.mark.not_quick
 def test_import_reads_an_account(tmp_path: Path) -> None:
     pem, _ = make_certificate(tmp_path)
     account = ["account default", "account default mailto ops@example.org", f"account default directory {DIRECTORY}"]

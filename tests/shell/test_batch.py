@@ -13,6 +13,8 @@ import pytest
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
 from sandbox.waiting import wait_until
 
+pytestmark = pytest.mark.not_quick
+
 WRAPPER = (
     "#!/usr/bin/perl\n\nuse strict;\nuse warnings;\n\nuse PVE::CLI::pveum;\n\nPVE::CLI::pveum->run_cli_handler();\n"
 )
@@ -78,7 +80,6 @@ def batch(tmp_path: Path) -> Batch:
     return Batch(tmp_path)
 
 
-@pytest.mark.not_quick
 def test_the_second_call_starts_a_helper_that_ends_with_the_step(batch: Batch) -> None:
     wait = 'read -r pid <helper; while [ -e "/proc/$pid/exe" ]; do sleep 0.02; done'
     batch.run("pve one; pve two; pve three", after=f"{wait}; pve later")
@@ -86,7 +87,6 @@ def test_the_second_call_starts_a_helper_that_ends_with_the_step(batch: Batch) -
     assert not list(batch.folder.glob("batch.*"))
 
 
-@pytest.mark.not_quick
 def test_arguments_output_and_exit_status_are_those_of_the_program(batch: Batch) -> None:
     step = "pve one; pve exit 3; pve die; pve print '' 'a  b' --comment 'J%C3%BCrg%0Aend 1' ''"
     expected = "status 3\nno such user\nstatus 255\n|a  b|--comment|Jürg\nend 1|\n"
@@ -108,14 +108,12 @@ def test_pvesh_loads_the_api_once_and_its_own_module_for_each_command(batch: Bat
     assert batch.run(step) == "/a program\n/b helper\n/c helper\n"
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("version", ["8.4.1", "9.1.9", "9.3.0", "9.20.1", "10.2.0"])
 def test_an_untested_version_gets_no_helper(batch: Batch, version: str) -> None:
     batch.run("pve one; pve two", version)
     assert batch.list_calls() == ["one program", "two program"]
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "program",
     [WRAPPER.replace("perl", "perl -I."), WRAPPER.replace("()", "(no_init => 1)"), f"{WRAPPER}{' ' * 5000}exit 1;\n"],
@@ -136,7 +134,6 @@ def test_a_warning_of_the_module_is_not_lost(batch: Batch) -> None:
     assert batch.run(": >warns; pve one; pve two; pve three") == "deprecated plugin\n" * 3
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "command",
     [

@@ -36,6 +36,7 @@ def check_ports(script: str, command: str, flags: str) -> str:
     return subprocess.run(["sh"], input=text, capture_output=True, text=True, check=True).stdout
 
 
+@pytest.mark.not_quick
 def test_a_port_without_a_link_fails_verify(script: str) -> None:
     assert "\n    expect_bond_ports" in script
     output = check_ports(script, "verify", "NO-CARRIER,BROADCAST,MULTICAST,SLAVE,UP")

@@ -56,6 +56,7 @@ def test_metadata_pool_follows_the_data_pools_whatever_their_names() -> None:
     assert not is_unused("files_metadata", {"cold data": DATA}, data_pools=("cold data",))
 
 
+@pytest.mark.not_quick
 def test_pool_of_images_whose_data_is_elsewhere_is_in_use() -> None:
     assert is_unused("guests", {"files_data": DATA})
     assert not is_unused("guests", {"guests": OBJECTS})
@@ -66,6 +67,7 @@ def test_pool_is_in_use_if_ceph_does_not_answer(command: str) -> None:
     assert not is_unused("files_data", {}, silent=command)
 
 
+@pytest.mark.not_quick
 def test_incomplete_statistics_count_only_before_the_first_osd() -> None:
     assert not is_unused("guests", {}, state="unknown")
     assert not is_unused("guests", {}, has_manager=False)

@@ -31,6 +31,7 @@ def test_a_node_is_removed_only_on_request_if_another_is_also_offline(tmp_path: 
     assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0 and pve.calls == ["delnode pve2"]
 
 
+@pytest.mark.not_quick
 def test_quorum_is_never_forced_while_a_remaining_node_is_offline(tmp_path: Path) -> None:
     """That node may only be isolated."""
     pve = create_cluster_with_dead_node(tmp_path, 1, 3)
@@ -52,6 +53,7 @@ def test_no_osd_is_purged_while_ceph_does_not_report_its_status(tmp_path: Path) 
     assert status == 78 and "Ceph does not answer." in output
 
 
+@pytest.mark.not_quick
 def test_a_storage_stays_while_a_guest_configuration_cannot_be_read(tmp_path: Path) -> None:
     pve = create_mock_cluster(
         tmp_path, describe_cluster(1, 2, more=STORAGE_AND_USER, file_format=2), describe_cluster(1, 2, file_format=2)

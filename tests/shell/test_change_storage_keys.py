@@ -45,6 +45,7 @@ def test_storage_is_removed_only_after_its_current_key_is_saved(pve: MockCluster
     assert copies == {("first key", 0o600), ("second key", 0o600)}
 
 
+@pytest.mark.not_quick
 def test_storage_without_a_key_is_removed_unless_a_guest_uses_it(pve: MockCluster) -> None:
     guest = pve.pve / "nodes/pve2/qemu-server/100.conf"
     guest.write_text("scsi0: size=4G,file=vault:vm-100-disk-0\n")
@@ -54,6 +55,7 @@ def test_storage_without_a_key_is_removed_unless_a_guest_uses_it(pve: MockCluste
     assert pve.call("pve1", "1")[0] == 0
 
 
+@pytest.mark.not_quick
 def test_node_removal_advises_pvesm_remove_only_after_the_key_is_saved(tmp_path: Path) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2))
     (pve.pve / "storage.cfg").write_text("pbs: vault\n\tnodes pve3\n")

@@ -59,6 +59,7 @@ def test_a_script_of_another_build_is_reported(
     ] == failing.split()
 
 
+@pytest.mark.not_quick
 def test_a_node_that_is_ahead_can_be_applied_and_verify_names_the_first_node(tmp_path: Path) -> None:
     (tmp_path / "cluster").write_text("b\n")
     (tmp_path / "builds").write_text("mine\n")
@@ -98,6 +99,7 @@ def test_only_the_first_node_records_its_build(tmp_path: Path) -> None:
     assert run_on(tmp_path, commands).split() == ["-", "a"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(("part", "recorded"), [("", "a"), ("only=time", "-"), ("from=files", "-")])
 def test_taking_back_some_steps_does_not_return_the_cluster_to_the_build(
     tmp_path: Path, part: str, recorded: str

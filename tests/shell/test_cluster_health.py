@@ -88,22 +88,26 @@ STRANDED = {
 }
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", RECOVERABLE)
 def test_a_guest_that_ha_can_recover_or_never_moves_passes(name: str, tmp_path: Path) -> None:
     assert judge(tmp_path, RECOVERABLE[name], "expect_working_ha") == []
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", STRANDED)
 def test_a_disk_that_no_other_permitted_node_has_fails(name: str, tmp_path: Path) -> None:
     assert judge(tmp_path, STRANDED[name], "expect_working_ha") == ["health.ha_disk"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_apply_only_warns_of_such_a_disk(awk: str, tmp_path: Path) -> None:
     files = STRANDED["replica on a forbidden node"]
     assert judge(tmp_path, files, "call=apply; expect_working_ha", awk) == ["warning"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("placement", "count"), [("100", 1), ("100/pve2,pve3", 0), ("100//pve2", 0), ("100/pve2/pve2", 1)]
 )
@@ -140,6 +144,7 @@ INACTIVE = {"bin/pvesm": "#!/bin/sh\necho 'tank zfspool inactive 0'\n"}
 UNUSED_STORAGES = NO_DISKS | {"disabled storage": LOCAL | {"storage.cfg": "zfspool: tank\n\tdisable\n"}}
 
 
+@pytest.mark.not_quick
 def test_an_inactive_storage_with_a_guests_disk_fails_verify_and_warns_after_apply(tmp_path: Path) -> None:
     commands = "report_other_storages; job_warnings=yes; report_other_storages"
     assert judge(tmp_path, INACTIVE | LOCAL, commands) == ["health.inactive", "warning"]
@@ -174,6 +179,7 @@ def test_a_member_that_answers_only_small_packets_fails(
     assert judge(tmp_path, files, f"{peer}; find_jumbo_networks; expect_jumbo_frames pve2=a") == ["health.mtu"] * fails
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(("affinity", "expected"), [("positive", []), ("negative", ["health.ha_disk"])])
 def test_guests_that_must_stay_together_share_their_node_rule(

@@ -61,6 +61,7 @@ def test_a_nic_whose_mac_address_was_changed_is_matched_by_its_permanent_one(
     assert verdict.startswith("broken|") and ("PermanentMACAddress=" in verdict) == is_advised
 
 
+@pytest.mark.not_quick
 def test_nics_are_judged_again_after_a_network_change() -> None:
     """A new bond changes udev's answer, but none of its files. The next host step must not be blamed for that."""
     mocks = "".join(mock_output(name, "") for name in ("find_disproved_causes", "print_inputs_checksum", "expect"))

@@ -76,6 +76,7 @@ UNWRAPPED_MESSAGES = {
 }
 
 
+@pytest.mark.not_quick
 def test_no_message_bypasses_line_wrapping() -> None:
     printed = [
         (path, message)

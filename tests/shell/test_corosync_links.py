@@ -42,6 +42,7 @@ def test_both_readers_find_the_same_links(seed: int, awk: str) -> None:
     assert run_runtime(f"{READER}print_corosync_links <<'END'\n{text}END", awk=awk).splitlines() == expected
 
 
+@pytest.mark.not_quick
 def test_joining_node_reads_the_links_of_the_member(tmp_path: Path) -> None:
     conf = tmp_path / "corosync.conf"
     conf.write_text(

@@ -36,11 +36,13 @@ def test_missing_directories_are_created_by_every_apply_and_removed_by_rollback(
         assert [*(tmp_path / "old").iterdir()] == []
 
 
+@pytest.mark.not_quick
 def test_rollback_succeeds_if_a_created_directory_is_already_gone(tmp_path: Path) -> None:
     found = run_with_store(tmp_path, "want_content $T/a/file textx; rm -r $T/a; restore; sed 1d $state_dir/paths")
     assert found == ""
 
 
+@pytest.mark.not_quick
 def test_rollback_keeps_a_directory_that_has_replaced_a_file_and_the_backup(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("original\n")
     found = run_with_store(

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from helpers.dead_cluster_support import MockNode
 
+pytestmark = pytest.mark.not_quick
+
 
 @pytest.fixture
 def node(tmp_path: Path) -> MockNode:
@@ -46,7 +48,6 @@ def test_quorum_is_not_forced_if_corosync_does_not_see_a_running_node(node: Mock
     assert (status, node.read_calls("pvecm")) == (78, "") and "pve2 is up, but corosync does not see it" in output
 
 
-@pytest.mark.not_quick
 def test_guests_are_taken_over_only_if_their_disks_are_shared_or_replicated(node: MockNode) -> None:
     guests = {
         100: "scsi0: backup:100/vm-100-disk-0.raw\nide2: local:iso/x.iso,media=cdrom\n[before]\nscsi0: local:1/x.raw\n",
@@ -78,7 +79,6 @@ def test_guests_are_taken_over_only_if_their_disks_are_shared_or_replicated(node
     )
 
 
-@pytest.mark.not_quick
 def test_a_disk_is_available_only_if_this_node_has_its_storage(node: MockNode) -> None:
     """See PVE/Storage.pm, storage_check_node. Without storage.cfg, only "local" exists (PVE/Storage/Plugin.pm,
     parse_config).
@@ -104,7 +104,6 @@ def test_a_storage_with_a_bare_shared_line_is_shared(node: MockNode) -> None:
     assert "100  can start here: " in node.run("guests", "pve2")[1]
 
 
-@pytest.mark.not_quick
 def test_recovery_advice_depends_on_the_requested_ha_state(node: MockNode) -> None:
     node.set_quorate(1)
     states = {
@@ -138,7 +137,6 @@ def add_ha_guest(node: MockNode, state: str, lrm_mode: str = "active", **more: o
     node.write("etc/pve/nodes/pve2/lrm_status", json.dumps({"mode": lrm_mode, "results": {}}))
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("state", "lrm_mode", "more", "reason"),
     [
@@ -159,7 +157,6 @@ def test_ha_guests_that_are_never_recovered_are_named(
     assert "automatically" not in output
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("state", "lrm_mode"), [("started", "active"), ("started", "shutdown"), ("fence", "restart"), ("freeze", "active")]
 )
@@ -176,7 +173,6 @@ def test_no_automatic_recovery_is_promised_for_an_ha_guest_with_local_disks(node
     assert "local:100/a.raw" in output and "automatically" not in output
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("manager_runs", [True, False])
 def test_a_frozen_guest_is_released_from_ha_and_taken_over(node: MockNode, manager_runs: bool) -> None:
     add_ha_guest(node, "freeze", "restart")

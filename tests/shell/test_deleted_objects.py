@@ -12,6 +12,8 @@ from helpers.awk_support import AWKS
 from helpers.formats import set_format
 from helpers.runtime_support import run_runtime
 
+pytestmark = pytest.mark.not_quick
+
 BOB, TOKEN, ADMIN = "user/bob@pve", "token/bob@pve!ci", "acl//:bob@pve:Administrator"
 OPS, AUDITOR = "group/ops", "acl//:@ops:PVEAuditor"
 IN_OPS, MEMBER = f"{BOB}/{OPS}", "member/ops:bob@pve"
@@ -216,7 +218,6 @@ def plan_after(node: Node, old: str, new: str, planned: str = "") -> list[str]:
     return node.judge(*lines, call="check", planned=planned)
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("old", "new", "verdicts"),
     [

@@ -182,12 +182,14 @@ DIRECTORIES = {
 CASES = POOLS | REDUNDANCY | DIRECTORIES
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", CASES)
 def test_verify_fails_only_on_a_fault_below_the_system_or_an_enabled_storage(name: str, tmp_path: Path) -> None:
     files, expected = CASES[name]
     assert judge(tmp_path, files) == expected
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_each_awk_finds_the_same_faults(awk: str, tmp_path: Path) -> None:
     files = ZFS_ROOT | mock_zpool("DEGRADED") | IN_FSTAB | describe_directory() | ARRAYS
@@ -215,6 +217,7 @@ def test_a_described_pool_is_tested_only_for_its_free_space(tmp_path: Path) -> N
     assert judge(tmp_path, files, "zfs/rpool ''") == ["health.space|subject=zfs/rpool"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("run", ["call=check", "call=apply", "job_warnings=yes"])
 def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
     assert judge(tmp_path, ZFS_ROOT | mock_zpool("DEGRADED"), setup=run) == ["warning"]

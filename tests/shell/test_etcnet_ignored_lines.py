@@ -44,6 +44,7 @@ def test_an_address_that_etcnet_ignores_beside_a_lease_is_listed(
     assert run_merge(build_network_variables(KEEP + own, ""), files, tmp_path, "leases") == ["vmbr0"] * is_ignored
 
 
+@pytest.mark.not_quick
 def test_a_described_ipv6_address_replaces_an_ipv6_lease(tmp_path: Path) -> None:
     made = merge(ADDRESS + ADDRESS6, FRESH | {"eth0/options": "TYPE=eth\nBOOTPROTO=dhcp6\nCONFIG_IPV6=yes\n"}, tmp_path)
     assert "BOOTPROTO=static\n" in made["vmbr0/options"]
@@ -80,6 +81,7 @@ def test_a_comment_that_makes_etcnet_skip_the_rest_of_a_file_is_refused(text: st
     assert found == [f"unclear: vmbr0/ipv6address: {line}"]
 
 
+@pytest.mark.not_quick
 def test_an_mtu_with_a_comment_is_not_passed_on_to_the_bridge(tmp_path: Path) -> None:
     assert "vmbr0/iplink" not in merge(ADDRESS, FRESH | {"eth0/iplink": "mtu 9000 # jumbo\n"}, tmp_path)
 

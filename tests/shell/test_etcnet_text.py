@@ -518,6 +518,7 @@ def test_keep_without_an_address_is_refused(tmp_path: Path) -> None:
     assert run_merge(build_network_variables(KEEP, ""), {"eth0/options": ETH}, tmp_path, "whole") == ["nothing to keep"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("source", ["vmbr0/options", "default/options"])
 def test_described_address_beside_a_kept_lease_is_listed(source: str, tmp_path: Path) -> None:
     files = {"eth0/options": ETH, "vmbr0/options": "TYPE=bri\nHOST=eth0\n"}
@@ -527,6 +528,7 @@ def test_described_address_beside_a_kept_lease_is_listed(source: str, tmp_path: 
     assert run_merge(build_network_variables(KEEP, ""), files, tmp_path, "leases") == []
 
 
+@pytest.mark.not_quick
 def test_moves_and_replaced_addresses_are_listed(tmp_path: Path) -> None:
     variables = build_network_variables(ADDRESS.replace("251", "77"), "")
     assert run_merge(variables, FRESH, tmp_path, "moves") == ["eth0:vmbr0"]
@@ -572,6 +574,7 @@ def test_only_the_link_mtu_in_a_hook_overrides_the_files(command: str, overrides
     assert run_runtime(commands, ifaces=str(tmp_path)) == f"{tmp_path}/vmbr0/ifup-post " * overrides
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("target", ["alt-p8", "alt-p10"])
 def test_the_calls_in_the_own_part_give_the_described_lines_in_their_order(target: str, tmp_path: Path) -> None:
     """The calls group the lines by their marks. The order decides how the written files look."""

@@ -46,6 +46,7 @@ def find_in_sources(pattern: str) -> list[str]:
     return [f"{name}: {found}" for name, text in SOURCES.items() for found in re.findall(pattern, text)]
 
 
+@pytest.mark.not_quick
 def test_every_check_has_a_failure_text() -> None:
     assert find_in_sources(r"""(?m)^[^#\n]*(?<![\w$=-])(?:need|expect|leave_to_people) +(?:\{\{ m\(|"[^$]|').*""") == []
     checked = {found.partition(": ")[2] for found in find_in_sources(r'\bcheck\("([^"]+)"')}
@@ -53,6 +54,7 @@ def test_every_check_has_a_failure_text() -> None:
     assert [name for name in checked if MESSAGES.get(f"{name}_failed", MESSAGES[name]) == MESSAGES[name]] == []
 
 
+@pytest.mark.not_quick
 def test_every_failure_has_an_id() -> None:
     assert find_in_sources(r"\b(?:need_failed|failed) \{\{ m\(.*") == []
 

@@ -35,6 +35,7 @@ def test_an_sshd_configuration_is_written_only_if_sshd_accepts_it(
     assert change_file(tmp_path, f'write_file "$sshd_config" {content}') == (output, left)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("edit", "output", "left"),
     [("mine", ["changed"], "old\nmine\n"), ("Nonsense", ["failed"], "ours\nold\nNonsense\n")],

@@ -75,6 +75,7 @@ OVERRIDES = {
 ALLOW, DENY = {"sshd: 10.": "sshd: 10."}, {"ALL: ALL": "ALL: ALL : deny"}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("name", EDITS)
 def test_a_key_selects_its_line(tmp_path: Path, awk: str, name: str) -> None:
     text, key, line, expected = EDITS[name]

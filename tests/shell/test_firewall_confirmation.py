@@ -25,6 +25,7 @@ def test_the_process_that_began_the_login_is_found(processes: str, login: str) -
     assert run_runtime(f"{read_chapters('firewall')}\n{mocks}find_login_process") == f"{login}\n"
 
 
+@pytest.mark.not_quick
 def test_a_login_is_dated_within_a_second(tmp_path: Path) -> None:
     """The clock stands still at 1000.9, and the login is 0.3 seconds old."""
     (tmp_path / "7").mkdir()

@@ -62,6 +62,7 @@ def test_an_undescribed_rule_is_named_if_it_comes_first(present: str, host: str,
 OBJECTS = "[ALIASES];office 10.1.0.0/24;[IPSET probes];10.2.0.0/24;!10.2.0.9;[IPSET management];10.0.5.0/24"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("added", "described", "overrides"),

@@ -31,6 +31,7 @@ class Cluster:
         return found
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_only_a_plan_removes_the_old_version_of_a_rule_and_an_undescribed_one_stays(awk: str) -> None:
     cluster = Cluster(f"[RULES];{OTHER}", awk)
@@ -127,6 +128,7 @@ def test_a_deleted_comment_is_unset_once() -> None:
     assert "change" not in cluster.check("@undo;" + objects.format(""))
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_a_deleted_comment_that_somebody_has_changed_stays_and_is_named_once(awk: str) -> None:
     cluster = Cluster(awk=awk)

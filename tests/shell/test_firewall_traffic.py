@@ -12,6 +12,8 @@ from helpers.awk_support import AWKS, COMMON, FIREWALL_CHAINS, run_awk
 from helpers.firewall_text_support import run_chapter
 from helpers.runtime_support import mock_output
 
+pytestmark = pytest.mark.not_quick
+
 CEPH = {"ceph.conf": "[global]\npublic_network = 10.0.7.11/24\ncluster_network = 10.0.8.0/24\nmon_host = 10.0.7.11\n"}
 ALLOW_CEPH = "IN Ceph(ACCEPT) -source 10.0.7.0/24;IN ACCEPT -source 10.0.8.0/24 -p tcp -dport 6800:7300"
 VXLAN = {"sdn/zones.cfg": "vxlan: wide\n\tpeers 10.0.0.11,10.0.0.12\n"}
@@ -38,7 +40,6 @@ def list_missing_rules(
     return run_chapter(pve, files, wanted, commands, awk)
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("wanted", "missing"),
     [
@@ -72,7 +73,6 @@ def test_verify_fails_if_ceph_could_not_connect_again(tmp_path: Path, rules: str
     assert run_chapter(tmp_path, files, "", 'failed() { echo "${2#firewall.}"; }; verify_open_traffic') == ids
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 @pytest.mark.parametrize(
     ("files", "missing", "cure"),
@@ -135,7 +135,6 @@ def test_vxlan_bgp_and_ospf_outside_sdn_are_found_in_the_kernel(tmp_path: Path) 
     ]
 
 
-@pytest.mark.not_quick
 def test_a_change_without_a_trial_is_refused_only_if_it_closes_what_was_open(tmp_path: Path) -> None:
     present = "[OPTIONS];enable: 1;[RULES];GROUP pvegen;[group pvegen];IN ACCEPT -p tcp -dport 179"
     files = BGP | VXLAN | {"firewall/cluster.fw": present}
@@ -150,7 +149,6 @@ CEPH_BY_HOST = "[IPSET ceph];10.0.7.11;10.0.7.12;10.0.7.13;[RULES];IN Ceph(ACCEP
 OSD_CONNECTION = "0 0 10.0.7.11:6801 10.0.7.13:40312\n0 0 10.0.7.11:22 10.0.7.99:50000\n"
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("monitors", ["10.0.7.11 10.0.7.12", "[v2:10.0.7.12:3300/0,v1:10.0.7.12:6789/0] ceph.example"])
 @pytest.mark.parametrize(
     ("rule", "missing"),
@@ -174,14 +172,12 @@ def test_an_enabled_firewall_is_refused_only_if_it_gets_worse_for_ceph(
     assert found == [f"IN ACCEPT -source {rule}" for rule in missing]
 
 
-@pytest.mark.not_quick
 def test_a_node_that_blocks_ceph_does_not_hide_the_loss_on_another(tmp_path: Path) -> None:
     files = CEPH | {"firewall/cluster.fw": f"[OPTIONS];enable: 1;[RULES];{ALLOW_CEPH}"}
     files["nodes/pve2/host.fw"] = "[RULES];IN DROP"
     assert len(list_missing_rules(tmp_path, files, "[RULES];IN DROP", "other_nodes=pve2=10.0.0.12\n")) == 4
 
 
-@pytest.mark.not_quick
 def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() -> None:
     chance = random.Random(1)
     subnets = [net for size in range(28, 33) for net in ipaddress.ip_network("10.0.0.0/28").subnets(new_prefix=size)]
@@ -207,7 +203,6 @@ def test_the_verdict_on_a_network_agrees_with_that_on_each_of_its_addresses() ->
             assert possible == {verdict} or (verdict == "limited" and net.num_addresses > 1), (net, lines[31:])
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("rules", "client", "before", "after", "advice"),
     [
@@ -245,7 +240,6 @@ SUBNET = "10.0.0.0/24 (this node's subnet)"
 ALIASES = "[ALIASES];local_network 10.0.0.11;office 198.51.100.7"
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("present", "access"),
     [

@@ -97,6 +97,7 @@ def test_hosts_file_gets_the_expected_entries_and_a_second_run_changes_nothing(n
     assert run_new_hosts(file) == after, "a second run would change it"
 
 
+@pytest.mark.not_quick
 def test_an_undescribed_node_keeps_its_entry_while_it_is_a_member(tmp_path: Path) -> None:
     file = tmp_path / "hosts"
     third = "10.0.0.253 pve3.localdomain pve3\n"

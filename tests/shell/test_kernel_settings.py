@@ -81,6 +81,7 @@ def test_update_reboots_for_changed_kernel_settings_once_the_boot_files_are_comp
     assert node.call("describe_packages").stdout.split()[0] == "!"
 
 
+@pytest.mark.not_quick
 def test_update_does_not_warn_about_the_pending_reboot(tmp_path: Path) -> None:
     failure = "kernel: a reboot is pending for iommu\tkernel: kernel.reboot"
     assert ScriptedNode(tmp_path).call("list_failure_warnings", failure).stdout == ""

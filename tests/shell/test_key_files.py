@@ -81,6 +81,7 @@ def test_a_path_with_a_space_is_one_file(written: str, awk: str) -> None:
     ]
 
 
+@pytest.mark.not_quick
 def test_a_file_is_shared_only_if_sshd_reads_it_for_another_user() -> None:
     fixed, usual = "authorizedkeysfile /etc/keys", "authorizedkeysfile .ssh/keys"
     assert list_sources("anna", {"anna": fixed, "*": usual}) == ["own /etc/keys"]

@@ -57,6 +57,7 @@ def test_an_apply_that_leaves_a_deleted_user_exits_with_2(part: str, status: int
     assert line.startswith(f"{status} ") and ("user/anna@pve" in line) == (status == 2)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("digest", ["old", "new"])
 def test_only_the_newest_script_advises_a_removal(digest: str, tmp_path: Path) -> None:
     (tmp_path / "builds").write_text("old\nnew\n")

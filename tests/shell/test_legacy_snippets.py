@@ -71,6 +71,7 @@ def test_only_incompatible_snippets_need_the_legacy_version(
     assert find_legacy_snippets(str(tmp_path)) == ([name] if needs else [])
 
 
+@pytest.mark.not_quick
 def test_a_copied_step_needs_the_legacy_version_unless_later_releases_had_the_same_step(tmp_path: Path) -> None:
     """The functions and values that the step uses may all still exist, but with a different meaning."""
     unchanged_until_0_6_0 = {"steps/address_ifupdown2.sh", "steps/address_etcnet.sh", "steps/bridge/reached.sh"}

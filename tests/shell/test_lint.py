@@ -49,6 +49,7 @@ def test_nodes_with_the_same_steps_share_one_script_shape(path: Path) -> None:
     assert len({script.own for script in scripts}) == SHAPE_COUNTS[path.stem]
 
 
+@pytest.mark.not_quick
 def test_each_shape_is_checked_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     checked: list[str] = []
@@ -107,6 +108,7 @@ def test_a_clean_result_is_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     assert lint.lint_scripts(scripts) == [] and log.read_text() == "once\n" * 3 + "other\n" * 2
 
 
+@pytest.mark.not_quick
 def test_a_result_with_findings_is_not_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     log, fault = tmp_path / "log", {"line": 3, "column": 1, "code": 2086, "level": "info", "message": "x"}
@@ -339,6 +341,7 @@ def test_a_snippets_folder_may_contain_included_and_unrelated_files(tmp_path: Pa
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.not_quick
 def test_a_missing_snippets_folder_is_an_error(tmp_path: Path) -> None:
     done = workstation.run_pvegen(
         "build", workstation.ROOT / "examples/local.toml", "-o", tmp_path / "d", "--snippets", tmp_path / "no"

@@ -66,6 +66,7 @@ def test_a_safe_directory_does_not_vouch_for_a_file_in_it(tmp_path: Path) -> Non
     assert run(commands).split() == ["file.protected", "file.not_plain", "file.mounted"]
 
 
+@pytest.mark.not_quick
 def test_a_batch_of_changes_equals_the_single_changes() -> None:
     changes = [
         "a how '' run a tool --password one",

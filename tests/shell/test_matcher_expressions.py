@@ -22,6 +22,7 @@ RULES: dict[str, Any] = {
 }
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("awk", AWKS)
 def test_a_flat_expression_becomes_its_options_and_any_other_stays(awk: str, tmp_path: Path) -> None:
     chance = random.Random(1)

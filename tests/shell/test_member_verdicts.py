@@ -14,6 +14,8 @@ from helpers.library_support import write_files
 
 from pvegen.shell.runtime import END
 
+pytestmark = pytest.mark.not_quick
+
 KEY = "the key of the cluster"
 # The commands of a login run here, on the files and with the clock of the peer.
 SETUP = r"""
@@ -104,7 +106,6 @@ def shift_clock(seconds: int) -> str:
     return f"PEER='date() {{ echo $(($(command date +%s) + {seconds})); }}'; "
 
 
-@pytest.mark.not_quick
 def test_a_healthy_member_passes_with_one_login_to_each_peer(member: Member) -> None:
     output = member.verify("expect_quorum; expect_links; expect_logins")
     assert "not ok" not in output and "authkey" in output and "clocks" in output and "has loaded" in output
@@ -123,7 +124,6 @@ def test_a_scheduled_check_reports_an_offline_member_once(member: Member) -> Non
     assert found == [("shared", "watch", "watch.up|name=other")]
 
 
-@pytest.mark.not_quick
 def test_another_authkey_fails_verify_and_no_checksum_is_shown(member: Member) -> None:
     member.write({"corosync/pve3": "another key"})
     output = member.verify("expect_logins")
@@ -134,7 +134,6 @@ def test_another_authkey_fails_verify_and_no_checksum_is_shown(member: Member) -
     assert hashlib.sha256(KEY.encode()).hexdigest() not in logins
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(("seconds", "found"), [(10800, r"pve2 is 10\d{3} s ahead"), (-100, r"pve2 is \d+ s behind")])
 def test_a_wrong_clock_fails_verify(member: Member, seconds: int, found: str) -> None:
     output = member.verify(f"{shift_clock(seconds)}expect_logins")
@@ -156,7 +155,6 @@ def test_all_nodes_give_one_finding_the_same_id(member: Member) -> None:
     ]
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("noise", ["PEER='echo Welcome'", "AFTER='echo Goodbye'", "PEER='unset LC_PVE_TICKET'"])
 def test_a_login_with_other_output_fails_only_as_a_login(member: Member, noise: str) -> None:
     assert member.list_failures(f"{noise}; expect_logins") == ["ssh.reaches|name=pve2", "ssh.reaches|name=pve3"]
@@ -166,7 +164,6 @@ def test_nothing_is_compared_without_a_login(member: Member) -> None:
     assert "    ok" not in member.verify("ssh_to() { false; }; expect_logins")
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("addresses", "knet_links", "missing"),
     [

@@ -145,6 +145,7 @@ def test_systemd_boot_may_be_removed_only_where_the_node_boots_without_it(
     assert found == ("" if is_spare else "loader systemd-boot\n")
 
 
+@pytest.mark.not_quick
 def test_the_holder_of_the_lock_is_found_without_taking_it(tmp_path: Path) -> None:
     chapter = read_chapters("install").replace("/var/cache/apt/archives/lock", f"{tmp_path}/lock")
     chapter = chapter.replace("/var/lib/dpkg/lock", f"{tmp_path}/absent")

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers.guard_support import run_during_apply
 from helpers.runtime_support import mock_output, read_chapters, run_runtime
+
+pytestmark = pytest.mark.not_quick
 
 MOCKS = """
 undo_install() { :; }

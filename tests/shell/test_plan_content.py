@@ -59,12 +59,14 @@ def test_described_lines_are_neither_hidden_nor_cut(tmp_path: Path, awk: str) ->
     assert plan.endswith(add_sign("-", OLD) + add_sign("+", NEW))
 
 
+@pytest.mark.not_quick
 def test_only_the_nodes_own_lines_are_hidden_and_cut(tmp_path: Path) -> None:
     plan = HostFile(tmp_path, OLD, present=f"{SECRET}\n" * 510 + OLD).plan(WRITE)
     assert SECRET not in plan and plan.count("-(hidden)\n") == 500
     assert plan.endswith(add_sign("-", OLD) + add_sign("+", NEW) + "\\ further lines: 10\n")
 
 
+@pytest.mark.not_quick
 def test_a_copy_that_another_step_has_made_is_not_trusted(tmp_path: Path) -> None:
     assert SECRET not in HostFile(tmp_path, f"login {SECRET}\n", step="site-own").plan(WRITE)
 
@@ -73,6 +75,7 @@ def test_a_secret_file_has_no_diff(tmp_path: Path) -> None:
     assert SECRET not in HostFile(tmp_path, OLD).plan(f"{WRITE} secret", f"{SECRET}\n")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("mode", [0o644, 0o440])
 def test_an_undo_shows_the_described_lines_but_not_the_original(tmp_path: Path, mode: int) -> None:
     file = HostFile(tmp_path, NEW, mode=mode)

@@ -86,6 +86,7 @@ def test_a_secret_in_a_command_is_hidden() -> None:
     assert SECRET not in text and "--name kept" in text
 
 
+@pytest.mark.not_quick
 def test_text_cannot_forge_lines_of_a_plan(tmp_path: Path) -> None:
     forged = "x\nchange site command rm\n\x1b[2Kcode 1"
     texts = [format_write(tmp_path / "new", forged), run_shell('format_change "$1" "$1" "$1" function "$1"', forged)]

@@ -82,6 +82,7 @@ def test_a_unit_has_a_state_only_if_describing_it_changes_nothing(tmp_path: Path
     assert run_probe(tmp_path, {}, commands) == [*states.values(), "end"]
 
 
+@pytest.mark.not_quick
 def test_root_keys_of_every_file_that_sshd_reads_are_printed(tmp_path: Path) -> None:
     files = {"etc/pve/priv/authorized_keys": f"{ANNA}\n", "root/.ssh/authorized_keys2": f'command="SECRET" {OTHER}\n'}
     settings = f"authorizedkeysfile {tmp_path}/etc/pve/priv/authorized_keys {tmp_path}/root/.ssh/authorized_keys2"
@@ -130,6 +131,7 @@ def test_a_route_inherits_nothing_from_the_previous_one(tmp_path: Path) -> None:
     assert run_probe(tmp_path, {}, commands) == ["route default 10.0.0.1 vmbr0 100", "route 10.8.0.0/16 - vmbr1 0"]
 
 
+@pytest.mark.not_quick
 def test_a_guest_is_lost_if_it_was_deleted_or_replaced(tmp_path: Path) -> None:
     kept = ["job/a:exclude 100 ab-1", "job/b:exclude 100 unknown", "job/a:exclude 102 none", "job/c 100 ab-2"]
     kept += ["ha/rules.cfg/a ct:101 bc:01,bc:02"]

@@ -154,6 +154,7 @@ def test_the_probe_and_the_import_agree_on_the_forms_of_values(tmp_path: Path, a
     assert [is_harmless(*case[:3]) for case in FORMS] == [case[3] for case in FORMS]
 
 
+@pytest.mark.not_quick
 def test_an_acme_account_is_exported_without_its_key_and_the_built_in_plugin_is_not(tmp_path: Path) -> None:
     account = '{"account":{"contact":["mailto:ops@example.org"]},"directory" : "https://10.0.0.9:14000/dir","key":"x"}'
     plugins = "standalone: standalone\n\ndns: zone\n\tapi cf\n\tdata eA==\n"

@@ -49,6 +49,7 @@ def test_ha_rule_is_enabled_again_by_deleting_disable(tmp_path: Path) -> None:
     assert list_update_options(tmp_path, "ha/rules.cfg/new", "type=resource-affinity -- disable=0") == ["--disable 0"]
 
 
+@pytest.mark.not_quick
 def test_secret_metric_headers_are_not_passed_as_arguments(tmp_path: Path) -> None:
     """update in PVE::API2::Cluster::MetricServer requires the server and port each time, and keeps all other
     options.
@@ -59,6 +60,7 @@ def test_secret_metric_headers_are_not_passed_as_arguments(tmp_path: Path) -> No
     assert found == ["--server 10.0.0.8", "--port 4318", "--otel-timeout 5"]
 
 
+@pytest.mark.not_quick
 def test_cron_jobs_from_before_pve_7_1_are_listed(tmp_path: Path) -> None:
     """They keep running beside named jobs: /etc/cron.d/vzdump links to their file (gen_pve_vzdump_symlink in
     PVE::Cluster::Setup).

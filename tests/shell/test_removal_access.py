@@ -60,6 +60,7 @@ def test_a_user_takes_its_tokens_along_and_its_record_has_no_second_factor(clust
     assert "acl//vms:anna@pve!cli:Ops" in found["token/anna@pve!cli"].get("with")
 
 
+@pytest.mark.not_quick
 def test_apply_removes_only_what_the_plan_names(cluster: Cluster) -> None:
     cluster.write({"user.cfg": ANNA + format_users("bob@pve")})
     assert {*list_verdicts(cluster.decide(planned=[])).values()} == {"unplanned"}
@@ -148,6 +149,7 @@ def test_a_realm_that_creates_no_users_does_not_protect_them(cluster: Cluster, r
     assert list_verdicts(cluster.decide()) == dict.fromkeys(removed, "remove")
 
 
+@pytest.mark.not_quick
 def test_a_sync_job_stays_while_its_realm_describes_one_or_is_excepted(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP, "jobs.cfg": SYNC})
     assert list_verdicts(cluster.decide(["user", "realm"], DESCRIBED_CORP)) == {"sync/job1": "remove"}
@@ -161,6 +163,7 @@ def test_the_plan_that_removes_a_sync_job_does_not_remove_its_users(cluster: Clu
     assert list_verdicts(found) == {"user/ivan@corp": "unplanned"}
 
 
+@pytest.mark.not_quick
 def test_a_sync_that_is_only_described_protects_users_too(cluster: Cluster) -> None:
     cluster.write({"user.cfg": format_users("ivan@corp"), "domains.cfg": CORP})
     assert list_verdicts(cluster.decide(described=DESCRIBED_CORP)) == {"user/ivan@corp": "remove"}
@@ -181,6 +184,7 @@ def test_a_realm_is_in_use_while_it_has_users_that_stay(cluster: Cluster) -> Non
     }
 
 
+@pytest.mark.not_quick
 def test_a_role_is_in_use_while_a_permission_stays(cluster: Cluster) -> None:
     cluster.write({"user.cfg": ANNA})
     assert list_verdicts(cluster.decide(["role"]))["role/Ops"].startswith("in-use acl//vms:anna@pve:Ops")
@@ -190,6 +194,7 @@ def test_a_role_is_in_use_while_a_permission_stays(cluster: Cluster) -> None:
 # --- Additions come first
 
 
+@pytest.mark.not_quick
 def test_an_old_token_keeps_working_until_the_new_one_is_issued(cluster: Cluster) -> None:
     described = DESCRIBED_ANNA + '[[token]]\nuser = "anna@pve"\nname = "new"\nprivsep = false\n'
     cluster.write({"user.cfg": ANNA + format_users("bob@pve") + "token:bob@pve!cli:0:1::\n"})
@@ -200,6 +205,7 @@ def test_an_old_token_keeps_working_until_the_new_one_is_issued(cluster: Cluster
     assert {*list_verdicts(cluster.decide(described=described)).values()} == {"remove"}
 
 
+@pytest.mark.not_quick
 def test_a_renamed_group_stays_until_its_successor_exists(cluster: Cluster) -> None:
     described = '[[group]]\nname = "new"\n' + DESCRIBED_ANNA
     planned = list(list_verdicts(cluster.write({"user.cfg": ANNA}).decide(["group"], described)))
@@ -280,12 +286,14 @@ def test_permissions_that_proxmox_ignores_are_no_drift(cluster: Cluster) -> None
     assert cluster.write({"user.cfg": text}).decide(described=DESCRIBED_ANNA) == {}
 
 
+@pytest.mark.not_quick
 def test_an_indented_user_is_found(cluster: Cluster) -> None:
     assert list_verdicts(cluster.write({"user.cfg": "  user: eve@pve :1:0::::::\n"}).decide()) == {
         "user/eve@pve": "remove"
     }
 
 
+@pytest.mark.not_quick
 def test_a_permission_in_another_spelling_stops_all_removals(cluster: Cluster) -> None:
     assert cluster.write({"user.cfg": ANNA + "acl:1:/:anna@pve:Ops;PVEAuditor:\n"}).decide() is None
 

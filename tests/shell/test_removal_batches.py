@@ -53,6 +53,7 @@ def test_only_access_objects_of_one_kind_share_a_decision(tmp_path: Path) -> Non
     ]  # fmt: skip
 
 
+@pytest.mark.not_quick
 def test_a_batch_does_not_restore_a_membership_that_it_has_removed(tmp_path: Path) -> None:
     assert remove(tmp_path, "member/a:x@pve", "member/b:x@pve")[1:3] == ["member/a:x@pve b,c", "member/b:x@pve c"]
 

@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 from helpers.removal_support import ALL, Cluster, list_verdicts
 
+pytestmark = pytest.mark.not_quick
+
 VM = "nodes/pve2/qemu-server/100.conf"
 STORAGE = "dir: local\n\tpath /var/lib/vz\n\ndir: old\n\tpath /srv/old\n\tcontent iso,backup\n"
 JOB = "vzdump: nightly\n\tstorage old\n\tschedule 21:00\n"
@@ -43,7 +45,6 @@ def list_held(cluster: Cluster, tables: tuple[str, ...] = ALL, described: str = 
     return {name: verdict for name, verdict in verdicts.items() if verdict != "remove"}
 
 
-@pytest.mark.not_quick
 def test_every_table_is_removed_in_the_order_of_its_dependencies_and_no_secret_is_shown(cluster: Cluster) -> None:
     found = cluster.decide(ALL)
     assert found and [command for one in found.values() for command in one.get("run")] == [
@@ -115,7 +116,6 @@ def test_what_a_remaining_object_uses_stays(cluster: Cluster) -> None:
     }
 
 
-@pytest.mark.not_quick
 def test_a_storage_is_removed_only_after_its_backup_job_has_moved(cluster: Cluster) -> None:
     moved = '[[backup]]\nid = "nightly"\nstorage = "local"\ntime = "21:00"\nkeep_last = 1\n'
     assert list_held(cluster, ("storage",)) == {"storage/old": "in-use job/nightly"}
@@ -145,7 +145,6 @@ def test_a_replication_job_that_is_being_removed_is_not_removed_again(cluster: C
     assert list_verdicts(cluster.decide(["replication"])) == {"replication.cfg/100-0": "leaving"}
 
 
-@pytest.mark.not_quick
 def test_an_acme_plugin_waits_for_the_nodes_that_use_it(cluster: Cluster) -> None:
     cluster.write({"nodes/pve2/config": "acmedomain0: pve2.example.org,plugin=zone\n"})
     assert list_held(cluster) == {"priv/acme/plugins.cfg/zone": "waits node/pve2"}

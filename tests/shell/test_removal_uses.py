@@ -22,6 +22,7 @@ def cluster(tmp_path: Path) -> Cluster:
     return Cluster(tmp_path / "pve")
 
 
+@pytest.mark.not_quick
 def test_the_replication_job_of_an_ha_guest_stays(cluster: Cluster) -> None:
     expected = {"replication.cfg/100-0": "ha-replica ha/resources.cfg/100"}
     cluster.write({"replication.cfg": JOB})
@@ -83,6 +84,7 @@ def test_each_type_of_storage_has_its_own_paths(tmp_path: Path, awk: str, storag
     assert list_verdicts(cluster.decide(["storage"])) == {"storage/s": "in-use guest/101"}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("described", "user"),
     [
@@ -95,6 +97,7 @@ def test_a_described_path_counts_before_it_exists(cluster: Cluster, described: s
     assert found == {"storage/nas": f"in-use {user}"}
 
 
+@pytest.mark.not_quick
 def test_a_storage_is_removed_before_the_one_on_which_it_lies(cluster: Cluster) -> None:
     cluster.write({"storage.cfg": NAS + "dir: iso\n\tpath /mnt/pve/nas/iso\n"})
     assert [*list_verdicts(cluster.decide(["storage"])).items()] == [
@@ -138,6 +141,7 @@ def test_a_nested_pool_waits_for_a_permission_that_cannot_be_removed(cluster: Cl
     }
 
 
+@pytest.mark.not_quick
 def test_a_pool_that_stays_delays_no_revocation(cluster: Cluster) -> None:
     cluster.write({"user.cfg": POOLS.format(guests="101"), CT: ""})
     assert list_verdicts(cluster.decide([*ACCESS, "pool"])) == {

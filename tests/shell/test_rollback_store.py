@@ -78,6 +78,7 @@ def test_rollback_reverts_our_changes_to_a_file_and_keeps_other_edits(
     assert (tmp_path / "file").read_text() == left, found
 
 
+@pytest.mark.not_quick
 def test_the_path_list_survives_partially_written_lines(functions: str, tmp_path: Path) -> None:
     """A line that a full disk truncates is dropped, and an existing partial line does not corrupt the next one."""
     full = "(trap '' XFSZ; ulimit -f 1; cannot_write() { echo full; exit; }; add_line paths \"one - $(printf %0500d 1) /x\" 2>/dev/null); "
@@ -90,6 +91,7 @@ def test_the_path_list_survives_partially_written_lines(functions: str, tmp_path
     assert (tmp_path / "file").read_text() == "a\nb\nc\n"
 
 
+@pytest.mark.not_quick
 def test_a_private_file_gets_its_mode_before_its_content(functions: str, tmp_path: Path) -> None:
     probe = 'chmod() { cat "$2"; command chmod "$@"; }; '
     found = run_shell(
@@ -179,6 +181,7 @@ def test_check_compares_a_file_once_for_each_content(functions: str, tmp_path: P
     assert found == "ok file\ndiffers\n"
 
 
+@pytest.mark.not_quick
 def test_a_new_cluster_copy_is_kept_even_if_older_copies_have_future_dates(functions: str, tmp_path: Path) -> None:
     """The clock may have been wrong when the older copies were made."""
     copies = tmp_path / "state/copies"

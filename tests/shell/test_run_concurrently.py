@@ -44,6 +44,7 @@ def test_a_running_script_keeps_its_files(tmp_path: Path) -> None:
     assert host.run("check", "--node", "pve1").returncode == 0
 
 
+@pytest.mark.not_quick
 def test_a_script_that_was_replaced_after_its_upload_is_not_started(tmp_path: Path) -> None:
     host = MockSshWorkstation(tmp_path)
     replace = """*pvegen-lines*) echo '# another build' >>"$box/root/pve1.sh"\n"""

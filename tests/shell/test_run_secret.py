@@ -87,6 +87,7 @@ def answer_prompts(workstation: MockSshWorkstation, *dialogue: tuple[str, str]) 
         return run.wait(60 * LONGEST), output
 
 
+@pytest.mark.not_quick
 def test_a_password_is_the_first_line_of_the_input_and_is_set_on_the_first_node(
     workstation: MockSshWorkstation,
 ) -> None:
@@ -104,6 +105,7 @@ def test_a_file_reaches_each_node_that_has_it_unchanged(workstation: MockSshWork
     assert read_values(workstation) == {"pve2": data, "pve3": data}
 
 
+@pytest.mark.not_quick
 def test_a_certificate_needs_its_node_and_arrives_with_its_key(workstation: MockSshWorkstation) -> None:
     (workstation.folder / "chain.pem").write_text("chain\n")
     words = ("secret", "certificate", "--cert-file", "chain.pem", "--key-file", "-")

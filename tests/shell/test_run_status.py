@@ -46,6 +46,7 @@ def test_status_shows_the_age_of_each_check_and_fails_if_one_is_late(admin_host:
     assert "pve2: the last scheduled check was 3 d ago" in " ".join(late.stdout.split())
 
 
+@pytest.mark.not_quick
 def test_status_uses_the_last_verify_if_there_is_no_scheduled_check(admin_host: MockSshWorkstation) -> None:
     watched = admin_host.get_node_folder("pve3") / "var/log/pvegen/mypve.watch.receipt"
     watched.with_name("mypve.verify.receipt").write_bytes(

@@ -176,6 +176,7 @@ def test_split_functions_finds_every_runtime_function() -> None:
     assert [name for name, _ in split_functions(text) if name] == DEFINED.findall(text)
 
 
+@pytest.mark.not_quick
 def test_no_two_functions_have_the_same_name() -> None:
     """The later definition would silently replace the earlier one."""
     for manager in ("etcnet", "ifupdown2", "none"):

@@ -132,6 +132,7 @@ def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
     assert run(pipe(text, "hide_secrets text")) == f"{shown}\n"
 
 
+@pytest.mark.not_quick
 def test_the_filter_changes_no_message_of_the_catalogue() -> None:
     paths = sorted(workstation.ROOT.glob("snippets/**/*messages.toml"))
     messages = "\n".join(text for path in paths for text in tomllib.loads(path.read_text("utf-8")).values())
@@ -155,6 +156,7 @@ def test_a_refusal_names_the_program_of_a_hook_without_its_arguments() -> None:
     assert run(pipe(f"{quoted} {SECRET}", "hide_secrets quote")) == f"{quoted} (hidden)\n"
 
 
+@pytest.mark.not_quick
 def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path: Path) -> None:
     (tmp_path / "file").write_text(f"login {SECRET}\n")
     output = run(f"""
@@ -170,6 +172,7 @@ def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path:
     assert output.count("# id: a|key=mtu|command=b --token (hidden)\n") == output.count("        +new\n") == 3
 
 
+@pytest.mark.not_quick
 def test_a_scheduled_check_sees_each_edit_of_a_hidden_line(tmp_path: Path) -> None:
     path = tmp_path / "file"
     commands = [f"call=verify watching=yes points=0; echo {word} >{path}; want_content {path} newx" for word in "aab"]
@@ -185,6 +188,7 @@ def test_ordinary_output_starts_no_process() -> None:
     assert len(output.splitlines()) == 5 and "" not in output.splitlines()
 
 
+@pytest.mark.not_quick
 def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
     names = "passwd PASSWORD passphrase pwd psk secret token bearer community headers apikey key pass pin1".split()  # noqa: SIM905
     texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x")]

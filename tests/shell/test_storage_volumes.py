@@ -110,11 +110,13 @@ def test_harmless_changes_are_accepted(pve: Path, storage: str, words: str) -> N
     assert list_refusals(pve, storage, words) == []
 
 
+@pytest.mark.not_quick
 def test_secret_command_may_change_the_account_but_not_the_pool(pve: Path) -> None:
     (refusal,) = list_refusals(pve, "ceph", "username=other pool=other", "secret=storage/ceph")
     assert " pool " in refusal
 
 
+@pytest.mark.not_quick
 def test_apply_checks_again_just_before_the_change(pve: Path) -> None:
     (refusal,) = list_refusals(pve, "ceph", "pool=other", "phase=want")
     assert refusal.startswith("failed storage.cuts_volumes")

@@ -52,6 +52,7 @@ def test_check_fails_on_an_edited_script_of_a_renamed_cluster(renamed: Repositor
         renamed.run("git checkout -q .")
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     "name",
     [
@@ -88,6 +89,7 @@ def test_builds_without_scripts_or_without_parts_pass(old_folder: Path) -> None:
     assert output.find_edited_files(old_folder) == []
 
 
+@pytest.mark.not_quick
 def test_an_edited_shared_part_or_list_is_found_without_the_scripts(old_folder: Path) -> None:
     for script in old_folder.glob("pve?.sh"):
         script.unlink()

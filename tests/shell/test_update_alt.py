@@ -73,6 +73,7 @@ def test_held_packages_are_named_with_the_file_that_holds_them(tmp_path: Path, h
     )
 
 
+@pytest.mark.not_quick
 def test_rpm_prefers_the_new_branch_from_the_simulation_on_but_only_the_installation_changes_the_node(
     tmp_path: Path,
 ) -> None:

@@ -79,6 +79,7 @@ def test_old_keys_get_a_pointer_to_the_manual(node: ScriptedNode, check: str) ->
     assert ("Ceph manual" in node.call("warn_of_old_ceph_keys").stdout) == (check != "OSD_FULL")
 
 
+@pytest.mark.not_quick
 def test_briefly_peering_placement_groups_do_not_block_the_reboot(node: ScriptedNode) -> None:
     mock_ceph(node, state="peering")
     with (node.bin / "sleep").open("a") as sleep:
@@ -86,6 +87,7 @@ def test_briefly_peering_placement_groups_do_not_block_the_reboot(node: Scripted
     assert node.call("require_ceph_can_spare_node").returncode == 0
 
 
+@pytest.mark.not_quick
 def test_unresponsive_ceph_blocks_the_reboot_unless_it_has_no_monitor_yet(node: ScriptedNode) -> None:
     mock_ceph(node)
     node.mock("ceph", "exit 124")
@@ -105,6 +107,7 @@ def test_the_noout_flag_of_an_administrator_stays(node: ScriptedNode, flags: str
     assert node.list_calls("osd (un)?set noout") == calls
 
 
+@pytest.mark.not_quick
 def test_the_noout_flag_of_the_previous_release_is_unset(node: ScriptedNode) -> None:
     node.write(LOCK)
     mock_ceph(node, flags="noout")

@@ -146,6 +146,7 @@ def test_running_tasks_block_the_update_but_consoles_do_not(node: ScriptedNode) 
     assert node.call("require_quiet_cluster").stderr.endswith("have ended: vzdump\n")
 
 
+@pytest.mark.not_quick
 def test_a_node_does_not_reboot_if_another_has_gone_offline_since_the_update_began(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     node.set_members(pve1=1, pve2=0, pve3=1)
@@ -220,12 +221,14 @@ def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: Scrip
     assert node.call("main", "back").returncode == 0 and not is_locked(node)
 
 
+@pytest.mark.not_quick
 def test_an_earlier_failure_is_recognized_although_its_value_has_changed(node: ScriptedNode) -> None:
     node.write(LOCK, f"{EVACUATED}failure names: the version is right\n")
     set_verify_failures(node, "the version is right; found: 8.4.14")
     assert node.call("require_no_new_failures").returncode == 0
 
 
+@pytest.mark.not_quick
 def test_an_earlier_failure_is_recognized_by_its_id(node: ScriptedNode) -> None:
     def set_failure(failure_id: str, text: str) -> None:
         tap = f"# Subtest: requirements\n    # id: {failure_id}\n    not ok 1 - host: {text}"
@@ -240,6 +243,7 @@ def test_an_earlier_failure_is_recognized_by_its_id(node: ScriptedNode) -> None:
     assert blocked.returncode == 1 and "  requirements: host: a 1 is too old\n" in blocked.stderr
 
 
+@pytest.mark.not_quick
 def test_repository_failures_are_not_accepted_as_earlier_failures_in_an_upgrade(node: ScriptedNode) -> None:
     (node.folder / "pve1.sh").write_text("printf '%s\\n' '# Subtest: packages' '    not ok 1 - sources'; exit 1")
     assert node.run("kind=packages-first; list_earlier_failures").stdout == "packages: sources\n"
@@ -353,6 +357,7 @@ def test_a_job_that_has_failed_during_the_update_is_only_a_warning(node: Scripte
     assert (done.returncode, done.stdout) == (0, f"Warning: {step}: job one has failed\n")
 
 
+@pytest.mark.not_quick
 def test_faults_that_stopped_guests_would_not_fix_are_only_warnings(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     keys = ["health.ha_disarmed", "health.time", "backup.stalled|id=a"]
@@ -385,6 +390,7 @@ def test_back_names_the_offline_nodes_if_there_is_no_quorum(node: ScriptedNode) 
     assert "no quorum. Offline nodes: pve2 pve3" in node.call("main", "back").stderr and is_locked(node)
 
 
+@pytest.mark.not_quick
 def test_back_reports_that_it_waits_for_the_boot_to_finish(node: ScriptedNode) -> None:
     node.mock("systemctl", "echo starting; exit 1")
     done = node.call("run_back")
@@ -425,6 +431,7 @@ def test_back_ends_the_maintenance_mode_only_if_the_update_enabled_it(
     assert node.call("run_back").returncode == 0 and bool(node.list_calls("node-maintenance disable pve1")) == reverts
 
 
+@pytest.mark.not_quick
 def test_the_maintenance_mode_also_ends_if_ha_was_disarmed_meanwhile(node: ScriptedNode) -> None:
     node.set_ha("vm: 100\n", node_status={"pve1": "maintenance"}, disarm={"mode": "freeze", "state": "disarmed"})
     node.write(LOCK, f"{EVACUATED}changed maintenance\n")
@@ -454,6 +461,7 @@ def test_a_started_guest_does_not_inherit_the_lock_of_the_node(node: ScriptedNod
         os.kill(int(started), signal.SIGKILL)
 
 
+@pytest.mark.not_quick
 def test_a_second_run_names_the_first_or_shows_its_installation(node: ScriptedNode) -> None:
     first = node.run("action=guests; run_exclusively true; say $$").stdout.strip()
     node.write("var/log/pvegen-update.log", "Setting up x ...\n")

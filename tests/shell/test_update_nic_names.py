@@ -53,6 +53,7 @@ def read_links(node: ScriptedNode, folder: str = LINKS) -> dict[str, str]:
     return {path.name: path.read_text() for path in (node.root / folder).iterdir()}
 
 
+@pytest.mark.not_quick
 def test_nics_and_used_virtual_functions_are_pinned_under_names_that_proxmox_ignores(node: ScriptedNode) -> None:
     for _ in range(2):
         assert node.run("require_stable_nic_names; pin_nic_names").returncode == 0
@@ -60,6 +61,7 @@ def test_nics_and_used_virtual_functions_are_pinned_under_names_that_proxmox_ign
         assert read_links(node) == PINS
 
 
+@pytest.mark.not_quick
 def test_a_nic_is_pinned_by_its_permanent_mac_address(node: ScriptedNode) -> None:
     node.mock(
         "ip",
@@ -141,6 +143,7 @@ def test_a_pin_of_proxmox_replaces_that_of_the_script(node: ScriptedNode) -> Non
     assert {*read_links(node)} == {*PINS} - {"90-pvegen-eno1.link"} and proxmox.exists()
 
 
+@pytest.mark.not_quick
 def test_a_nic_with_a_link_file_of_the_administrator_is_not_pinned_again(node: ScriptedNode) -> None:
     node.write(
         "etc/systemd/network/10-lan.link", f"[Match]\nPermanentMACAddress={FIRST}\n[Link]\nName=eno1\nWakeOnLan=magic\n"

@@ -116,6 +116,7 @@ def test_held_packages_are_named(node: ScriptedNode, other_update: str) -> None:
     )
 
 
+@pytest.mark.not_quick
 def test_a_repository_that_answers_401_is_named_with_its_file(node: ScriptedNode) -> None:
     node.write("etc/apt/sources.list", "# deb https://shop.example.org/debian/pve bookworm pve-enterprise\n")
     node.write("etc/apt/sources.list.d/pve-enterprise.sources", "URIs: https://shop.example.org/debian/pve\n")
@@ -167,6 +168,7 @@ def test_a_checker_that_crashes_stops_the_upgrade(node: ScriptedNode) -> None:
     assert node.call("check_upgrade").returncode == 78
 
 
+@pytest.mark.not_quick
 def test_repositories_of_the_next_release_are_staged_and_then_activated(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "pve-7")
     node.write("etc/apt/bullseye/x").unlink()

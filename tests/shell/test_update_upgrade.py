@@ -56,6 +56,7 @@ def test_the_checker_runs_again_before_the_reboot_of_an_upgrade(
     assert ("install systemd-boot-efi systemd-boot-tools systemd-boot-\n" in done.stdout) == (status == 78)
 
 
+@pytest.mark.not_quick
 def test_only_ceph_repositories_get_the_next_ceph_release(node: ScriptedNode) -> None:
     lines = (
         "deb http://ceph-mirror/debian/ceph-{} {suite} no-subscription\ndeb http://ceph-mirror/debian {suite} main\n"
@@ -67,6 +68,7 @@ def test_only_ceph_repositories_get_the_next_ceph_release(node: ScriptedNode) ->
     assert (node.root / "etc/apt/trixie/vendor.list").read_text() == "deb http://vendor/ceph-tools/debian stable main\n"
 
 
+@pytest.mark.not_quick
 def test_objects_of_the_new_description_are_no_warning_before_the_upgrade(node: ScriptedNode) -> None:
     failures = "access: role/Ops differs\taccess: thing.differs|command=x\nha: groups\tha: ha.groups\ntime: stopped\n"
     warnings = node.call("list_failure_warnings", failures).stdout
@@ -99,6 +101,7 @@ def test_the_script_tells_another_node_its_major_version(node: ScriptedNode) -> 
     assert node.call("main", "major").stdout == "8\n"
 
 
+@pytest.mark.not_quick
 def test_back_hands_drift_detection_over_to_the_new_script(node: ScriptedNode) -> None:
     node.set_version("9.0.3")
     node.write(LOCK, "format 2\nchanged release\n")
@@ -115,6 +118,7 @@ def test_the_script_of_another_cluster_is_refused(node: ScriptedNode, action: st
     assert done.returncode == 78 and "smaller" in done.stderr and node.list_calls("^(apt-get|qm|ssh)") == []
 
 
+@pytest.mark.not_quick
 def test_the_script_of_another_standalone_node_is_refused(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, nodes=("pve1",))
     (node.root / "etc/corosync/corosync.conf").unlink()
@@ -148,6 +152,7 @@ def test_a_later_node_does_not_renew_the_marker(node: ScriptedNode) -> None:
     assert node.call("mark_upgrade").returncode == 0 and marker.read_text() == "first"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("step", "key", "status"),
     [

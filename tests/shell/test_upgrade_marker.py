@@ -92,6 +92,7 @@ def test_a_removal_waits_and_is_not_called_done(functions: str, tmp_path: Path, 
     assert "role/Old" in output and "removed" not in output and summary in output.splitlines()[-1]
 
 
+@pytest.mark.not_quick
 def test_the_watch_keeps_the_findings_of_a_deferred_step(functions: str, tmp_path: Path) -> None:
     findings = [
         f"2026-01-01 00:00\t{state}\t{step}\tit differs\t\t\t\t\tthing.differs|command={state}"

@@ -125,6 +125,7 @@ def test_an_old_acceptance_covers_no_other_fault(
     assert [fields[1] for fields in run_scheduled_check(current, tmp_path, other, stored)] == ["new"]
 
 
+@pytest.mark.not_quick
 def test_a_reworded_finding_stays_accepted(current: str, tmp_path: Path) -> None:
     stored = accept(run_scheduled_check(current, tmp_path, FAULTS["stopped unit"]))
     (finding,) = run_scheduled_check(
@@ -133,11 +134,13 @@ def test_a_reworded_finding_stays_accepted(current: str, tmp_path: Path) -> None
     assert finding[1:4] == ["accepted", "services", "cron läuft nicht"]
 
 
+@pytest.mark.not_quick
 def test_an_aborted_check_keeps_an_old_acceptance(current: str, old_release: str, tmp_path: Path) -> None:
     stored = accept(run_scheduled_check(old_release, tmp_path, FAULTS["stopped unit"]))
     assert stored[0] in run_scheduled_check(current, tmp_path, "out 'Bail out! why'; exit", stored)
 
 
+@pytest.mark.not_quick
 def test_a_shared_finding_is_left_to_a_node_that_reported_it_with_an_old_script(
     current: str, old_release: str, tmp_path: Path
 ) -> None:

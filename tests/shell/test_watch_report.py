@@ -10,6 +10,8 @@ from helpers import workstation
 
 from pvegen.shell.runtime import END
 
+pytestmark = pytest.mark.not_quick
+
 # One scheduled check of pve1, up to the mail. The shell code of a test replaces the steps of verify.
 CHECK = """
 line_break='
@@ -74,7 +76,6 @@ def test_mail_reports_both_an_outage_and_drift(functions: str, tmp_path: Path) -
     assert "cron: start" in body and "sh pve1.sh apply" in body
 
 
-@pytest.mark.not_quick
 @pytest.mark.parametrize("check", ["expect 'it works' 0 Repair false", "leave_to_people 'it works' how Repair false"])
 def test_a_failed_condition_is_not_reported_as_a_fact(functions: str, tmp_path: Path, check: str) -> None:
     subject, body = get_mail(functions, tmp_path, f"subtest manager; actual=''; {check}")

@@ -9,6 +9,8 @@ import pytest
 from helpers.library_support import write_files
 from helpers.runtime_support import read_chapters, run_runtime
 
+pytestmark = pytest.mark.not_quick
+
 Files = dict[str, str]
 
 MOUNTS, CMDLINE = "proc/self/mounts", "proc/cmdline"

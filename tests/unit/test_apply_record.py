@@ -28,6 +28,7 @@ def settings(tables: str) -> Settings:
     return list_settings(make_view(tables).description)
 
 
+@pytest.mark.not_quick
 def test_a_record_has_only_checksums_of_file_contents_and_scripts() -> None:
     files = (
         table("[[file]]", path="/etc/motd", content="MARK\n") + '[[file]]\npath = "/etc/a.conf"\nlines = { a = "MARK" }'
@@ -79,6 +80,7 @@ def test_the_history_has_the_last_twenty_different_applies_of_all_nodes() -> Non
     assert history == [*applies[5:-1], applies[-1]._replace(folders=["a", "b"])]
 
 
+@pytest.mark.not_quick
 def test_one_step_adds_only_its_settings() -> None:
     options, packages = table("[datacenter]", keyboard="de"), table("[packages]", install=["htop"])
     exclusive = table("[exclusive]", tables=["user"])

@@ -56,6 +56,7 @@ def test_codes_read_individually_match_a_full_parse() -> None:
     assert {code: texts.get_diagnostic_texts(code)._asdict() for code in CODES} == ENTRIES
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize("code", CODES)
 def test_every_code_has_title_message_advice_and_explanation(code: str) -> None:
     entry = ENTRIES[code]
@@ -65,6 +66,7 @@ def test_every_code_has_title_message_advice_and_explanation(code: str) -> None:
     assert max(len(line) for line in entry["explain"].splitlines()) <= 90
 
 
+@pytest.mark.not_quick
 def test_every_error_is_used_unless_it_is_retired() -> None:
     words = {word for path in PACKAGE.rglob("*.py") for word in re.findall(r'"(\w+)"', path.read_text("utf-8"))}
     assert {entry["code"] for _, name, entry in ERRORS if name not in words} == set(catalogue.FORMER)

@@ -58,6 +58,7 @@ def test_a_report_gives_its_date_and_the_output_of_its_files(command: str, kind:
     assert json.loads(output.out)["cluster"] == "mypve" and DATE in output.err
 
 
+@pytest.mark.not_quick
 def test_pull_names_a_described_user_that_the_report_lacks(monkeypatch: pytest.MonkeyPatch, capsys: Capture) -> None:
     monkeypatch.setattr(pulling, "can_ask", lambda: True)
     assert run(["pull", "--facts", "mypve.report"]) == 0

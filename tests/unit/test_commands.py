@@ -219,6 +219,7 @@ def test_the_main_guides_need_only_everyday_commands(page: str) -> None:
     assert named and named <= set(EVERYDAY_COMMANDS)
 
 
+@pytest.mark.not_quick
 def test_broken_pipe_exits_silently_with_141() -> None:
     reader, writer = os.pipe()
     os.close(reader)
@@ -333,6 +334,7 @@ def test_characters_that_a_terminal_would_obey_are_escaped_in_folder_names(
     assert "o\\x1b[31m/stray\\x1b[32m" in captured.err
 
 
+@pytest.mark.not_quick
 def test_explain_lists_the_keys_and_codes_that_mention_a_word(capsys: pytest.CaptureFixture[str]) -> None:
     assert run_pvegen("explain", "corosync") == 2
     captured = capsys.readouterr()

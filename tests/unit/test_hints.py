@@ -75,6 +75,7 @@ def test_a_key_is_moved_only_to_a_table_where_it_means_the_same(table: str, line
     assert diagnose(table, line).code == "PVE102"
 
 
+@pytest.mark.not_quick
 def test_every_api_option_without_a_key_is_explained() -> None:
     for header, kind, _ in list_tables():
         for name in list_api_option_names(table := header.strip("[]")):

@@ -93,6 +93,7 @@ def test_a_recorded_parameter_replaces_the_running_one() -> None:
     assert import_lines(*lines)["kernel"] == {"parameters": ["nosmt", "iommu=pt"]}
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("lines", "named"),
     [
@@ -128,6 +129,7 @@ def test_a_standalone_node_keeps_the_name_of_its_store() -> None:
     assert tomllib.loads(text)["cluster"]["name"] == "lab" and "Keep this name" in text
 
 
+@pytest.mark.not_quick
 def test_host_settings_come_with_the_advice_to_apply_once(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     (tmp_path / "facts").write_text(extend_facts(*LOGINS), "utf-8")
     import_description([tmp_path / "facts"], (), tmp_path / "cluster.toml", targets=None)

@@ -6,9 +6,12 @@ import tomllib
 from pathlib import Path
 from typing import Any
 
+import pytest
 from helpers.import_facts_support import extend_facts
 
 from pvegen.commands.import_ import import_description
+
+pytestmark = pytest.mark.not_quick
 
 
 def import_facts(folder: Path, *lines: str, exclusive: bool = True) -> dict[str, Any]:

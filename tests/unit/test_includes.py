@@ -245,6 +245,7 @@ def test_an_invalid_include_is_the_only_error(include: str, code: str) -> None:
     assert format_errors(loaded).startswith("main.toml:2:")
 
 
+@pytest.mark.not_quick
 def test_the_size_limit_holds_for_the_sum() -> None:
     half = "#" * (LIMIT // 2) + "\n"
     assert load(half).view

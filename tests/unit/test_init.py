@@ -63,6 +63,7 @@ def test_options_are_written_to_the_description(capsys: pytest.CaptureFixture[st
     assert "  2. Run `pvegen apply new.toml`. " in capsys.readouterr().out
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("arguments", "is_managed"),
     [([], False), (["--target", "pve-6"], False), (["--nic", "eno2"], True), (["--gateway", "10.0.0.2"], True),
@@ -141,6 +142,7 @@ def test_invalid_options_are_reported_and_nothing_is_written(
     assert os.listdir() == []
 
 
+@pytest.mark.not_quick
 def test_gitattributes_keeps_unix_line_endings_in_built_files() -> None:
     assert run_init() == 0
     git = ["git", "-c", "core.autocrlf=true", "-c", "user.name=x", "-c", "user.email=x@example.org"]
@@ -194,6 +196,7 @@ def test_interactive_init_prompts_again_after_an_invalid_answer(tmp_path: Path) 
     assert view.description.network.nic is None and stderr.count(b"leave the nodes' network unchanged") == 1
 
 
+@pytest.mark.not_quick
 def test_interactive_init_asks_for_the_nic_after_a_gateway(monkeypatch: pytest.MonkeyPatch) -> None:
     answers = iter(["", "", "", "10.0.0.2", "", "ens18", "", ""])
     monkeypatch.setattr("click.termui.visible_prompt_func", lambda _: next(answers))

@@ -69,6 +69,7 @@ def test_the_fingerprint_is_the_one_in_the_keys_own_signature() -> None:
     assert bytes.fromhex(FINGERPRINT) in BINARY
 
 
+@pytest.mark.not_quick
 def test_a_damaged_key_is_rejected_or_has_a_fingerprint_and_a_plain_domain() -> None:
     chance = random.Random(1)
     for _ in range(200):

@@ -85,6 +85,7 @@ def test_settings_that_would_break_a_node_are_errors(tmp_path: Path, tables: str
     assert [mistake.code for mistake in load_description(path).diagnostics] == codes
 
 
+@pytest.mark.not_quick
 def test_a_node_overrides_the_pin_and_only_a_pinned_node_gets_its_code(tmp_path: Path) -> None:
     def render(tables: str) -> str:
         return workstation.render_scripts(workstation.load_view_from_text(NODE + tables, tmp_path))[0].text

@@ -286,6 +286,7 @@ def test_secrets_and_invalid_objects_stay_out_and_the_rest_is_taken(tmp_path: Pa
     assert pulled.found.undescribable == ["storage/new"]
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("start", "less", "more"),
     [
@@ -380,6 +381,7 @@ def test_a_remaining_membership_does_not_return_with_a_new_one(tmp_path: Path) -
     assert Pulled(tmp_path, GROUPS + ANNA, now, then=then).lines == ['+groups = ["dev"]']
 
 
+@pytest.mark.not_quick
 def test_format_3_does_not_bring_back_what_waits_for_its_removal(tmp_path: Path) -> None:
     names = list_recorded_facts("job/nightly", "firewall/rule/IN_ACCEPT_-p_tcp_-dport_80", "sync/sync-corp")
     then = facts(REALM + SYNC + FIREWALL + rule(80) + DAILY, *names)
@@ -462,6 +464,7 @@ def test_a_changed_built_in_object_is_listed(tmp_path: Path) -> None:
     assert Pulled(tmp_path, "", now, then=then).report == []
 
 
+@pytest.mark.not_quick
 def test_a_new_rule_goes_to_its_node_unless_the_last_facts_lacked_the_nodes(tmp_path: Path) -> None:
     now = facts(FIREWALL, "node-firewall pve1 [RULES]", "node-firewall pve1 IN DROP -p tcp -dport 80")
     nodes = Pulled(tmp_path, FIREWALL, now).proposal.view.description.node

@@ -44,6 +44,7 @@ def test_a_deleted_parent_to_which_the_user_has_added_a_child_is_a_conflict(tmp_
     assert (found.changes, found.conflicts) == ([change], [])
 
 
+@pytest.mark.not_quick
 def test_a_new_order_is_taken_unless_the_user_has_another_one(tmp_path: Path) -> None:
     applied, now = FIREWALL + rules(1, 2, 3), FIREWALL + rules(1, 3, 2)
     (change,) = pull(tmp_path, applied, applied, now)[0].changes

@@ -409,6 +409,7 @@ def test_summary_size_is_bounded_for_very_many_lines(kind: str) -> None:
 # The digest -----------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.not_quick
 @given(st.binary(max_size=50), st.integers(0, 20), st.sampled_from(digest.ALPHABET))
 def test_one_mistyped_digest_character_is_detected(data: bytes, place: int, letter: str) -> None:
     right = digest.compute_short_digest(data)
@@ -422,6 +423,7 @@ def test_one_mistyped_digest_character_is_detected(data: bytes, place: int, lett
     assert digest.normalize_user_entered_checksum(wrong) == (right if wrong == letters else None)
 
 
+@pytest.mark.not_quick
 @given(st.binary(max_size=50), st.integers(0, 19))
 def test_transposed_digest_characters_are_detected(data: bytes, place: int) -> None:
     letters = digest.compute_short_digest(data).replace("-", "")

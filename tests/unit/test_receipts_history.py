@@ -69,6 +69,7 @@ def repository(tmp_path: Path) -> Repository:
     return Repository(tmp_path / "one")
 
 
+@pytest.mark.not_quick
 def test_build_is_classified_as_older_newer_or_unknown(repository: Repository) -> None:
     first, second = repository.commit_build(A), repository.commit_build(B)
     assert repository.find_build(A, B) == ("older", first)
@@ -77,6 +78,7 @@ def test_build_is_classified_as_older_newer_or_unknown(repository: Repository) -
     assert repository.find_build(B, A) == ("newer", second)
 
 
+@pytest.mark.not_quick
 def test_squash_merged_build_belongs_to_the_current_branch(repository: Repository) -> None:
     repository.commit_build(A)
     repository.commit_on_side_branch(B)
@@ -106,6 +108,7 @@ def test_build_is_attributed_to_the_commit_that_added_it(repository: Repository,
     assert repository.find_build(A, B) == ("older", first)
 
 
+@pytest.mark.not_quick
 def test_age_is_relative_to_the_working_tree_build(repository: Repository) -> None:
     """Covers files restored from an earlier commit, and builds that are not committed yet."""
     repository.commit_build(A)
@@ -116,6 +119,7 @@ def test_age_is_relative_to_the_working_tree_build(repository: Repository) -> No
     assert repository.find_build(B, C) == ("older", last)
 
 
+@pytest.mark.not_quick
 def test_build_that_is_both_earlier_and_later_counts_as_newer(repository: Repository) -> None:
     """The build was committed, replaced and committed again, so it is both before and after the middle commit."""
     repository.commit_build(A)
@@ -126,6 +130,7 @@ def test_build_that_is_both_earlier_and_later_counts_as_newer(repository: Reposi
     assert repository.find_build(A, B) == ("newer", again)
 
 
+@pytest.mark.not_quick
 def test_other_branch_is_reported_and_a_stash_is_ignored(repository: Repository) -> None:
     repository.commit_build(A)
     side = repository.commit_on_side_branch(B)
@@ -146,6 +151,7 @@ def test_build_is_found_after_its_folder_was_renamed(repository: Repository) -> 
     assert found and found[:2] == ("older", first)
 
 
+@pytest.mark.not_quick
 def test_shallow_clone_gives_no_result(repository: Repository, tmp_path: Path) -> None:
     for digest in (A, B, C):
         repository.commit_build(digest)

@@ -101,6 +101,7 @@ def test_any_changes_are_read_back_as_written(changes: list[Change], copy: str) 
     assert list(parse_plan("plan", data).changes) == changes
 
 
+@pytest.mark.not_quick
 @SEEDED
 @given(start=st.integers(0, len(PLAN)), length=st.integers(0, 40), replacement=st.binary(max_size=5))
 def test_an_edited_plan_is_refused_unless_only_whitespace_changed(start: int, length: int, replacement: bytes) -> None:

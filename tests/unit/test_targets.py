@@ -248,6 +248,7 @@ def list_target_errors(folder: str, capsys: pytest.CaptureFixture[str]) -> list[
     return [fault.strip() for fault in faults]
 
 
+@pytest.mark.not_quick
 def test_custom_target_is_added_to_the_built_in_ones(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     own = write_custom_target(tmp_path / "own")
     (tmp_path / "own" / "README.md").write_text("notes")

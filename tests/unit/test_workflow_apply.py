@@ -64,6 +64,7 @@ def need_manual_change(monkeypatch: pytest.MonkeyPatch, **fields: Any) -> None:
     monkeypatch.setattr(session, "find_manual_change", lambda *_: change)
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("approval", "answers", "runs"),
     [
@@ -122,6 +123,7 @@ def test_only_an_apply_that_can_change_nothing_is_skipped(site: Site, options: A
     assert site.pve1.list_calls("applied_state")[0].variables["cluster"] == "mypve"
 
 
+@pytest.mark.not_quick
 @pytest.mark.parametrize(
     ("status", "receipt", "advice", "has_started"),
     [
@@ -179,6 +181,7 @@ def test_saved_plans_must_be_complete_and_current(site: Site) -> None:
         apply(site, Approval(PLANS))
 
 
+@pytest.mark.not_quick
 def test_yes_alone_applies_a_node_with_removals_without_its_plan(site: Site, capsys: Capture) -> None:
     site.set_plans(REMOVE)
     site.pve1.set_results("apply", ScriptResult(0, REMOVAL))
@@ -226,6 +229,7 @@ def test_further_changes_need_a_further_approval(
     assert capsys.readouterr().out.count(f"\n\n{message('further_changes')}\n") == len(answers) - 1
 
 
+@pytest.mark.not_quick
 def test_a_failure_of_the_second_plan_says_that_something_was_applied(site: Site) -> None:
     site.pve1.set_results("plan", ScriptResult(), ScriptResult(1))
     site.pve1.set_results("apply", ScriptResult(0, REMOVAL))
@@ -327,6 +331,7 @@ def test_a_refused_plan_is_blamed_on_manual_steps_only_if_that_is_certain(
     assert outcome == (message("plan_manual_steps", command="pvegen apply"), 4) if is_blamed else outcome.status == 1
 
 
+@pytest.mark.not_quick
 def test_the_last_line_of_plan_says_what_is_pending(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     def plan(**options: Any) -> Outcome:
         return save_new_plans(site.deploy(**options), PLANS)

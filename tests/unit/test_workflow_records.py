@@ -119,6 +119,7 @@ def test_the_latest_baseline_counts_unless_its_node_has_applied_another_script(s
     assert read_records(site).find_baseline() is None
 
 
+@pytest.mark.not_quick
 def test_each_problem_with_a_record_is_only_a_warning(site: Site, capsys: Capture) -> None:
     store_record(site.pve1, make_record(OLD))
     site.pve2.answer("read_record", succeed('pvegen-record 1 script\n{"format": 2}'))
@@ -181,6 +182,7 @@ def test_an_object_that_was_deleted_in_the_cluster_is_no_leftover(site: Site) ->
     assert list(filter(found.is_no_leftover, ("user/eve@pam", "group/ops", "pool/unknown"))) == ["user/eve@pam"]
 
 
+@pytest.mark.not_quick
 def test_a_deleted_key_is_kept_only_in_format_3_and_while_the_cluster_has_its_value(site: Site) -> None:
     job = table("[[storage]]", id="tank", type="dir", path="/a")
     limited = job + "is_mountpoint = true\n"
@@ -206,6 +208,7 @@ def make_clone_stale(site: Site, monkeypatch: pytest.MonkeyPatch, folder: str = 
     return message("stale_clone", who="anna", time=THEN)
 
 
+@pytest.mark.not_quick
 def test_a_plan_names_the_applies_that_it_undoes(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     warning = make_clone_stale(site, monkeypatch)
     plans = [make_plan("pve1", "change access object group/ops\n+comment=old", "change exclusive removal user/eve@pam")]
@@ -222,6 +225,7 @@ def test_a_plan_names_the_applies_that_it_undoes(site: Site, monkeypatch: pytest
     assert site.deploy(OLD).get_attribution(NAMES).explain_stale_clone() == []
 
 
+@pytest.mark.not_quick
 def test_a_failed_apply_is_recorded_apart_from_the_history_until_one_succeeds(site: Site) -> None:
     old = make_record(OLD)
     site.set_cluster(old, OLD)
@@ -248,6 +252,7 @@ def test_a_refused_apply_is_withdrawn_unless_a_colleague_has_written_since(site:
     assert (list_written_records(site.pve1), list_written_records(site.pve2)) == ([begun, old], [begun])
 
 
+@pytest.mark.not_quick
 def test_a_failed_apply_makes_only_other_clones_stale(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(attribution, "filter_uncommitted", lambda undos, *_: undos)
 
@@ -295,6 +300,7 @@ def pull(
     return pulling.Pull(Request(no_lint=True), add, yes=yes).run(Path("facts") if facts else None)
 
 
+@pytest.mark.not_quick
 def test_pull_shows_the_diff_and_writes_it_after_a_yes(
     site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture
 ) -> None:
@@ -314,6 +320,7 @@ def test_pull_writes_nothing_without_a_yes(site: Site, monkeypatch: pytest.Monke
     assert pull(monkeypatch, OLD, *answers) == (f"\n{message(key)}", 4) and FILE.read_text() == HEAD + OLD
 
 
+@pytest.mark.not_quick
 def test_pull_counts_conflicts_and_skipped_changes(
     site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture
 ) -> None:
@@ -348,6 +355,7 @@ def test_the_last_line_of_pull_says_what_apply_would_do(
     assert output.err == f"pvegen: {error}\n" and NO_ROUTE not in output.out
 
 
+@pytest.mark.not_quick
 def test_without_a_record_pull_needs_a_terminal(site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture) -> None:
     facts = format_facts(NEW + EVE)
     site.pve1.answer(PROBE, succeed(facts))
@@ -393,6 +401,7 @@ def test_a_failed_comparison_is_only_a_warning(site: Site, monkeypatch: pytest.M
         assert capsys.readouterr().out == join_lines(message("not_compared", problem="ValueError: odd"))
 
 
+@pytest.mark.not_quick
 def test_a_plan_that_fails_after_pull_does_not_undo_the_edit(
     site: Site, monkeypatch: pytest.MonkeyPatch, capsys: Capture
 ) -> None:
