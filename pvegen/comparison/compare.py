@@ -241,7 +241,7 @@ def _index_steps_by_name(script: Script) -> dict[str, Step]:
 def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
     # Of the described objects, only the exceptions can change without any other step.
     exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
-    repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": ""}
+    repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": "", "time_role": ""}
     return values | repeating | {"described_objects": exceptions}
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from helpers.account_support import format_table
+from helpers.diff_support import compare_views
 
 from pvegen.compose.node import plan_time_sync
 from pvegen.describe.derivation.time_servers import list_configured_servers
@@ -18,7 +19,7 @@ RULES = ["IN ACCEPT -source +pvegen -p udp -dport 123", "OUT ACCEPT -dest +pvege
 
 def load(*servers: str, version: int = 3) -> View:
     text = f"format = {version}\n" + format_table("[cluster]", name="site", target="pve-9", domain="example.org")
-    text += format_table("[time]", servers=list(servers))
+    text += format_table("[time]", servers=list(servers)) if servers else ""
     for number in (1, 2):
         text += format_table("[[node]]", name=f"pve{number}", address=f"10.0.0.1{number}/24")
         text += format_table("[[node.interface]]", name="eth1", address=f"10.1.0.1{number}/24")
@@ -60,3 +61,8 @@ def test_no_node_serves_without_its_name_or_in_older_formats(server: str, versio
     assert list_directives(view) == [[], []]
     assert list_ntp_rules(view) == []
     assert list_configured_servers(view) == [server]
+
+
+@pytest.mark.not_quick
+def test_diff_reports_that_deleting_all_servers_changes_the_serving_node() -> None:
+    assert compare_views(load("pve2"), load()).run == ["pve2"]

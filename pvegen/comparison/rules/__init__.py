@@ -1,13 +1,13 @@
 """Decides the risk of an edit for each step that it changes.
 
 A step's usual risk is in its metadata. A key can declare another `risk`. Where the risk depends on the values, the
-table declares `assess_risk`. This package has those rules for [cluster] and [[node]].
+table declares `assess_risk`. This package has those rules for [cluster], [[node]] and [time].
 """
 
 from __future__ import annotations
 
 from pvegen.comparison.deleted_keys import is_replaced, judge_deleted_key
-from pvegen.comparison.rules import cluster, nodes
+from pvegen.comparison.rules import cluster, nodes, time_servers
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.pve.immutable import is_immutable_setting
 from pvegen.tables import TABLES
@@ -15,11 +15,13 @@ from pvegen.tables.declaration import load_declaration
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.keys import owns_path
 
+_CORE_RULES = {"cluster": cluster.assess, "node": nodes.assess, "time": time_servers.assess}
+
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
     """Returns the steps that an edit changes, with their risks. The innermost rule that gives an answer decides."""
     rules = [load_declaration(table).assess_risk for table in TABLES if owns_path(table, edit.path)]
-    rules.append({"cluster": cluster.assess, "node": nodes.assess}.get(str(edit.path[0])))
+    rules.append(_CORE_RULES.get(str(edit.path[0])))
     for rule in filter(None, rules):
         if (steps := rule(edit)) is not None:
             return steps
