@@ -2,7 +2,7 @@
 join_by_api() {
     prepare_join
     is_right_member || stop "$wrong" "$wrong_do"
-    ask_password {{ m("api.asks", member=v("$join_member")) }} {{ m("api.prompt", member=v("$join_member")) }}
+    ask_member_password
     ask_by_api
     judge_member || stop "$wrong" "$wrong_do"
     stop_for_unsafe_links

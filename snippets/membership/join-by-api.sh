@@ -37,9 +37,22 @@ need_right_member() {
     fi
     if is_right_member; then
         point ok "$step: "{{ m("api.certificate", member=v("$join_member")) }}
+        if [ "$bad" = 0 ] && has_own_address; then need_member_by_api; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
+}
+
+# need_member_by_api: requires that this node may join through the member, whose certificate has been verified.
+need_member_by_api() {
+    ask_member_password
+    ask_by_api
+    judge_member || need_failed "$wrong" "$wrong_do"
+}
+
+# ask_member_password: prompts for the member's root password, unless this run already has it.
+ask_member_password() {
+    ask_password {{ m("api.asks", member=v("$join_member")) }} {{ m("api.prompt", member=v("$join_member")) }}
 }
 
 # is_right_member: returns whether the member presents the expected certificate; if not, $wrong says why. The member is
@@ -54,6 +67,7 @@ is_right_member() {
         wrong={{ m("api.other_certificate", member=v("$join_member"), found=v("$shown_print"), wanted=v("$member_print")) }} wrong_do={{ m("api.compare_do", member=v("$join_member")) }}
         if [ -z "$shown_print" ]; then
             wrong={{ m("api.silent", member=v("$join_member")) }} wrong_do={{ m("api.silent_do", member=v("$join_member"), address=v("$join_address")) }}
+            find_path_fault "$join_member" "$join_address" 8006
         fi
     fi
     [ -z "$wrong" ]
@@ -75,6 +89,7 @@ ask_by_api() {
             ;;
         *)
             wrong={{ m("api.no_ticket", member=v("$join_member"), status=v("${login:--}")) }} wrong_do={{ m("api.silent_do", member=v("$join_member"), address=v("$join_address")) }}
+            find_path_fault "$join_member" "$join_address" 8006
             ;;
     esac
 }

@@ -22,11 +22,11 @@ prepare_join() {
     if [ -n "$valuables" ]; then stop {{ m("cluster.valuables") }} {{ m("cluster.valuables_do", found=v("$valuables")) }}; fi
 }
 
-# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
+# send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
 send_key() {
-    announce {{ m("join.asks", member=v("$join_member")) }}
+    if [ ! -S "${member_socket:-}" ]; then announce {{ m("join.asks", member=v("$join_member")) }}; fi
     # shellcheck disable=SC2016 # for the member's shell
-    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 "root@$join_address" '
+    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 -S "${member_socket:-none}" "root@$join_address" '
         umask 077
         mkdir -p .ssh
         key=$(cat)

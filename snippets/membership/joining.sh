@@ -74,6 +74,20 @@ list_data_lost_by_join() {
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
+    if [ "$answer" != out ] || ! can_ask_for_login; then
+        need_acceptable_answer
+    elif open_member_login; then
+        ssh_socket=$member_socket
+        ask_member
+        need_acceptable_answer
+        ssh_socket=''
+    else
+        need_failed "$wrong" {{ m("join.no_password_do", member=v("$join_member"), minutes=v("$open_minutes")) }}
+    fi
+}
+
+# need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
+need_acceptable_answer() {
     # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: "{{ m("join.answers", member=v("$join_member")) }}
@@ -144,6 +158,7 @@ END
 # judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
 # to the fix.
 judge_member() {
+    if [ "$answer" = silent ]; then find_path_fault "$join_member" "$join_address" 22; fi
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)

@@ -4,7 +4,7 @@
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network. It also tests jumbo frames.
+# migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
@@ -17,7 +17,11 @@ expect_logins() {
         name_to_ssh "$other"
         expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
             {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        if ! is_word "${other%%=*}" "$compared_peers"; then
+            explain_failed_login "${other%%=*}" "${other#*=}"
+            continue
+        fi
+        expect_open_api_port "${other%%=*}" "${other#*=}"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from helpers.messages import has_script_message
 from sandbox import Sandbox, Saved, make_once
 
 from .join_support import wait
@@ -29,6 +30,14 @@ def join(nodes: Nodes, name: str, *words: str, member: str = "pve1", password: s
     return nodes.apply(name, *known, "--password-fd", "0", *words, stdin=line, **more)
 
 
+def apply_up_to_join(nodes: Nodes, name: str, *, password: str = PASSWORD, shell: str = "dash") -> None:
+    """Applies all steps before the join, which then stops at the lock of another node."""
+    nodes["pve1"].run("echo group:pvegen-join::other: >>/etc/pve/user.cfg").check()
+    stopped = join(nodes, name, password=password, shell=shell)
+    assert stopped.status == 1 and has_script_message(get_bail_reason(stopped), "join.locked"), str(stopped)
+    nodes["pve1"].run("pvesh delete /access/groups/pvegen-join").check()
+
+
 def list_join_calls(box: Sandbox) -> list[list[str]]:
     """Returns the `pvecm add` commands that were run."""
     return [words for words in box.calls("pvecm") if words[1] == "add"]
@@ -46,8 +55,7 @@ def start_pair() -> Iterator[Nodes]:
 def _save_pair(text: str) -> dict[str, Saved]:
     with Nodes(text) as nodes:
         nodes.apply("pve1").expect(0)
-        stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
+        apply_up_to_join(nodes, "pve2")
         return nodes.save()
 
 

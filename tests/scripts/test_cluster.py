@@ -274,8 +274,8 @@ def test_a_join_fails_and_suggests_admit_until_the_member_admits_it() -> None:
         nodes.apply("pve1").expect(0)
         nodes.prepare("pve2")
         done = nodes.apply("pve2", answers=ANSWERS)
-        assert done.status == 1 and has_script_message(done.stdout, "join.no_login", member="pve1")
-        assert has_script_message(nodes["pve2"].read(f"{support.LOG}/mypve.log"), "join.no_password_do", member="pve1")
+        assert done.status == 78 and has_script_message(done.stdout, "join.no_login", member="pve1")
+        assert has_script_message(done.stdout, "join.no_password_do", member="pve1")
         assert read_members(nodes["pve1"]) == {"pve1": True}
         nodes.join("pve2")
         nodes.agree()

@@ -187,8 +187,8 @@ def test_a_join_obstacle_is_refused_before_any_change(unjoined_pair: Nodes, name
 
 @pytest.mark.trap("K9", "K10", "K12")
 @pytest.mark.parametrize("name", ["member_without_quorum", "clock_off"])
-def test_with_password_login_an_obstacle_stops_the_run_before_pvecm(unjoined_pair: Nodes, name: str) -> None:
-    """The member's state is known only after the password login: exit status 1, and no join."""
+def test_with_password_login_an_obstacle_is_refused_before_any_change(unjoined_pair: Nodes, name: str) -> None:
+    """The requirements log in by password. They leave neither a key on the member nor an open connection."""
     nodes = unjoined_pair
     condition, message = CONDITIONS[name]
     known = nodes["pve2"].read("/root/.ssh/known_hosts")
@@ -198,8 +198,10 @@ def test_with_password_login_an_obstacle_stops_the_run_before_pvecm(unjoined_pai
     with apply_condition(condition, nodes):
         nodes["pve2"].forget_calls()
         stopped = nodes.apply("pve2", answers=ANSWERS)
-        assert stopped.status == 1, str(stopped)
+        assert stopped.status == 78, str(stopped)
         assert message in round_clock_offset(stopped.stdout), str(stopped)
+        assert nodes["pve1"].read("/root/.ssh/authorized_keys") == ""
+        wait(nodes["pve2"], "! ls /run/pvegen/member.*")
         assert nodes["pve2"].calls("pvecm") == []
     nodes.call("pve1", "close").expect(0)
     nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
@@ -346,13 +348,13 @@ def test_a_wrong_password_stops_the_join(unjoined_pair: Nodes) -> None:
     nodes["pve1"].run("cp /root/.ssh/authorized_keys /tmp/keys; : >/root/.ssh/authorized_keys").check()
     nodes.call("pve1", "admit").expect(0)
     stopped = nodes.apply("pve2", answers={**ANSWERS, "assword": "guessed"})
-    assert stopped.status == 1 and "root cannot log in to pve1" in stopped.stdout, str(stopped)
+    assert stopped.status == 78 and "root cannot log in to pve1" in stopped.stdout, str(stopped)
     stopped = nodes.apply("pve2")
     assert stopped.status == 1 and "Run this on a terminal" in stopped.stdout, str(stopped)
     # After one wrong password, the prompt is repeated.
     with apply_condition(skew_clock, nodes):  # so that it ends before pvecm
         stopped = nodes.apply("pve2", "--tap", tty=True, stdin=f"guessed\n{PASSWORD}\n", tap=False)
-    assert "please try again" in stopped.stdout and "differs by" in get_bail_reason(stopped), str(stopped)
+    assert "please try again" in stopped.stdout and "differs by" in stopped.stdout, str(stopped)
     nodes.call("pve1", "close").expect(0)
     nodes["pve1"].run("cat /tmp/keys >/root/.ssh/authorized_keys").check()
 
@@ -390,8 +392,11 @@ def test_the_key_gets_its_own_line_if_authorized_keys_lacks_a_final_newline(unjo
     keys = nodes["pve1"].read("/root/.ssh/authorized_keys")
     nodes["pve1"].run("printf 'ssh-rsa AAAA an-admin' >/root/.ssh/authorized_keys").check()
     nodes.call("pve1", "admit").expect(0)
-    with apply_condition(skew_clock, nodes):  # so that it ends before pvecm
-        assert nodes.apply("pve2", answers=ANSWERS).status == 1
+    lock = "/etc/pve/priv/pvegen-join"  # so that it ends before pvecm
+    nodes["pve1"].run(f"mkdir {lock} && echo pve3 >{lock}/node").check()
+    stopped = nodes.apply("pve2", answers=ANSWERS)
+    nodes["pve1"].run(f"rm -r {lock}").check()
+    assert (stopped.status, stopped.stdout.count("'s password:")) == (1, 1), str(stopped)
     nodes.call("pve1", "close").expect(0)
     lines = nodes["pve1"].read("/root/.ssh/authorized_keys").splitlines()
     nodes["pve1"].run("cat >/root/.ssh/authorized_keys", stdin=keys).check()

@@ -28,7 +28,6 @@ from .nodes import (
     PASSWORD,
     Nodes,
     describe_plain_nodes,
-    get_bail_reason,
     list_leftover_files,
     read_members,
     read_root_login_settings,
@@ -93,9 +92,7 @@ def test_a_password_with_special_characters_works_in_every_shell() -> None:
         with apply_condition(skew_clock, nodes):  # so that it ends right after the login
             for shell in KINDS[1:]:
                 stopped = join(nodes, "pve2", password=ODD_PASSWORD, shell=shell)
-                assert stopped.status == 1 and "the clock of this node differs" in get_bail_reason(stopped), str(
-                    stopped
-                )
+                assert stopped.status == 78 and "the clock of this node differs" in stopped.failures[0], str(stopped)
         join(nodes, "pve2", password=ODD_PASSWORD).expect(0)
         nodes.agree()
 
@@ -208,8 +205,8 @@ def test_invalid_option_values_are_usage_errors(unjoined_pair: Nodes, option: st
 def test_a_wrong_password_stops_the_run_without_changes(unjoined_pair: Nodes) -> None:
     before = support.take_snapshot(unjoined_pair["pve2"], skip=[support.LOG])
     stopped = join(unjoined_pair, "pve2", password="wrong")
-    assert stopped.status == 1
-    assert get_bail_reason(stopped).endswith("pve1 rejected the root password")
+    assert stopped.status == 78
+    assert stopped.failures[0].endswith("pve1 rejected the root password")
     assert support.diff_snapshots(before, support.take_snapshot(unjoined_pair["pve2"], skip=[support.LOG])) == []
     assert list_join_calls(unjoined_pair["pve2"]) == []
 
@@ -253,14 +250,13 @@ def clone_host_key(nodes: Nodes) -> Iterator[None]:
     nodes["pve2"].put(path, own)
 
 
-CONDITIONS: dict[str, tuple[Condition, int, str]] = {
-    "proxy_down": (stop_member_pveproxy, 78, "the web interface of member pve1 does not respond"),
-    "without_quorum": (break_member_quorum, 1, "pve1 has no quorum"),
-    "second_factor": (override_setting("second-factor", "totp"), 1, "root on pve1 uses two-factor authentication"),
-    "clock_off": (skew_clock, 1, "the clock of this node differs by 300 s from that of pve1"),
+CONDITIONS: dict[str, tuple[Condition, str]] = {
+    "proxy_down": (stop_member_pveproxy, "the web interface of member pve1 does not respond"),
+    "without_quorum": (break_member_quorum, "pve1 has no quorum"),
+    "second_factor": (override_setting("second-factor", "totp"), "root on pve1 uses two-factor authentication"),
+    "clock_off": (skew_clock, "the clock of this node differs by 300 s from that of pve1"),
     "same_host_key": (
         clone_host_key,
-        1,
         "the same machine ID or SSH host key as pve1",
     ),
 }
@@ -269,12 +265,12 @@ CONDITIONS: dict[str, tuple[Condition, int, str]] = {
 @pytest.mark.parametrize("name", CONDITIONS)
 def test_a_join_obstacle_is_reported_before_pvecm_runs(unjoined_pair: Nodes, name: str) -> None:
     nodes = unjoined_pair
-    condition, status, message = CONDITIONS[name]
+    condition, message = CONDITIONS[name]
     known = read_fingerprint(nodes)
     made = condition(nodes)
     next(made)
     try:
-        refused = join(nodes, "pve2", "--fingerprint", known).expect(status)
+        refused = join(nodes, "pve2", "--fingerprint", known).expect(78)
         assert any(message in round_clock_offset(text) for text in refused.failures), str(refused)
         assert list_join_calls(nodes["pve2"]) == []
     finally:
@@ -307,7 +303,7 @@ def test_the_join_stops_if_the_member_is_standalone_or_in_another_cluster() -> N
         for command in ("true", "pvecm create otherpve --link0 10.0.0.251"):
             alone.run(command).check()
             stopped = join(nodes, "pve2", *words)
-            assert stopped.status == 1 and "pve1 is not in cluster mypve" in get_bail_reason(stopped), str(stopped)
+            assert stopped.status == 78 and "pve1 is not in cluster mypve" in stopped.failures[0], str(stopped)
         assert list_join_calls(nodes["pve2"]) == []
 
 
@@ -340,9 +336,7 @@ def test_a_man_in_the_middle_does_not_receive_the_password() -> None:
         nodes["pve2"].run(opened).check()
         nodes["pve2"].put("/tmp/go", "")
         thread.join()
-        assert ended[0].status == 1 and "pve1 issued no authentication ticket" in get_bail_reason(ended[0]), str(
-            ended[0]
-        )
+        assert ended[0].status == 78 and "pve1 issued no authentication ticket" in ended[0].failures[0], str(ended[0])
         assert "password" not in nodes["pve1"].read("/tmp/received")
         assert "POST" not in nodes["pve1"].read("/tmp/received")
         assert list_join_calls(nodes["pve2"]) == []

@@ -9,7 +9,7 @@ import pytest
 from .join_api_parallel_support import start_background_join
 from .join_api_support import TRUST, UNKNOWN_FINGERPRINT, join, list_join_calls, read_fingerprint, start_pair
 from .join_support import wait
-from .nodes import PASSWORD, Nodes, get_bail_reason, read_members
+from .nodes import PASSWORD, Nodes, read_members
 
 pytestmark = pytest.mark.sandbox
 
@@ -129,5 +129,5 @@ def test_proxy_environment_variables_are_ignored(unjoined_pair: Nodes) -> None:
         stopped = join(unjoined_pair, "pve2", password="wrong", env=dict.fromkeys(names, "http://10.0.0.99:3128"))
     finally:
         unjoined_pair["pve2"].remove("/usr/sbin/perl")
-    assert "rejected the root password" in get_bail_reason(stopped), str(stopped)
+    assert "rejected the root password" in stopped.failures[0], str(stopped)
     assert unjoined_pair["pve2"].read("/tmp/proxy") == ""

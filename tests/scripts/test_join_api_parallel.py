@@ -9,7 +9,7 @@ from sandbox import Saved
 
 from scripts.join_api_parallel_support import start_background_join
 
-from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
+from .join_api_support import BY_API, apply_up_to_join, join, list_join_calls, read_fingerprint
 from .join_support import wait
 from .nodes import Nodes, describe_nodes, get_bail_reason
 
@@ -24,7 +24,7 @@ def saved_nodes() -> Mapping[str, Saved]:
     with Nodes(TEXT) as nodes:
         nodes.apply("pve1").expect(0)
         for name in ("pve2", "pve3"):
-            assert join(nodes, name, password="wrong").status == 1
+            apply_up_to_join(nodes, name)
         return nodes.save()
 
 
@@ -57,7 +57,7 @@ def test_of_two_concurrent_joins_one_succeeds_and_the_other_can_retry(nodes: Nod
     for name, run in done.items():
         if run.status != 0:
             # Refused before pvecm: by the lock, or by the node check that follows it.
-            assert run.status == 1 and list_join_calls(nodes[name]) == [], str(run)
+            assert run.status in (1, 78) and list_join_calls(nodes[name]) == [], str(run)
             join(nodes, name, "--fingerprint", known).expect(0)
     assert_joined_and_unlocked(nodes)
 

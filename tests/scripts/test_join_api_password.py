@@ -10,8 +10,8 @@ import pytest
 from sandbox import Saved
 
 from . import support
-from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
-from .nodes import Nodes, describe_plain_nodes, get_bail_reason, read_members
+from .join_api_support import BY_API, apply_up_to_join, list_join_calls, read_fingerprint
+from .nodes import Nodes, describe_plain_nodes, read_members
 from .support import Run
 
 pytestmark = pytest.mark.sandbox
@@ -29,8 +29,7 @@ def saved_nodes() -> Mapping[str, Saved]:
     """Returns pve1 with its cluster, and pve2 with all steps before the join applied."""
     with Nodes(TEXT, root_password=SECRET) as nodes:
         nodes.apply("pve1").expect(0)
-        stopped = join(nodes, "pve2", password="wrong")
-        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
+        apply_up_to_join(nodes, "pve2", password=SECRET)
         return nodes.save()
 
 
@@ -138,7 +137,7 @@ def test_core_dumps_are_disabled_while_the_shell_holds_the_password(unjoined_pai
         ["sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(unjoined_pair), "--password-fd", "0"]
     )
     try:
-        assert box.run(f"ulimit -c 1024 && {words}", stdin="wrong\n", timeout=90).status == 1
+        assert box.run(f"ulimit -c 1024 && {words}", stdin="wrong\n", timeout=90).status == 78
     finally:
         box.remove("/usr/sbin/perl")
     assert box.read("/tmp/core-limit") == "0\n"
@@ -226,7 +225,7 @@ def test_terminal_echo_is_restored_after_an_empty_or_wrong_password(
     words = shlex.join(["sh", "/root/pve2.sh", "apply", "--fingerprint", read_fingerprint(unjoined_pair)])
     script = f"stty echo; {words}; echo status $?; stty -a | grep -o -w -e '-*echo'"
     done = unjoined_pair["pve2"].run(script, answers=typed, timeout=60)
-    assert message in done.stdout and "status 1\necho\n" in done.stdout, done.stdout
+    assert message in done.stdout and "status 78\necho\n" in done.stdout, done.stdout
     assert "wrong" not in done.stdout
 
 
@@ -248,7 +247,7 @@ def test_the_password_prompt_times_out_and_restores_terminal_echo(unjoined_pair:
     ]
     script = f"stty echo; {shlex.join(words)}; echo status $?; stty -a | grep -o -w -e '-*echo'"
     done = unjoined_pair["pve2"].run(script, answers={PROMPT: None}, timeout=60)
-    assert "no password was entered within 2 s" in done.stdout and "status 1\necho\n" in done.stdout, done.stdout
+    assert "no password was entered within 2 s" in done.stdout and "status 78\necho\n" in done.stdout, done.stdout
     support.wait_for_lock_release(unjoined_pair["pve2"])
 
 
@@ -276,5 +275,5 @@ def test_there_is_no_prompt_if_terminal_echo_cannot_be_disabled(unjoined_pair: N
         )
     finally:
         box.remove("/usr/sbin/stty")
-    assert done.status == 1 and "cannot ask for the password: there is no terminal" in done.stdout, str(done)
+    assert done.status == 78 and "cannot ask for the password: there is no terminal" in done.stdout, str(done)
     assert PROMPT not in done.stdout

@@ -16,12 +16,11 @@ from pvegen import targets
 from pvegen.describe.load import load_description
 
 from . import support
-from .join_api_support import BY_API, join, list_join_calls, read_fingerprint
+from .join_api_support import BY_API, apply_up_to_join, join, list_join_calls, read_fingerprint
 from .matrix_support import EXTRA_INTERFACES, LINK, SHELLS, TARGETS, get_extra_nics
 from .nodes import (
     Nodes,
     describe_nodes,
-    get_bail_reason,
     get_node_address,
     list_leftover_files,
     read_root_login_settings,
@@ -78,8 +77,7 @@ def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: st
         stood = snapshot_managed_files(second), read_managed_units(second)
         nodes.apply("pve1", shell=shell).expect(0)
         policy = read_root_login_settings(nodes["pve1"])[0]
-        stopped = join(nodes, "pve2", password="wrong", shell=shell)
-        assert stopped.status == 1 and "rejected the root password" in get_bail_reason(stopped), str(stopped)
+        apply_up_to_join(nodes, "pve2", shell=shell)
         nodes.call("pve2", "rollback", shell=shell).expect(0)
         # ifupdown2 keeps the address of a NIC that was removed from its file until the next boot.
         assert_same_files(stood[0], second)

@@ -24,11 +24,13 @@ line_break='
 within() { shift; "$@"; }
 find_jumbo_networks() { jumbo_networks=''; }
 name_to_ssh() { ssh_options=''; }
+answers_ping() { true; }
+get_port_state() { echo open; }
 ssh_to() {
     echo "$2" >>"$T/logins"
     { echo "$PEER"; echo "$2" | sed "s|/corosync/authkey|/corosync/${1%%=*}|"; echo "$AFTER"; } | LC_PVE_TICKET=pvegen sh
 }
-PEER='' AFTER=''
+PEER='' AFTER='' job_warnings=''
 """
 CMAPCTL = '#!/bin/sh\ncase $1 in -m) cat "$T/stats" ;; *) cat "$T/nodelist" ;; esac\n'
 LINKS = {number: [f"10.{link}.0.{number}" for link in (0, 1)] for number in (1, 2, 3)}
@@ -158,6 +160,30 @@ def test_all_nodes_give_one_finding_the_same_id(member: Member) -> None:
 @pytest.mark.parametrize("noise", ["PEER='echo Welcome'", "AFTER='echo Goodbye'", "PEER='unset LC_PVE_TICKET'"])
 def test_a_login_with_other_output_fails_only_as_a_login(member: Member, noise: str) -> None:
     assert member.list_failures(f"{noise}; expect_logins") == ["ssh.reaches|name=pve2", "ssh.reaches|name=pve3"]
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    ("login", "port", "largest_ping", "faults"),
+    [
+        ("works", "blocked", 0, ["path.web"]),
+        ("works", "closed", 65536, []),
+        ("fails", "blocked", 65536, ["ssh.reaches", "path.ssh"]),
+        ("fails", "blocked", 0, ["ssh.reaches"]),
+        ("fails", "closed", 1400, ["ssh.reaches"]),
+        ("fails", "open", 1400, ["ssh.reaches", "health.mtu"]),
+        ("fails", "open", 65536, ["ssh.reaches"]),
+    ],
+)
+def test_the_network_is_blamed_only_for_what_it_drops(
+    member: Member, login: str, port: str, largest_ping: int, faults: list[str]
+) -> None:
+    member.set_members(pve1=1, pve2=1)
+    mocks = f"get_port_state() {{ echo {port}; }}; answers_ping() {{ [ $2 -le {largest_ping} ]; }}; "
+    mocks += "ip() { echo '10.0.0.2 dev lo src 10.0.0.1'; }; "
+    if login == "fails":
+        mocks += "ssh_to() { false; }; "
+    assert [found.partition("|")[0] for found in member.list_failures(f"{mocks}expect_logins")] == faults
 
 
 def test_nothing_is_compared_without_a_login(member: Member) -> None:

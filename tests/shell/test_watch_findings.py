@@ -24,6 +24,7 @@ is_member() { false; }
 look_at_unit() { unit=$1 unit_id=$1 unit_load=loaded unit_active=inactive unit_state=- unit_file=${enabled:-enabled}; }
 installed() { :; }
 ssh_to() { false; }
+answers_ping() { false; }
 """
 REQUIREMENT = "subtest requirements; phase=need step=host; "
 FAULTS = {
