@@ -63,14 +63,25 @@ is_right_member() {
         wrong={{ m("api.no_fingerprint", member=v("$join_member")) }} wrong_do={{ m("api.no_fingerprint_do", member=v("$join_member"), again=v("$again")) }}
     elif [ "${stated_print:-$member_print}" != "$member_print" ]; then
         wrong={{ m("api.two_fingerprints", member=v("$join_member"), stated=v("$stated_print"), given=v("$member_print")) }} wrong_do={{ m("api.compare_do", member=v("$join_member")) }}
-    elif { [ "$phase" = want ] || has_own_address; } && ! shows_certificate "$join_address" "$member_print"; then
+    elif [ "$phase" = need ] && ! has_own_address; then
+        return 0
+    elif ! shows_certificate "$join_address" "$member_print"; then
         wrong={{ m("api.other_certificate", member=v("$join_member"), found=v("$shown_print"), wanted=v("$member_print")) }} wrong_do={{ m("api.compare_do", member=v("$join_member")) }}
         if [ -z "$shown_print" ]; then
             wrong={{ m("api.silent", member=v("$join_member")) }} wrong_do={{ m("api.silent_do", member=v("$join_member"), address=v("$join_address")) }}
             find_path_fault "$join_member" "$join_address" 8006
         fi
+    elif ! answers_large_request; then
+        find_path_fault "$join_member" "$join_address" 8006
     fi
     [ -z "$wrong" ]
+}
+
+# answers_large_request: returns whether the member's API responds to a request that needs large packets. The login can
+# work without them, but the response to a join would be lost after the member has added this node.
+answers_large_request() {
+    printf 'GET /api2/json/access/ticket HTTP/1.0\r\nX-Padding: %04000d\r\n\r\n' 0 |
+        timeout 10 openssl s_client -quiet -connect "$join_address:8006" 2>/dev/null | grep -q '^HTTP/'
 }
 
 # ask_by_api: queries the member like ask_member, through the API. The machine ID is not available that way; the host
