@@ -11,6 +11,7 @@ want_resolv_conf() {
     fi
     resolver_generator=$(print_resolver_generator)
     if [ -z "$resolver_generator" ]; then
+        provide network "$step"
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
         need_failed {{ fault("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }}

@@ -5,7 +5,10 @@
 # want_resolver INTERFACE [SEARCH]: ensures that /etc/resolv.conf lists the interface's DNS servers first, and has these
 # search domains. etcnet sets them only when it brings the interface up, which would disconnect the guests.
 want_resolver() {
-    if [ "$phase" = need ]; then return 0; fi
+    if [ "$phase" = need ]; then
+        if [ -n "$(lacks_servers)" ]; then provide network "$step"; fi
+        return 0
+    fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
     if [ -n "$is_network_reloaded" ]; then
         conditionally differs /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"

@@ -14,6 +14,7 @@ need_switchable_network() {
     own_now=${own_now%% *}
     network_files
     network_differs=$touched
+    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
     need_ports_stay
     if [ -n "$network_differs$network_lacks" ]; then
         need_nothing_lost

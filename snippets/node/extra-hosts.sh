@@ -6,6 +6,10 @@
 set_extra_hosts() {
     extra_hosts=$(cat)
     if [ "$phase" != need ]; then return 0; fi
+    case $(cat /etc/hosts 2>/dev/null) in
+        *"$extra_hosts"*) ;;
+        *) provide network "$step" ;;
+    esac
     set -- "$(printf '%s\n' "$extra_hosts" | list_contradicting_hosts | paste -s -d ' ' -)"
     [ -z "$1" ] || need_failed {{ fault("names.contradicts", entries=v("$1")) }} {{ m("names.contradicts_do") }}
 }

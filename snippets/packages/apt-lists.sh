@@ -40,9 +40,18 @@ print_apt_advice() {
     case $(classify_apt_errors "$1"):${apt_proxy:-} in
         future:*) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
         expired:*) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
-        http:?*) printf '%s %s\n' {{ m("packages.proxy_do", proxy=v("$apt_proxy")) }} "$2" ;;
-        *) printf '%s\n' "$2" ;;
+        http:?*) printf '%s %s\n' {{ m("packages.proxy_do", proxy=v("$apt_proxy")) }} "$(print_network_advice)$2" ;;
+        *) printf '%s\n' "$(print_network_advice)$2" ;;
     esac
+}
+
+# print_network_advice: prints the commands for the earlier steps that will change the network or the name resolution.
+print_network_advice() {
+    will_provide network || return 0
+    for network_step in $step_names; do
+        will_provide network "$network_step" || continue
+        printf '%s ' {{ m("packages.no_network", again=v("$again"), name=v("$network_step")) }}
+    done
 }
 
 # need_apt_download --fault ID TEXT CONDITION GENERAL-ADVICE COMMAND...: works like "need", for a command that sets

@@ -16,9 +16,6 @@ read_package_lists() {
         fi
     fi
     lists_advice={{ m("packages.no_lists_do") }}
-    if is_word bridge "$step_names"; then
-        lists_advice="$lists_advice "{{ m("packages.no_network", again=v("$again")) }}
-    fi
     reject_packages {{ fault("packages.no_lists") }} "$(print_apt_advice "$actual" "$lists_advice")" "$actual"
     return 1
 }
