@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-ci check-all snapshot bench properties nodes check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
@@ -39,6 +39,11 @@ COUNT = 20
 SEED = 1
 nodes:
 	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m nodes --seed $(SEED) --count $(COUNT) --node "$(NODE)" $(if $(PLAN),--plan)
+
+# Seeded sites without internet, whose first set-up must work. make sites COUNT=50 SEED=1; or SITE=... for one.
+JOBS = 2
+sites:
+	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m sites --seed $(SEED) --count $(COUNT) --jobs $(JOBS) --site "$(SITE)"
 
 # Ten runs of the core tier while two other processes keep the processors busy: none may fail.
 check-busy:

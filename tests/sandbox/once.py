@@ -31,6 +31,12 @@ def folder_of_this_run(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return _folder
 
 
+def use_cache_folder(folder: Path) -> None:
+    """Sets the cache folder of a process that pytest has not started."""
+    global _folder
+    _folder = folder
+
+
 def create_shared_folder() -> Path:
     """Returns a new folder that exists until all workers have ended. Outside a test run, it ends with the process."""
     folder = Path(tempfile.mkdtemp(dir=_folder))
@@ -43,7 +49,7 @@ def make_once(name: str, make: Callable[[], Made]) -> Made:
     """Returns the result of MAKE, which must be picklable. The first caller for NAME computes it, and the others
     wait.
 
-    Outside a test run, nothing is cached.
+    Without a cache folder, nothing is cached.
     """
     if _folder is None:
         return make()

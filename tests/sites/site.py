@@ -1,0 +1,168 @@
+"""Creates a site in sandboxes: its switch, servers, nodes and filters."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, contextmanager
+from pathlib import Path
+
+from sandbox import Sandbox, Switch
+from sandbox.holder import Holder
+from sandbox.iso import get_default_system
+from sandbox.systems import load_system
+from sandbox.waiting import wait_until
+from scripts.nodes import ANSWERS, PASSWORD, get_root_key, is_quorate
+
+from . import mirror
+from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, MIRROR, MIRROR_NAME, TIME_SERVER, WORKSTATION, get_mtu
+from .spec import SiteSpec
+
+MOCKS = Path(__file__).with_name("mocks")
+GUEST = "/etc/pve/local/qemu-server/100.conf"
+SERVERS = {"gateway.absent": GATEWAY, "dns.dead": DNS_SERVER, "packages.dead": MIRROR}
+"""{condition: the server that is off}"""
+SERVER_FILTERS = {"gateway.no-ping": f"-d {GATEWAY} -p icmp", "dns.silent": f"-d {GATEWAY} -p udp --dport 53"}
+NODE_FILTERS = {
+    "filter.ping": "-p icmp",
+    "filter.udp": "-p udp --dport 5404:5412",
+    "filter.ssh": "-p tcp --dport 22",
+    "filter.web": "-p tcp --dport 8006",
+    "mtu.jumbo-dropped": "-m length --length 1501:",
+    "mtu.tunnel": "-m length --length 1401:",
+}
+"""{condition: the packets that are lost between the last node and the others, in the notation of iptables}"""
+YEAR_2010 = 1262304000
+
+
+@contextmanager
+def open_site(spec: SiteSpec) -> Iterator[Site]:
+    """Provides a site whose nodes are installed, but have never run a script."""
+    with ExitStack() as stack:
+        yield Site(spec, stack)
+
+
+class Site:
+    """A running site. `nodes` has its nodes by their described names, and `off` names those that are powered off."""
+
+    def __init__(self, spec: SiteSpec, stack: ExitStack) -> None:
+        self.spec = spec
+        names = list(spec.addresses)
+        self.first, self.last = names[0], names[-1]
+        self.off: set[str] = set()
+        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        addresses = [f"{address}/24" for address in (WORKSTATION, *SERVERS.values())]
+        self.switch = stack.enter_context(Switch(*addresses))
+        self._filters = NODE_FILTERS.keys() & spec.conditions
+        self._start_servers(stack)
+        self.nodes = {name: stack.enter_context(self._make_node(name)) for name in names}
+        for name in names:
+            self._prepare_node(name)
+        self._prepare_members()
+        self._configure_ports()
+
+    @property
+    def running(self) -> dict[str, Sandbox]:
+        return {name: node for name, node in self.nodes.items() if name not in self.off}
+
+    def repair(self, condition: str) -> None:
+        """Ends a condition whose cause is outside the nodes."""
+        if condition in SERVERS:
+            self.switch.ip(f"address add {SERVERS[condition]}/24 dev sw0")
+        elif condition == "time.dead":
+            for node in self.nodes.values():
+                node.setting("dead-time-servers", "pool")
+        elif condition == "packages.expired":
+            mirror.get_snapshot(self.spec["target"]).publish(self.folder / "mirror")
+        elif condition == "member.off":
+            [name] = self.off
+            self.boot(name)
+            wait_until(lambda: is_quorate(self.nodes[name]) and is_quorate(self.nodes[self.first]), "quorum")
+        else:
+            self._filters.remove(condition)
+            self._configure_ports()
+
+    def power_off(self, name: str) -> None:
+        self.off.add(name)
+        self.nodes[name].run(["/usr/lib/standin/shutdown"])
+        self.nodes[name].power_off()
+
+    def boot(self, name: str) -> None:
+        self.nodes[name].boot()
+        self.off.remove(name)
+        self._configure_ports()
+
+    def _start_servers(self, stack: ExitStack) -> None:
+        folder = self.folder / "mirror"
+        if self.spec["packages"] != "none":
+            mirror.get_snapshot(self.spec["target"], is_expired=self.spec.has("packages.expired")).publish(folder)
+        program = [sys.executable, "-IS", str(MOCKS / "servers.py"), DNS_SERVER, MIRROR, MIRROR_NAME, str(folder)]
+        stack.enter_context(closing(Holder([*self.switch.enter(), *program])))
+        for condition in SERVERS.keys() & self.spec.conditions:
+            self.switch.ip(f"address delete {SERVERS[condition]}/24 dev sw0")
+        _drop_packets(self.switch.enter(), [match for key, match in SERVER_FILTERS.items() if self.spec.has(key)])
+
+    def _make_node(self, name: str) -> Sandbox:
+        system = get_default_system(self.spec["target"])
+        hostname, address = name, self.spec.addresses[name]
+        gateway = None if self.spec.has("gateway.none") else GATEWAY
+        if name == self.last and self.spec.has("names.installer"):
+            hostname = "pve"
+        if name == self.last and self.spec.has("network.moved"):
+            address, gateway = "192.168.100.2", None
+        private_key, public_key = get_root_key(name)
+        files: dict[str, str | tuple[bytes, int]] = {
+            "/root/.ssh/id_rsa": (private_key.encode(), 0o600),
+            "/root/.ssh/id_rsa.pub": public_key,
+        }
+        if self.spec.has("target.pve-.*"):
+            files["/etc/resolv.conf"] = f"search {DOMAIN}\nnameserver {GATEWAY}\n"
+        nics = load_system(system).build_default_nics(f"{address}/24")
+        return Sandbox(system, hostname, nics, switch=self.switch, gateway=gateway, root_password=PASSWORD, files=files)
+
+    def _prepare_node(self, name: str) -> None:
+        node = self.nodes[name]
+        node.run("cat >>/root/.ssh/authorized_keys", stdin=get_root_key("workstation")[1]).check()
+        node.setting("dead-time-servers", f"pool {TIME_SERVER}" if self.spec.has("time.dead") else "pool")
+        if self.spec["packages"] != "none":
+            mirror.prepare_apt(node, self.spec["target"])
+        if name == self.last and self.spec["clock"] != "right":
+            offset = 3600 if self.spec["clock"] == "ahead" else YEAR_2010 - int(time.time())
+            node.setting("clock-offset", f"{offset}\n")
+            node.put("/usr/sbin/date", (MOCKS / "date").read_text(), 0o755)
+            node.put("/usr/sbin/hwclock", "#!/bin/sh\n", 0o755)
+        if name == self.first == node.hostname and node.exists("/etc/pve/local"):
+            node.run(f"echo 'name: web' >{GUEST}").check()
+
+    def _prepare_members(self) -> None:
+        first = self.nodes[self.first]
+        if self.spec.has("member.clone"):
+            self.nodes[self.last].put("/etc/machine-id", first.read("/etc/machine-id"))
+        if self.spec.has("member.(alone|off)"):
+            first.run(["pvecm", "create", CLUSTER]).check()
+            wait_until(lambda: is_quorate(first), "quorum")
+        if self.spec.has("member.off"):
+            second = list(self.nodes)[1]
+            self.nodes[second].run(f"pvecm add {self.spec.addresses[self.first]} --use_ssh 1", answers=ANSWERS).check()
+            self.power_off(second)
+            wait_until(lambda: not is_quorate(first), "the loss of quorum")
+
+    def _configure_ports(self) -> None:
+        """Sets the MTUs and the filters. A node has no program that would show the rules in its namespace."""
+        ports = [line.partition("@")[0] for line in self.switch.ip("link show master sw0").split() if "@" in line]
+        self.switch.ip(*(f"link set {port} mtu {get_mtu(self.spec)}" for port in ports), "link set sw0 mtu 1500")
+        for name, node in self.running.items():
+            # Otherwise several TCP segments travel as one packet of any size.
+            node.run(["ip", "link", "set", next(iter(node.nics)), "gso_max_segs", "1"]).check()
+            peers = self.nodes.keys() - {name} if name == self.last else {self.last}
+            matches = [f"-s {self.spec.addresses[peer]} {NODE_FILTERS[key]}" for peer in peers for key in self._filters]
+            _drop_packets(["nsenter", "-t", str(node.pid), "-n"], matches)
+
+
+def _drop_packets(enter: list[str], matches: list[str]) -> None:
+    """Makes a network namespace drop exactly these incoming packets."""
+    rules = ["*raw", *(f"-A PREROUTING {match} -j DROP" for match in matches), "COMMIT\n"]
+    subprocess.run([*enter, "iptables-restore"], input="\n".join(rules), text=True, check=True)

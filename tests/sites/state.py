@@ -1,0 +1,100 @@
+"""Reads the effect of a set-up from the nodes, without any code of pvegen."""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+
+from sandbox import Sandbox
+
+from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, PACKAGE, TIMEZONE, get_mtu, get_time_server
+from .rules import NodeState
+from .site import GUEST, Site
+from .spec import SiteSpec
+
+CONFIGURATION = ("/etc/", "/usr/", "/boot/", "/var/lib/dpkg/status")
+TIME_FILES = "/etc/chrony/chrony.conf /etc/chrony.conf /etc/ntpd.conf /etc/systemd/timesyncd.conf"
+COROSYNC_VIEW = "/run/standin/corosync.json"
+
+
+def read_states(site: Site) -> dict[str, NodeState]:
+    """Returns the states of the running nodes."""
+    return {name: _read_state(node, _build_job_tests(site.spec, name)) for name, node in site.running.items()}
+
+
+def _read_state(node: Sandbox, tests: Mapping[str, str]) -> NodeState:
+    script = "".join(f"{{ {command}; }} >/dev/null || echo '{part}'\n" for part, command in tests.items())
+    configuration: dict[str, object] = {
+        path: (entry.content, entry.mode) for path, entry in node.changes().items() if path.startswith(CONFIGURATION)
+    }
+    configuration["routes"] = node.run(["ip", "-4", "route"]).check().stdout
+    return NodeState(
+        configuration,
+        missing=node.run(script).check().stdout.splitlines(),
+        is_member=node.exists("/etc/corosync/authkey"),
+        has_quorum=_has_quorum(node),
+        has_guest=node.exists(GUEST),
+    )
+
+
+def _build_job_tests(spec: SiteSpec, name: str) -> dict[str, str]:
+    """Returns {part of the job: a command that succeeds if it is in effect on this node}."""
+    tests = {
+        "host name": f'[ "$(uname -n | cut -d . -f 1)" = {name} ]',
+        "time zone": f'[ "$(date +%z)" = "$(TZ={TIMEZONE} date +%z)" ]',
+        "web interface": "ss -H -t -l -n sport = 8006 | grep .",
+    }
+    for other, address in spec.addresses.items():
+        tests[f"name of {other}"] = f"getent -s files ahostsv4 {other}.{DOMAIN} | grep -w -F {address}"
+    if spec["network"] != "kept":
+        tests["bridge"] = f"ip address show vmbr0 up | grep -F {spec.addresses[name]}/24"
+        tests["MTU"] = f"ip link show master vmbr0 | grep -w 'mtu {get_mtu(spec)}'"
+    if spec["gateway"] != "none":
+        tests["default route"] = f"ip route show default | grep -w -F {GATEWAY}"
+    if spec.has("dns.(server|dead)"):
+        tests["DNS server"] = f"grep -x 'nameserver {DNS_SERVER}' /etc/resolv.conf"
+    if get_time_server(spec) == spec.addresses[name]:
+        tests["time service"] = f"grep -q '^local ' {TIME_FILES}"
+    elif server := get_time_server(spec):
+        tests["time server"] = f"grep -q -w -E '^(server |NTP=){server}' {TIME_FILES}"
+    if spec["packages"] != "none":
+        tests["package"] = PACKAGE
+    if spec["nodes"] != "1":
+        tests["membership"] = f'grep -F \'"name": "{CLUSTER}"\' /etc/pve/.members'
+    return tests
+
+
+def _has_quorum(node: Sandbox) -> bool:
+    """Asks the mock of corosync. An open file in /etc/pve would keep pmxcfs from restarting."""
+    try:
+        view = json.loads(node.read(COROSYNC_VIEW))
+    except FileNotFoundError:
+        return False
+    return bool(view["quorate"]) and node.exists(f"/proc/{view['pid']}")
+
+
+@contextmanager
+def watch_quorum(site: Site) -> Iterator[dict[str, float]]:
+    """Provides {node: the longest time in the block, in seconds, for which it has lost quorum}."""
+    longest: dict[str, float] = {}
+    last_seen: dict[str, float] = {}
+    ended = threading.Event()
+
+    def watch() -> None:
+        while not ended.wait(0.5):
+            for name, node in site.running.items():
+                if _has_quorum(node):
+                    last_seen[name] = time.monotonic()
+                elif name in last_seen:
+                    longest[name] = max(longest.get(name, 0), time.monotonic() - last_seen[name])
+
+    thread = threading.Thread(target=watch)
+    thread.start()
+    try:
+        yield longest
+    finally:
+        ended.set()
+        thread.join()

@@ -1,0 +1,26 @@
+"""Tests a few fixed sites. `make sites` generates others."""
+
+from __future__ import annotations
+
+import pytest
+
+from .__main__ import format_result
+from .administrator import set_up_site
+from .spec import parse_spec
+
+
+@pytest.mark.sandbox
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param("nodes.2 access.console names.capitals filter.web clock.ahead", marks=pytest.mark.ci),
+        pytest.param("gateway.none dns.server packages.by-dns", marks=pytest.mark.ci),
+        "nodes.2 filter.ssh mtu.tunnel",
+        "nodes.2 join.api filter.web clock.reset",
+        "nodes.3 member.off time.node",
+        "access.console network.moved names.installer packages.by-hosts",
+    ],
+)
+def test_site_keeps_the_three_rules(name: str) -> None:
+    result = set_up_site(parse_spec(name))
+    assert result.violations == [], format_result("site", result, shows_output=True)
