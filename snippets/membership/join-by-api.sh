@@ -80,8 +80,8 @@ is_right_member() {
 # answers_large_request: returns whether the member's API responds to a request that needs large packets. The login can
 # work without them, but the response to a join would be lost after the member has added this node.
 answers_large_request() {
-    printf 'GET /api2/json/access/ticket HTTP/1.0\r\nX-Padding: %04000d\r\n\r\n' 0 |
-        timeout 10 openssl s_client -quiet -connect "$join_address:8006" 2>/dev/null | grep -q '^HTTP/'
+    printf 'GET /api2/json/access/domains HTTP/1.0\r\nX-Padding: %04000d\r\n\r\n' 0 |
+        connect_to_pveproxy "$join_address" -quiet | grep -q '^HTTP/'
 }
 
 # ask_by_api: queries the member like ask_member, through the API. The machine ID is not available that way; the host
