@@ -140,8 +140,10 @@ ask_member() {
     esac
 }
 
-# print_member_query: prints the commands that ask_member runs on the member.
+# print_member_query: prints the commands that ask_member runs on the member. The first is padding of the largest MTU: a
+# network that loses large packets may let a login pass, and must fail here rather than during the join.
 print_member_query() {
+    printf ': %09216d\n' 0
     cat <<END
 echo
 date '+time %s'
