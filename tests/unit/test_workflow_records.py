@@ -73,7 +73,7 @@ def test_a_complete_apply_renews_the_baseline_with_the_earliest_clock(site: Site
     apply = make_apply(NEW, "ben@laptop", NOW - 5, identify_folder(Path()))
     for ssh, script in ((site.pve1, "script"), (site.pve2, "other")):
         baseline = (apply.who, apply.time, script, apply.settings, format_facts(NEW))
-        assert list_written_records(ssh) == [([*old.history, apply], baseline, None)]
+        assert list_written_records(ssh) == [Record([*old.history, apply], baseline)]
         assert {call.variables.get("cluster") for call in ssh.calls if call.variables} == {"mypve"}
     assert not list_written_records(site.pve3) and site.pve1.list_calls(PROBE)[0].stdin == b"probe"
 
