@@ -29,7 +29,9 @@ def test_nodes_with_capitals_form_a_cluster_and_reach_each_other(lab: MakeLab, t
 
     # ssh converts HostKeyAlias to lower case, while Proxmox VE's known_hosts files have the capitals.
     built = tmp_path / "dist/mypve"
-    for node in nodes.node.values():
-        for path in filter(Path.is_file, built.rglob("*")):
-            node.put(f"/root/mypve/{path.relative_to(built)}", path.read_text("utf-8"))
-    assert "Gpu02" in first.run("sh /root/mypve/all_nodes.sh verify", timeout=600).check().stdout
+    for path in filter(Path.is_file, built.rglob("*")):
+        first.put(f"/root/mypve/{path.relative_to(built)}", path.read_text("utf-8"))
+    first.run("sh /root/mypve/all_nodes.sh verify", timeout=600).check()
+    states = first.run("sh /root/mypve/update.sh", timeout=600)
+    print(states.stdout, states.stderr)
+    assert states.status in (0, 2) and "Gpu02" in states.stdout

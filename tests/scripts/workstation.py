@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import string
 import subprocess
 import sys
 from collections.abc import Callable
@@ -24,7 +25,7 @@ class SSHWorkstation:
         (folder / "key").write_text(private)
         (folder / "key").chmod(0o600)
         for name, box in nodes.node.items():
-            self.authorize_on(box, address(int(name.removeprefix("pve"))))
+            self.authorize_on(box, address(int(name.lstrip(string.ascii_letters))))
         config = f"IdentityFile {folder}/key\nIdentitiesOnly yes\nUserKnownHostsFile {folder}/known\n"
         (folder / "config").write_text(config)
         (folder / "bin").mkdir()
