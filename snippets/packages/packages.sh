@@ -73,6 +73,9 @@ report_dropped_sources() {
             for (i = 1; i <= total; i++) if (!index(kept, " " word[i] " ") && !seen[word[i]]++) printf " %s", word[i]
         }')
     if [ -n "$source_dropped" ]; then note "also: "{{ m("packages.dropped", names=v("${source_dropped# }")) }}; fi
+    case "$source_dropped " in
+        *'-backports '*) note "also: "{{ m("packages.dropped_backports") }} ;;
+    esac
 }
 
 # want_no_sources PATH: ensures that the source file does not exist.
