@@ -113,14 +113,23 @@ recheck_plan() {
 
 # apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
 apply_plans() {
-    first_exposed_node=''
+    has_paused=''
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
-        if has_mark can-lock-out "$driven_plan"; then expose_node "$driven_node"; fi
+        exposed_before=$exposed_nodes can_lock_out=''
+        if has_mark can-lock-out "$driven_plan"; then
+            can_lock_out=yes
+            expose_node "$driven_node"
+        fi
         if has_mark changes-logins "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
         rm -f "$driven_plan"
-        pause_for_login "$driven_node" 'If a login fails, correct the description.'
+        # A plan's changes may all be conditional, such as those that wait for a secret.
+        if [ "$(count_changes <"$results/$driven_node.output")" = 0 ]; then
+            exposed_nodes=$exposed_before
+        elif [ -n "$can_lock_out" ]; then
+            pause_for_login "$driven_node" 'If a login fails, correct the description.'
+        fi
     done
 }
 
@@ -171,14 +180,14 @@ fail_on_node() {
 # expose_node NODE: notes that the node is about to get a change that can lock out.
 expose_node() {
     exposed_nodes=$(keep_words "$selected_nodes" "$exposed_nodes $1")
-    first_exposed_node=${first_exposed_node:-$1}
 }
 
 # pause_for_login NODE REPAIR: lets the administrator test the first node that a round of plans, or a secret, has
 # exposed, while the others lack that change.
 pause_for_login() {
-    if [ "$1" != "$first_exposed_node" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
+    if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
     if [ -n "$yes" ] || ! has_terminal; then return 0; fi
+    has_paused=yes
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
         finish 4 "Stopped after $1. $2" 'To continue, run:' "  $(format_same_command)"

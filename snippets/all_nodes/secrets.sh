@@ -32,7 +32,7 @@ offer_secret() {
 
 # set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
-    first_exposed_node=''
+    has_paused=''
     for receiving_node in $2; do
         if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
@@ -43,6 +43,7 @@ set_secret() {
             print_findings "$receiving_node"
             return 1
         fi
+        can_secret_lock_out "$1" || continue
         secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
         pause_for_login "$receiving_node" "If a login fails, set another value at its console: $secret_command"
     done

@@ -71,6 +71,8 @@ has_unforeseen_failure() {
 describe_success() {
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
+    elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
+        echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
         echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
     else
@@ -95,7 +97,7 @@ describe_remaining_access() {
         members_behind=$(list_members_left_behind)
         if [ -n "$members_behind" ]; then describe_absent_nodes "$members_behind"; fi
         # After a stop for a console, verify has named the access.
-        unapplied_nodes=$(drop_words "$selected_nodes" "$applied_nodes")
+        unapplied_nodes=$(list_nodes_awaiting_access_changes)
         if [ -n "$unapplied_nodes" ] && [ -z "$(list_nodes_with_line "$unapplied_nodes" -x -e 'call verify')" ]; then
             echo "Anyone whom you have removed may keep their access until you apply: $(join_words "$unapplied_nodes")."
         fi
@@ -112,6 +114,13 @@ describe_remaining_access() {
             place = is_everywhere ? "all nodes" : substr(nodes, 3)
             if (names != "") print "Access remains on " place ": " substr(names, 3)
         }'
+}
+
+# list_nodes_awaiting_access_changes: a plan stays in $results until it is applied.
+list_nodes_awaiting_access_changes() {
+    for awaiting_node in $selected_nodes; do
+        if with_results plan "$awaiting_node" has_mark changes-access; then printf '%s ' "$awaiting_node"; fi
+    done
 }
 
 # list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.

@@ -52,13 +52,14 @@ def list_written_records(ssh: ScriptedSsh) -> list[Record]:
 
 
 class Site:
-    """The working folder and the three nodes of the cluster "mypve". Its scripts are not built."""
+    """The working folder and up to three nodes of the cluster "mypve". Its scripts are not built."""
 
-    def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch, count: int = len(NAMES)) -> None:
         self.cluster = make_cluster()
         self.pve1, self.pve2, self.pve3 = self.nodes = [node.ssh for node in self.cluster.nodes]
-        digests = {name: compute_checksum(name.encode()) for name in NAMES}
-        build = Build("mypve", list(NAMES), digests, {})
+        del self.nodes[count:], self.cluster.nodes[count:]
+        digests = {name: compute_checksum(name.encode()) for name in NAMES[:count]}
+        build = Build("mypve", list(digests), digests, {})
         monkeypatch.chdir(folder)
         monkeypatch.setattr("sys.stdin", io.StringIO())
         monkeypatch.setattr(deployment, "load_cluster", lambda *_: self.cluster)

@@ -98,7 +98,7 @@ def test_a_change_in_another_section_still_shows_its_interruption(tmp_path: Path
 @pytest.mark.not_quick
 def test_all_nodes_stops_and_pauses_by_the_marks(tmp_path: Path) -> None:
     commands = f"""
-        apply_node() {{ printf '%s ' "$1"; }}
+        apply_node() {{ printf '%s ' "$1"; echo '    ok 1 - changed: a' >"$1.output"; }}
         has_terminal() {{ true; }}
         print_wrapped() {{ true; }}
         ask_yes() {{ printf 'pause '; }}
@@ -106,7 +106,7 @@ def test_all_nodes_stops_and_pauses_by_the_marks(tmp_path: Path) -> None:
         for number in $(seq {len(CHANGES)}); do
             tee pve1.plan <"$number" >pve2.plan
             find_console_node
-            apply_plans
+            apply_plans # a further round must pause again
             echo
         done
     """

@@ -71,6 +71,7 @@ class Application:
         self.has_started = False
         self._installation: Installation | None = None
         self._planned: Session | None = None
+        self._nodes_with_access_changes: list[str] = []
         self._offered_secrets: set[tuple[str, str]] = set()
 
     def run(self) -> Outcome:
@@ -105,7 +106,13 @@ class Application:
             return verify_nodes(self._deployment, self._apply_all())
         except BaseException:
             self._deployment.print_changes()
+            self._warn_of_unapplied_access_changes()
             raise
+
+    def _warn_of_unapplied_access_changes(self) -> None:
+        waiting = [node for node in self._nodes_with_access_changes if node not in self._deployment.finished_nodes]
+        if waiting and self.has_started:
+            print_wrapped(workflow_message("access_unapplied", nodes=", ".join(waiting)))
 
     def _apply_all(self) -> dict[str, Receipt]:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
@@ -235,6 +242,7 @@ class Application:
 
         Empty plans are applied too, because each node records the script that it has run last.
         """
+        self._nodes_with_access_changes = [node for node, plan in plans.items() if plan.has_mark("changes-access")]
         # Time passes only while a person reviews the plans.
         checks_plans = bool(self._approval.plan_folder) or (not self._approval.yes and _has_changes(plans))
         if self._approval.withholds_removals:

@@ -63,6 +63,7 @@ class Deployment:
         self.advice = WorkflowAdvice(destinations, request=request)
         self._attribution: Attribution | None = None
         self._printed: set[tuple[str, str]] = set()
+        self.finished_nodes: set[str] = set()
         self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
 
     @property
@@ -149,6 +150,8 @@ class Deployment:
         finally:
             self._print_findings(monitor)
             self._record_changes(session, monitor)
+            if action == "apply":
+                self.finished_nodes = {name for name, status in session.statuses.items() if status == 0}
         if action == "verify":
             self._print_warnings(monitor)
         if action != "plan":

@@ -84,6 +84,10 @@ class SavedPlan(NamedTuple):
         """The changes that only a plan makes, such as the removal of a deleted object."""
         return [change for change in self.changes if change.kind == "removal"]
 
+    def has_mark(self, name: str) -> bool:
+        """Return whether one of the changes has the mark."""
+        return any(name in change.mark_names for change in self.changes)
+
     def is_covered_by(self, approved: SavedPlan) -> bool:
         """Return whether the approved plan has each change, if only as a conditional one, like `is_plan_covered`."""
         return set(map(_keep_binding_marks, self.changes)) <= set(map(_keep_binding_marks, approved.changes))
