@@ -60,7 +60,9 @@ def record_change(nodes: Nodes, actions: str) -> list[RecordedRun]:
         for name in nodes.node:
             runs.append(record_run(nodes, name, action))
             if action != "verify" and runs[-1].status not in (0, 2):
-                return runs
+                # With --ask, each earlier node has been verified.
+                applied = [run.node for run in runs[:-1] if run.action == "apply"]
+                return runs + [record_run(nodes, earlier, "verify") for earlier in applied]
     return runs
 
 

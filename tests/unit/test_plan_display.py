@@ -52,6 +52,7 @@ def show_change(change: str, *, verbose: bool = False) -> list[str]:
     [
         ("change time unit ntpd\nrun systemctl enable ntpd\nrun systemctl start ntpd", ["systemctl enable --now ntpd"]),
         ("change time file /etc/localtime\nbefore 11\nlink /usr/a b", ["ln -sf '/usr/a b' /etc/localtime"]),
+        ("change files file /a\nbefore none\nrun curl https://b/a", ["curl https://b/a", "create /a"]),
         (REMOVED_FILE.format(1), ["rm '/etc/a b'"]),
         ("change site-a command touch\ntitle a: run touch a b\nrun touch 'a b'", ["touch 'a b'"]),
         ("change accounts command close_account\ncall close_account ben\n-login", ["close the account ben", "  - login"]),

@@ -62,8 +62,7 @@ def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
     diff, details = parse_diff(change)
     commands = list_commands(change)
     if _writes_file(change):
-        validators = [line._replace(remarks=(plan_message("remark_validator"),)) for line in commands]
-        commands = [*validators, _format_file_command(change, details)]
+        commands = [*map(_explain_validator, commands), _format_file_command(change, details)]
     elif not commands:
         commands = [Line(COMMAND, _format_action(change, has_diff=bool(diff)))]
     if is_file_removal(change) and not verbose:
@@ -101,6 +100,13 @@ def _writes_file(change: Change) -> bool:
     """Return whether the script itself writes or removes the file, and not a command that it runs."""
     has_diff = any(line.startswith(("-", "+")) for line in change.details)
     return change.kind == "file" and bool(change.checksums or has_diff or not list_values(change, "run"))
+
+
+def _explain_validator(command: Line) -> Line:
+    """The commands of a file that the script writes are its validator and its download."""
+    if command.text.startswith(("cp ", "curl ")):
+        return command
+    return command._replace(remarks=(plan_message("remark_validator"),))
 
 
 def is_file_removal(change: Change) -> bool:
