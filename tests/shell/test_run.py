@@ -459,6 +459,7 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
         (("uploads", "check"), ("file", "checksums")),
         (("uploads", "secret"), ("checksums",)),
         (("host_keys",), ()),
+        (("identity",), ()),
         (("know",), ()),
         (("uploads", "update"), ("id", "checksums")),
         (("boot",), ()),
