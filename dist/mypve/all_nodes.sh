@@ -25,8 +25,6 @@ is_cluster='yes'
 # In the order of applying. Only the first node changes cluster-wide objects.
 described_nodes='pve1 pve2'
 first_node=${described_nodes%% *}
-# The steps that can lock an administrator out, apart from the site's own steps.
-host_steps='accounts apt-files bundle files install kernel linux-groups node-options password-login repositories root-keys root-login ssh sysctl units web'
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
@@ -37,7 +35,7 @@ results=/run/pvegen/all-nodes
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted=''
+    has_changed_logins='' is_interrupted='' is_other_site=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -77,6 +75,7 @@ begin_run() {
     mkdir -p "$results/reviewed" "$results/approved" "$results/applied" || refuse 'Cannot write to /run/pvegen.'
     trap 'rm -rf "$results"' EXIT
     if [ -n "$reviewed_report" ]; then extract_reviewed_plans; fi
+    withdraw_earlier_results
     own_login=$(print_login)
     trap : PIPE # the report is written even if nobody reads the output
     trap 'interrupt 129' HUP
@@ -86,6 +85,7 @@ begin_run() {
 
 # refuse LINE...: ends a run before it has contacted any node.
 refuse() {
+    withdraw_earlier_results >&2
     print_wrapped "$@" 'Nothing was changed.' >&2
     exit 1
 }
@@ -209,8 +209,10 @@ find_members() {
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
+        is_other_site=${running_cluster:+yes}
         refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
     elif [ -z "$is_cluster" ] && [ "$here" != "$first_node" ]; then
+        is_other_site=yes
         refuse "This build is for the node $first_node, not for $here."
     fi
     member_nodes=$(list_member_nodes | paste -s -d ' ' -)
@@ -370,38 +372,24 @@ find_console_node() {
 }
 
 # is_safe_to_drive <PLAN: returns whether all changes are of a safe kind, and otherwise prints the step of one that is
-# not. A change of the network or the membership can cut this script off, and a node's login must not confirm a trial.
+# not. A node's script can also demand its own console for a change of such a kind.
 is_safe_to_drive() {
-    trial='The change is reverted unless a new login confirms it within a minute.' awk '
+    awk '
         /^change / {
             step = $2
             is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
-            is_unsafe = !is_listed || step ~ /^(bridge|sdn-running)$/
         }
-        is_unsafe || $0 == "info " ENVIRON["trial"] { print step; exit 1 }'
+        step != "" && !is_listed || $0 == "mark needs-console" { print step; exit 1 }'
 }
 
 describe_console_change() {
+    echo "Left for later: $(join_words "$(drop_words "$selected_nodes" "$driven_nodes")")."
     echo "apply stops before $console_node, because its step $console_step needs that node's console. Run there:"
     echo "  $(format_console_command)"
 }
 
 format_console_command() {
     echo "sh /root/$console_node.sh apply --ask${only:+ --only $only}$overrides"
-}
-
-# changes_steps STEPS PLAN...: returns whether a plan changes one of the steps. "site" stands for the site's own steps.
-changes_steps() {
-    wanted_steps=$1
-    shift
-    awk -v steps=" $wanted_steps " '
-        /^change / && index(steps, " " ($2 ~ /^site-/ ? "site" : $2) " ") { is_found = 1 }
-        END { exit !is_found }' "$@"
-}
-
-# may_lock_out PLAN...: returns whether a plan changes something on which access from outside depends.
-may_lock_out() {
-    changes_steps "$host_steps site" "$@"
 }
 
 # --- The command apply
@@ -479,7 +467,7 @@ approve_plans() {
 list_plan_notices() {
     describe_membership
     if [ -n "$console_node" ]; then describe_console_change; fi
-    if with_results plan "$driven_nodes" may_lock_out; then
+    if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
     fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
@@ -519,16 +507,23 @@ recheck_plan() {
 
 # apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
 apply_plans() {
+    has_paused=''
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
-        was_exposed=$exposed_nodes
-        if may_lock_out "$driven_plan"; then
-            exposed_nodes=$(keep_words "$selected_nodes" "$was_exposed $driven_node")
+        exposed_before=$exposed_nodes can_lock_out=''
+        if has_mark can-lock-out "$driven_plan"; then
+            can_lock_out=yes
+            expose_node "$driven_node"
         fi
-        if changes_steps 'accounts root-keys exclusive bundle' "$driven_plan"; then has_changed_logins=yes; fi
+        if has_mark changes-logins "$driven_plan"; then has_changed_logins=yes; fi
         apply_node "$driven_node"
         rm -f "$driven_plan"
-        if [ -z "$was_exposed" ] && [ -n "$exposed_nodes" ]; then pause_for_login "$driven_node"; fi
+        # A plan's changes may all be conditional, such as those that wait for a secret.
+        if [ "$(count_changes <"$results/$driven_node.output")" = 0 ]; then
+            exposed_nodes=$exposed_before
+        elif [ -n "$can_lock_out" ]; then
+            pause_for_login "$driven_node" 'If a login fails, correct the description.'
+        fi
     done
 }
 
@@ -576,12 +571,20 @@ fail_on_node() {
     finish 1 "Stopped at $1: $2" "Fix the problem, then run:" "  $(format_same_command)"
 }
 
-# pause_for_login NODE: lets the administrator test the first changed node while the others are unchanged.
+# expose_node NODE: notes that the node is about to get a change that can lock out.
+expose_node() {
+    exposed_nodes=$(keep_words "$selected_nodes" "$exposed_nodes $1")
+}
+
+# pause_for_login NODE REPAIR: lets the administrator test the first node that a round of plans, or a secret, has
+# exposed, while the others lack that change.
 pause_for_login() {
-    if [ -n "$yes" ] || [ "$1" = "${driven_nodes##* }" ] || ! has_terminal; then return 0; fi
+    if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
+    if [ -n "$yes" ] || ! has_terminal; then return 0; fi
+    has_paused=yes
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. Correct the description, or continue with:" "  $(format_same_command)"
+        finish 4 "Stopped after $1. $2" 'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {
@@ -622,7 +625,9 @@ offer_secret() {
 
 # set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
+    has_paused=''
     for receiving_node in $2; do
+        if can_secret_lock_out "$1"; then expose_node "$receiving_node"; fi
         begin_node_change "$receiving_node"
         # The script writes a new token only to a pipe.
         encode_secret | send_secret "$receiving_node" "$1" 2>"$results/$receiving_node.output" | cat
@@ -631,6 +636,9 @@ set_secret() {
             print_findings "$receiving_node"
             return 1
         fi
+        can_secret_lock_out "$1" || continue
+        secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
+        pause_for_login "$receiving_node" "If a login fails, set another value at its console: $secret_command"
     done
 }
 
@@ -693,19 +701,33 @@ conclude_from_receipts() {
     verified_nodes=$(drop_words "$verified_nodes" "$(list_nodes_with_line "$selected_nodes" -e '^bail ')")
     unverified_nodes=$(drop_words "$selected_nodes" "$verified_nodes")
     if [ -n "$unverified_nodes" ]; then conclude 1 "Could not verify: $(join_words "$unverified_nodes")."; fi
-    store=/var/lib/pvegen/$cluster
-    if with_results output "$selected_nodes" grep -q -F -e "This script is older than the last one applied. To verify with that one: sh $store/newest.sh verify"; then
-        conclude 4 'This build is older than the last one applied. Verify with the newest bundle.'
-    fi
+    age_notice=$(describe_older_build)
     failed_nodes=$(list_nodes_with_line "$selected_nodes" -E -e '^(status [^0]|step .* (waits|failed)$)')
     # A long receipt is cut off, and may lack its last steps.
     if with_results output "$selected_nodes" has_open_step; then failed_nodes=${failed_nodes:-$selected_nodes}; fi
     if [ -z "$failed_nodes" ]; then
-        conclude 0 "$(describe_success)"
-    elif [ "$call" = apply ] && has_unforeseen_failure; then
-        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes"). See above."
+        conclude 0 "$(describe_success)" ${age_notice:+"$age_notice"}
     fi
-    conclude 4 "Something is left to do on: $(join_words "$failed_nodes"). See above."
+    next_step=${age_notice:-$(advise_next_apply)}
+    if [ "$call" = apply ] && has_unforeseen_failure; then
+        conclude 1 "The changes were applied, but checks fail on: $(join_words "$failed_nodes")." "$next_step"
+    fi
+    conclude 4 "Something is left to do on: $(join_words "$failed_nodes")." "$next_step"
+}
+
+# advise_next_apply: the command has neither --yes nor --plan, which may be why removals or changes are left.
+advise_next_apply() {
+    printf '%s\n' 'Follow the advice above. Then run, on a terminal:' "  $(format_command apply)"
+}
+
+# describe_older_build: prints a notice if a node has applied another build since this one. As for the node's script,
+# that alone is no failure: a description from which a change is deleted again gives the earlier build.
+describe_older_build() {
+    store=/var/lib/pvegen/$cluster
+    with_results output "$selected_nodes" grep -q -F -e "This script is older than the last one applied. To verify with that one: sh $store/newest.sh verify" || return 0
+    echo 'This build is older than the last one applied. Verify with the newest bundle. If this is the newest,' \
+        'because you have withdrawn a change, run:'
+    echo "  $own_command apply --take-back"
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
@@ -722,6 +744,8 @@ has_unforeseen_failure() {
 describe_success() {
     if [ -n "$only" ]; then
         echo "The step $only is as described on: $(join_words "$selected_nodes"). No other step was checked."
+    elif [ -n "$(list_nodes_with_line "$selected_nodes" -e '^access ')" ]; then
+        echo "Not complete, although the checks pass on: $(join_words "$selected_nodes")."
     elif [ -n "$(list_nodes_with_line "$selected_nodes" -x -E -e '(health|jobs) failed')" ]; then
         echo "As described, but with faults that need repair: $(join_words "$selected_nodes"). See above."
     else
@@ -746,7 +770,7 @@ describe_remaining_access() {
         members_behind=$(list_members_left_behind)
         if [ -n "$members_behind" ]; then describe_absent_nodes "$members_behind"; fi
         # After a stop for a console, verify has named the access.
-        unapplied_nodes=$(drop_words "$selected_nodes" "$applied_nodes")
+        unapplied_nodes=$(list_nodes_awaiting_access_changes)
         if [ -n "$unapplied_nodes" ] && [ -z "$(list_nodes_with_line "$unapplied_nodes" -x -e 'call verify')" ]; then
             echo "Anyone whom you have removed may keep their access until you apply: $(join_words "$unapplied_nodes")."
         fi
@@ -763,6 +787,13 @@ describe_remaining_access() {
             place = is_everywhere ? "all nodes" : substr(nodes, 3)
             if (names != "") print "Access remains on " place ": " substr(names, 3)
         }'
+}
+
+# list_nodes_awaiting_access_changes: a plan stays in $results until it is applied.
+list_nodes_awaiting_access_changes() {
+    for awaiting_node in $selected_nodes; do
+        if with_results plan "$awaiting_node" has_mark changes-access; then printf '%s ' "$awaiting_node"; fi
+    done
 }
 
 # list_members_left_behind: prints the nodes that --node has left out, and that may keep old accounts and keys.
@@ -812,11 +843,40 @@ print_bundle_folder() {
     fi
 }
 
-# save_report FOLDER: replaces $report_path atomically, unless another user could plant a file or a link there.
+# withdraw_earlier_results: keeps an earlier report from passing for the result of this run, which may be refused or
+# killed, or find no room for its own. A bundle that was started at another site by mistake keeps its report.
+withdraw_earlier_results() {
+    if [ "$call" = check ] || [ -n "$is_other_site" ]; then return 0; fi
+    for report_folder in "$(print_bundle_folder)" /root; do
+        earlier_report=$report_folder/$cluster.report
+        has_verify_receipt "$earlier_report" || continue
+        # This needs no free space, and keeps the plans for apply --plan.
+        if is_safe_for_report "$report_folder"; then
+            tar --delete --force-local --wildcards -f "$earlier_report" '*.receipt' '*.facts'
+        fi
+        if has_verify_receipt "$earlier_report"; then rm -f "$earlier_report"; fi
+        sync "$earlier_report" "$report_folder"
+        if has_verify_receipt "$earlier_report"; then
+            print_wrapped "$earlier_report is from an earlier run, and cannot be removed. Do not rely on it."
+        fi
+    done 2>/dev/null
+}
+
+# has_verify_receipt REPORT: only such a report can say that the cluster is complete.
+has_verify_receipt() {
+    [ -f "$1" ] && tar -x -O --wildcards -f - '*.receipt' <"$1" | grep -q -x -e 'call verify'
+}
+
+# is_safe_for_report FOLDER: returns whether no other user could plant a file or a link in the report's place.
+is_safe_for_report() {
+    [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
+    [ -z "$(find "$1/$cluster.report" -prune ! -type f)" ]
+}
+
+# save_report FOLDER: replaces $report_path atomically.
 save_report() {
     report_path=$1/$cluster.report
-    [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
-    [ -z "$(find "$report_path" -prune ! -type f)" ] || return 1
+    is_safe_for_report "$1" || return 1
     rm -f "$report_path.new"
     # The medium may be pulled out right afterwards.
     if pack_report >"$report_path.new" && sync "$report_path.new" && mv -f "$report_path.new" "$report_path"; then
@@ -1217,7 +1277,7 @@ awk_console_plans='
 # --- console/plans.awk
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME.
+# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -1225,7 +1285,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
-/^node / { Node = $2 }
+/^node / { Node = $2; AllNodes = AllNodes ", " Node }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -1237,9 +1297,9 @@ END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
     else {
-        print_sections("interruption access irreversible removal warning")
+        print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
-        print_counts("interruption access irreversible removal")
+        print_counts("reboot interruption access irreversible removal")
     }
 }
 
@@ -1285,7 +1345,6 @@ function begin_change() {
     Title = Marks = Commands = Details = ""
     IsDeletedFile = 0
     split("", HasMark)
-    split("", LastSign)
 }
 
 function read_detail(    text) {
@@ -1294,21 +1353,28 @@ function read_detail(    text) {
     if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
     if ($0 ~ /^[-+ ]/) read_diff_line()
     else if ($1 == "title") Title = text
-    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "mark") read_mark($2)
     else if ($1 == "run") Commands = Commands "    " text "\n"
     else if ($1 == "info") Details = Details "      " text "\n"
     else Details = Details "      " translate($1) " " text "\n"
 }
 
 function read_mark(mark) {
-    # The section says that a change is irreversible.
-    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    if (!(mark in HasMark) && !is_silent(mark)) add_remark(mark)
     HasMark[mark] = 1
 }
 
+# Returns whether a section, a notice or the question stands for the mark.
+function is_silent(mark) {
+    if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
+    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+}
+
+function add_remark(mark) {
+    Marks = Marks " (" translate(mark) ")"
+}
+
 function read_diff_line() {
-    # An upgraded package has a line with each sign.
-    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
     if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
     Details = Details "      " $0 "\n"
 }
@@ -1323,14 +1389,17 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    rank) {
+function finish_change(    rank, section) {
     if (Step == "") return
+    section = choose_section()
+    if ("interrupts" in HasMark && section != "interruption") add_remark("interrupts")
+    if ("needs-reboot" in HasMark && section != "reboot") add_remark("needs-reboot")
     if (Kind == "removal" && Object in RemovalRank) {
         rank = RemovalRank[Object]
         delete RemovalRank[Object]
         RankedStep[rank] = Step
         RankedText[rank] = format_change(RemovalTitle[rank])
-    } else add_item(choose_section(), Step, format_change(Title))
+    } else add_item(section, Step, format_change(Title))
     Step = ""
 }
 
@@ -1346,22 +1415,12 @@ function format_change(title,    text, at) {
 }
 
 function choose_section() {
-    if (is_removal()) return "removal"
-    if ("irreversible" in HasMark) return "irreversible"
-    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
-        return "access"
-    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
-    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
-    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
-    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
-}
-
-function is_removal(    name) {
-    if (Kind == "removal" || IsDeletedFile) return 1
-    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
-    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
-    for (name in LastSign) if (LastSign[name] == "-") return 1
-    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+    if ("irreversible" in HasMark && Kind != "removal") return "irreversible"
+    if ("removes" in HasMark) return "removal"
+    if ("changes-access" in HasMark) return "access"
+    if ("interrupts" in HasMark) return "interruption"
+    if ("needs-reboot" in HasMark) return "reboot"
+    return "routine"
 }
 
 # Adds the item, or this node to an equal one of another plan.
@@ -1402,7 +1461,8 @@ function print_section(section,    i, heading, last_heading) {
 }
 
 function print_counts(names,    sections, count, i, line) {
-    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    if (ChangeCount) line = translate("total") ": " ChangeCount "."
+    else line = translate("nothing") ": " substr(AllNodes, 3) "."
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
@@ -1479,16 +1539,19 @@ format_plans() {
             text_manual='Manual tasks' \
             text_secret='Missing secrets' \
             text_interruption='Interruptions' \
+            text_reboot='Needs reboot' \
             text_access='Access changes' \
             text_irreversible='Irreversible' \
             text_removal='Removals' \
             text_warning='Warnings' \
             text_total='All changes' \
-            text_nothing='No changes are planned.' \
+            text_nothing='No planned changes on' \
             text_conditional='if needed' \
             text_may_run='if needed': \
             text_needs_secret='with its secret' \
             text_stops_guest='stops the guest' \
+            text_interrupts='interrupts' \
+            text_needs_reboot='needs reboot' \
             text_grants_access='grants access' \
             text_grants='grants access': \
             text_remove='remove' \
@@ -1515,8 +1578,8 @@ confirm_plans() {
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
     plan_question='Apply these changes? Type yes:'
-    if has_planned_removals "$@"; then
-        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+    removal_count=$(count_irreversible_removals "$@")
+    if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
     page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
@@ -1583,6 +1646,21 @@ has_planned_removals() {
     grep -q -e '^change [^ ]* removal ' "$@" </dev/null
 }
 
+# count_irreversible_removals PLAN...: prints the number of objects that the plan files remove for good.
+count_irreversible_removals() {
+    awk '
+        /^change / { is_removal = $3 == "removal"; change = $0 }
+        is_removal && $0 == "mark irreversible" && !seen[change]++ { count++ }
+        END { print count + 0 }' "$@" </dev/null
+}
+
+# has_mark NAME PLAN...: returns whether a change in one of the plan files has the mark.
+has_mark() {
+    wanted_mark=$1
+    shift
+    grep -q -E -e "^mark $wanted_mark( |\$)" "$@" </dev/null
+}
+
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
 # conditional change.
 is_plan_covered() {
@@ -1592,7 +1670,8 @@ is_plan_covered() {
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
         }
-        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
+        $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }
 
 # --- Prompts for missing secrets. This part needs only the functions for plans and questions on a console
@@ -1633,6 +1712,11 @@ is_secret_chosen() {
 # is_secret_needed_to_plan NAME: returns whether a node may be unable to plan without the secret.
 is_secret_needed_to_plan() {
     [ "$1" = subscription ]
+}
+
+# can_secret_lock_out NAME: returns whether setting the secret is a node's own change on which logins may depend.
+can_secret_lock_out() {
+    [ "$(get_secret_scope "$1")" != cluster ] && [ "$1" != subscription ]
 }
 
 # prompt_secret NAME NODES: asks for a secret, and fails if the user skips it. It sets $secret_form, and for that form
@@ -1752,7 +1836,7 @@ list_login_traces() {
 # print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
 # "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
 # key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
-# tmux and screen, whose environment may be that of an earlier login.
+# tmux and screen, whose environment may be that of an earlier login. Outside them, it adds "client ADDRESS port PORT".
 print_login() {
     if [ -n "${PVEGEN_LOGIN:-}" ]; then
         printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
@@ -1765,6 +1849,7 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
     if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i

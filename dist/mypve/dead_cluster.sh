@@ -511,12 +511,24 @@ parse_authorized_keys() {
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
+    parse_corosync_conf "$(remove_blanks)"
+}
+
+# remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
+remove_blanks() {
+    tr -d ' \t\r'
+}
+
+# parse_corosync_conf TEXT: sets those variables from a text without blanks. It uses no here-document, which bash cannot
+# create on a full disk.
+parse_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
 '
-    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
-        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
-        conf_line=$conf_line$conf_key$conf_value
+    conf_rest=$1$conf_newline
+    while [ -n "$conf_rest" ]; do
+        conf_line=${conf_rest%%"$conf_newline"*}
+        conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
         conf_line=${conf_line%%[!!-~]*}
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='df6be24a0549c7e8e0b6905a84bfb160aaf4fb86191c2faefa5170ad5d036999'
+digest='c563c994e28670ffbf0e261e92feed095189ee967252616d452c1d6959cf6f89'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -104,7 +104,7 @@ each_step() {
     if step trust 'root SSH keys between the nodes'; then step_trust; fi
     if step join 'join cluster mypve through pve1'; then step_join; fi
     if step manager 'web interface and its services'; then step_manager; fi
-    if step health 'disks below the system and the storages'; then step_health; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
 }
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
@@ -352,11 +352,12 @@ step_manager() {
     check_undescribed_backups # checks the backups in a script without the step "backup"
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
-# guests. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chronyd undescribed # reports a clock that runs free
 }
 
 # ===========================================================================
@@ -706,7 +707,7 @@ carries_dead_corosync_link() {
 
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 8319763d6c8ab37b35396b65656b38c6720609da4669aaebaa5c378c5d53c7a2
+# CHAPTER cluster 34306707fb332ac180af62947f69bf85482120e88f4e21632566c8185b810f82
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -719,6 +720,8 @@ stop_without_quorum() {
 made_by() {
     end_verify_without_pmxcfs
     set_maker "$1"
+    # Root's keys can be revoked from this node's own key files without quorum.
+    if [ "$phase $makes" = 'need yes' ] && [ "$step" != root-keys ]; then need_quorum; fi
     last_cluster_step=$step
     built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
     built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
@@ -1586,13 +1589,14 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining fdcd4e6483f9ddd32061e70e68990f01ec46b10be457bac5dddf3bb5bbc12c24
+# CHAPTER joining 52c4408d04c7f3038899167a05847fd1dc472f562df8b976cba5193dc9f9b52e
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
+    join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
@@ -1605,6 +1609,13 @@ want_joined() {
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
         predict_membership join
     fi
+}
+
+# get_join_option NAME: prints the value of an option of pvecm add, without its properties. Fails if it is not given.
+get_join_option() {
+    is_word "--$1" "$join_options" || return 1
+    join_option=${join_options#*"--$1 "}
+    printf '%s\n' "${join_option%%[ ,]*}"
 }
 
 # describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
@@ -1654,9 +1665,24 @@ list_data_lost_by_join() {
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
+    if [ "$answer" != out ] || ! can_ask_for_login; then
+        need_acceptable_answer
+    elif open_member_login; then
+        ssh_socket=$member_socket
+        ask_member
+        need_acceptable_answer
+        ssh_socket=''
+    else
+        need_failed "$wrong" "Run this on a terminal, and enter the root password of $join_member, not that of this node. If the correct password was rejected, $join_member does not allow root password login yet. To allow it, run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)"
+    fi
+}
+
+# need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
+need_acceptable_answer() {
     # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: ""member $join_member responds"
+        if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
@@ -1672,12 +1698,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
+        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
+        # "custom-ports", "qdevice yes" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
                 load_corosync_conf
-                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
+                printf 'votes %s\n' "$corosync_votes"
+                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
@@ -1696,14 +1725,16 @@ ask_member() {
             ;;
         *)
             answer=silent
-            wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description."
+            wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description. If it is up, check that TCP port 22 is open between the nodes, and that the network carries their MTU."
             return 1
             ;;
     esac
 }
 
-# print_member_query: prints the commands that ask_member runs on the member.
+# print_member_query: prints the commands that ask_member runs on the member. The first is padding of the largest MTU: a
+# network that loses large packets may let a login pass, and must fail here rather than during the join.
 print_member_query() {
+    printf ': %09216d\n' 0
     cat <<END
 echo
 date '+time %s'
@@ -1720,6 +1751,7 @@ END
 # judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
 # to the fix.
 judge_member() {
+    if [ "$answer" = silent ]; then find_path_fault "$join_member" "$join_address" 22; fi
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
@@ -1761,7 +1793,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date on both nodes, and check their time services.'
+        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s "YYYY-MM-DD hh:mm:ss" && hwclock --systohc'
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
@@ -1808,12 +1840,326 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    lock_owner=''
-    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
-    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    if grep -q -s -x -F -e "$node" /etc/pve/priv/pvegen-join/node; then return 0; fi
     [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
         $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
         END { exit !found }' /etc/pve/user.cfg
+}
+
+# --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
+# packets are then dropped, a single member loses quorum, and HA fences it.
+
+# The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
+# The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
+# socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
+# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# shellcheck disable=SC2016 # for perl
+perl_link_test='
+    use strict;
+    use Socket qw(:DEFAULT inet_pton);
+    my ($role, $links) = @ARGV;
+    my ($question, $answer, $udp) = ("pvegen link test", "pvegen link okay", 17);
+    my (%socket, %datagram);
+
+    sub pack_endpoint {
+        my ($address, $port) = @_;
+        return length $address == 4 ? pack_sockaddr_in($port, $address) : pack_sockaddr_in6($port, $address);
+    }
+    sub build_datagram {
+        my ($source, $destination, $port) = @_;
+        my $length = 8 + length $question;
+        # The checksum covers the pseudo header, the header and the data (RFC 768; RFC 8200, section 8.1).
+        my $sum = unpack("%32n*", $source . $destination . $question) + $udp + 2 * $length + 2 * $port;
+        return pack("n4", $port, $port, $length, 0xffff - $sum % 0xffff) . $question;
+    }
+    sub open_link {
+        my ($link, $member, $new, $port) = @_;
+        my $family = $new =~ /:/ ? AF_INET6 : AF_INET;
+        $member = inet_pton($family, $member) // return;
+        $new = inet_pton($family, $new) // return;
+        my ($type, $local, $remote, $socket_port) = (SOCK_DGRAM, $new, $member, $port);
+        ($type, $local, $remote, $socket_port) = (SOCK_RAW, $member, $new, 0) if $role eq "send";
+        socket(my $socket, $family, $type, $udp) or return;
+        bind($socket, pack_endpoint($local, $socket_port)) or return;
+        # This fails without a route. Nothing can be sent then, so the link counts as blocked.
+        connect($socket, pack_endpoint($remote, $socket_port));
+        $datagram{$link} = build_datagram($member, $new, $port);
+        return $socket{$link} = $socket;
+    }
+    sub has_received {
+        my ($link, $text) = @_;
+        while (defined recv($socket{$link}, my $packet, 200, MSG_DONTWAIT)) {
+            return 1 if $packet =~ /$text\z/;
+        }
+        return 0;
+    }
+    sub send_questions {
+        for (my $round = 0; $round < 50 && %socket; $round++) {
+            send($socket{$_}, $datagram{$_}, MSG_DONTWAIT) for keys %socket;
+            select(undef, undef, undef, 0.1);
+            for my $link (grep { has_received($_, $answer) } keys %socket) {
+                print "passed $link\n";
+                delete $socket{$link};
+            }
+        }
+        print "blocked $_\n" for keys %socket;
+    }
+    sub answer_questions {
+        while (1) {
+            my $ready = "";
+            vec($ready, fileno $_, 1) = 1 for \*STDIN, values %socket;
+            select($ready, undef, undef, undef);
+            send($socket{$_}, $answer, 0) for grep { has_received($_, $question) } keys %socket;
+            next if !vec($ready, 0, 1);
+            sysread(STDIN, my $text, 4096) or return;
+            print $text;
+        }
+    }
+
+    print "\n"; # the login may have printed an incomplete line
+    for my $line (split /\n/, $links) {
+        my @fields = split " ", $line;
+        open_link(@fields) or print "untested $fields[0]\n";
+    }
+    $role eq "send" ? send_questions() : answer_questions();
+'
+
+# need_open_links: requires that the links are not known to be blocked. Earlier steps may still repair any other
+# network, so the test runs this early only if the node's main address, which has reached the member, is on link 0.
+need_open_links() {
+    if [ "$(get_own_link_address 0)" != "$own_address" ]; then return 0; fi
+    test_links
+    if [ "$link_verdict" = blocked ] && ! judge_links; then need_failed --fault "$link_fault" "$wrong" "$wrong_do"; fi
+}
+
+# stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+stop_for_unsafe_links() {
+    test_links
+    if ! judge_links; then
+        note "id: $link_fault"
+        stop "$wrong" "$wrong_do"
+    fi
+    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you allow this traffic: $blocked_links"; fi
+    if [ "$link_verdict" = untested ]; then note_warning "The corosync links are not fully tested before the join: $untested_reason."; fi
+}
+
+# judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
+judge_links() {
+    pause_advice="Guests keep running while HA is paused. To pause it, run on $join_member: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm."
+    if [ "$link_verdict" = blocked ]; then
+        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. The node has not joined.'
+        if has_member_active_ha; then
+            wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $pause_advice"
+            return 1
+        fi
+        wrong_do="$wrong_do "'If you know that corosync'\''s own packets will pass, add --overwrite.'
+        [ -n "$overwrite" ]
+    elif [ "$link_verdict" = untested ] && does_quorum_need_this_node && has_member_active_ha; then
+        set_link_fault --fault "join.untested_with_ha|member=$join_member" "HA would fence $join_member if the join failed, and the corosync links are not fully tested: $untested_reason" \
+            "$pause_advice ""Then run only the join, because the script of $join_member would resume HA: sh $again apply --only join. Afterwards, run on $join_member: systemctl start pve-ha-crm pve-ha-lrm; then run apply again."
+        return 1
+    fi
+}
+
+# set_link_fault --fault ID TEXT ADVICE: sets the results of judge_links.
+set_link_fault() {
+    link_fault=$2 wrong=$3 wrong_do=$4
+}
+
+# test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
+# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
+# which $untested_reason explains.
+test_links() {
+    link_verdict=untested blocked_links=''
+    if [ "$join_method" = api ]; then
+        untested_reason='the API cannot run the test'
+        return 0
+    elif member_state_matches '^custom-ports'; then
+        untested_reason='corosync.conf sets another port or protocol'
+        return 0
+    fi
+    peer_verdicts=''
+    for link_peer in $(get_member_value link | cut -d ' ' -f 1 | uniq); do
+        test_links_of "$link_peer"
+        peer_verdicts="$peer_verdicts $peer_verdict"
+    done
+    case $peer_verdicts in
+        *blocked*) link_verdict=blocked ;;
+        *untested* | '') untested_reason='the test could not run on every node' ;;
+        *)
+            untested_reason='the test does not cover multicast'
+            uses_multicast || link_verdict=passed
+            ;;
+    esac
+}
+
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+test_links_of() {
+    link_lines=$(list_link_ends "$1")
+    link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
+        perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
+    link_states=''
+    while read -r link_number member_end own_end link_port; do
+        case $link_results in
+            *"untested $link_number"*) link_state=untested ;;
+            *"passed $link_number"*) link_state=passed ;;
+            *"blocked $link_number"*) link_state=blocked ;;
+            *) link_state=untested ;;
+        esac
+        link_states="$link_states $link_state"
+        if [ "$link_state" != blocked ]; then continue; fi
+        blocked_links=${blocked_links:+$blocked_links; }"UDP port $link_port between $member_end ($1) and $own_end ($node)"
+    done <<END
+$link_lines
+END
+    case $link_states in
+        *passed*) peer_verdict=passed ;;
+        *untested*) peer_verdict=untested ;;
+        *) peer_verdict=blocked ;;
+    esac
+}
+
+# list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number
+# to the port (configure_link_params in totemconfig.c).
+list_link_ends() {
+    get_member_value "link $1" | while read -r end_number end_host; do
+        end_port=$((5405 + end_number))
+        if uses_multicast; then end_port=5405; fi
+        printf '%s %s %s %s\n' "$end_number" "$(resolve_link_end "$end_host")" \
+            "$(resolve_link_end "$(get_own_link_address "$end_number")")" "$end_port"
+    done
+}
+
+# resolve_link_end NAME|ADDRESS: prints the address, or "-".
+resolve_link_end() {
+    case $1 in
+        *:*) resolved_end=$1 ;;
+        *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
+        *) resolved_end=$1 ;;
+    esac
+    printf '%s\n' "${resolved_end:--}"
+}
+
+# get_own_link_address LINK: prints the address or name with which "pvecm add" will list this node.
+get_own_link_address() {
+    get_join_option "link$1" || get_join_option "ring${1}_addr" || printf '%s\n' "${own_address:-$node}"
+}
+
+# run_on_member NAME COMMAND: runs the command on any member. This node knows only the host key of the one through which
+# it joins, so that one logs in to the others.
+run_on_member() {
+    if [ "$1" = "$join_member" ]; then
+        ssh_to "$join_address" "$2"
+        return
+    fi
+    hop_address=$(get_member_value members | parse_members | awk -v name="$1" '$1 == "node" && $2 "" == name { print $5 }')
+    ssh_to "$join_address" "$(as_typed ssh -n -o BatchMode=yes -o "ConnectTimeout=$limit_ssh" -o "HostKeyAlias=$1" \
+        -o "UserKnownHostsFile=/root/.ssh/known_hosts /etc/pve/nodes/$1/ssh_known_hosts" "root@$hop_address" "$2")"
+}
+
+# uses_multicast: returns whether this is corosync 2. The test covers only its token, which is unicast.
+uses_multicast() {
+    [ "${pve_version%%.*}" -lt 6 ]
+}
+
+# --- Root's password login to the member. The requirements query the member through it, and the join later sends root's
+# key through it, so the password is typed once.
+
+# can_ask_for_login: returns whether somebody can type the password, and no other requirement has failed so far.
+can_ask_for_login() {
+    [ "$trust" = password ] || return 1
+    [ "$bad" = 0 ] || return 1
+    { true </dev/tty; } 2>/dev/null
+}
+
+# open_member_login: logs in, and sets $member_socket to the connection. ssh itself asks on the terminal, and records
+# the host key that the user confirms. The connection of a killed run ends after ten minutes.
+open_member_login() {
+    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"
+    member_socket=/run/pvegen/member.$$ before_exit=close_member_login
+    ssh -n -M -S "$member_socket" -o ControlPersist=600 -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 \
+        "root@$join_address" true >/dev/null 8>&- 9>&-
+}
+
+# close_member_login: ends that connection.
+close_member_login() {
+    ssh -S "$member_socket" -O exit "root@$join_address" 2>/dev/null
+}
+
+# --- The member's quorum and HA during a join
+
+# does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
+does_quorum_need_this_node() {
+    [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
+}
+
+# has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the
+# watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
+# (work and shutdown_request in PVE::HA::LRM).
+has_member_active_ha() {
+    ha_facts=$(read_member_ha) || return 0
+    case $ha_facts in
+        *'/disarm/state disarmed'* | *'/mode restart'*) return 1 ;;
+        *'/resource '* | *'/state active'*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# read_member_ha: prints "/resource ID" for each HA resource, "/disarm/state VALUE", and "/mode VALUE" and "/state
+# VALUE" of the member's resource manager. Fails if the member does not answer.
+read_member_ha() {
+    if [ "$join_method" = api ]; then
+        get_member_value ha
+        return
+    fi
+    ha_files=$(ssh_to "$join_address" \
+        'echo; cd /etc/pve || exit; grep -s ^ ha/resources.cfg ha/manager_status local/lrm_status; :' 2>/dev/null) || return 1
+    select_ha_file ha/resources.cfg | awk "$awk_sections"'Key == "" { print "/resource", SectionId }'
+    select_ha_file ha/manager_status | flatten_json | sed -n '\|^/disarm/state |p'
+    select_ha_file local/lrm_status | flatten_json | sed -n -E '\#^/(mode|state) #p'
+}
+
+# select_ha_file PATH: prints the lines of one file in $ha_files.
+select_ha_file() {
+    printf '%s\n' "$ha_files" | sed -n "s|^$1:||p"
+}
+
+# get_join_state: prints the state of a join that has begun:
+#   member-frozen  the member has no quorum
+#   removed        the member has removed this node again
+#   waiting        this node has no quorum yet, but the member has
+#   fine           none of these
+# Without a login to the member, its state follows from this node's and from the votes.
+get_join_state() {
+    member_view='' is_waiting=''
+    if is_member && ! has_quorum; then is_waiting=yes; fi
+    if [ "$join_method" = ssh ]; then
+        member_view=$(ssh_to "$join_address" cat /etc/pve/.members 2>/dev/null | parse_members)
+    fi
+    if [ -n "$member_view" ] && ! is_quorate_view "$member_view"; then
+        echo member-frozen
+    elif [ -z "$is_waiting" ]; then
+        echo fine
+    else
+        case $member_view in
+            '') if does_quorum_need_this_node; then echo member-frozen; else echo waiting; fi ;;
+            *"${line_break}node $node "*) echo waiting ;;
+            *) echo removed ;;
+        esac
+    fi
+}
+
+# explain_join_state STATE: sets $wrong and $wrong_do for a join that has not reached quorum.
+explain_join_state() {
+    case $1 in
+        member-frozen)
+            member_votes=$(get_member_value votes)
+            wrong="$join_member has lost quorum, because it waits for the vote of $node. Its /etc/pve is read-only, and active HA fences it after one minute"
+            wrong_do="To restore its quorum, run on $join_member now: pvecm expected $member_votes; sleep 3; pvecm delnode $node"
+            ;;
+        removed) wrong="$join_member has removed $node from the cluster during the join" wrong_do='Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast). See: journalctl -b -u corosync' ;;
+        *) wrong="$node was added to the cluster, but its corosync does not reach the members" wrong_do='Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast). See: journalctl -b -u corosync' ;;
+    esac
 }
 
 # --- State-changing functions of a join, on this node and on the member
@@ -1824,6 +2170,7 @@ join_cluster() {
     within "$limit_ssh" ask_member
     if [ "$answer-$trust" = out-password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
+    stop_for_unsafe_links
     warn_of_storage_changes
     lock_join
     add_node ask_member "$@"
@@ -1839,15 +2186,15 @@ prepare_join() {
     if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
 }
 
-# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
+# send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
 send_key() {
-    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"
+    if [ ! -S "${member_socket:-}" ]; then announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"; fi
     # shellcheck disable=SC2016 # for the member's shell
-    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 "root@$join_address" '
+    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 -S "${member_socket:-none}" "root@$join_address" '
         umask 077
         mkdir -p .ssh
         key=$(cat)
-        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" >>.ssh/authorized_keys' \
+        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" 2>/dev/null >>.ssh/authorized_keys' \
         </root/.ssh/id_rsa.pub 8>&- 9>&-
     case $? in
         0) ask_member ;;
@@ -1904,7 +2251,7 @@ add_node() {
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
-    run_pvecm add "$join_address" "$@"
+    run_watched_join "$@"
     if within 5 is_member; then
         undo=''
         return 0
@@ -1937,6 +2284,68 @@ remove_key_backup() {
     if [ "$(readlink /root/.ssh/authorized_keys2)" = authorized_keys.pvegen ]; then
         rm -f /root/.ssh/authorized_keys2
     fi
+}
+
+# --- Running "pvecm add", which waits for quorum without a limit (finish_join in PVE::Cluster::Setup)
+
+# run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
+# time has run out while this node waits for quorum.
+run_watched_join() {
+    copy_cluster
+    join_pid_file=/run/pvegen/join.pid
+    true >"$join_pid_file" || cannot_write /run/pvegen
+    (exec 9>&- && watch_join) &
+    run pvecm with_join_pid timeout -k 10 "$limit_join" pvecm add "$join_address" "$@"
+    join_status=$?
+    rm -f "$join_pid_file"
+    # These are the statuses of timeout.
+    if is_word "$join_status" '124 137' && is_member && ! within 5 has_quorum; then
+        explain_join_state "$(get_join_state)"
+        stop "$wrong" "$wrong_do. $removed_do"
+    fi
+}
+
+# with_join_pid COMMAND...: runs the command, with the password if there is one, and records its process ID.
+with_join_pid() {
+    # shellcheck disable=SC2016 # for the inner shell
+    ${password:+with_password} sh -c 'echo "$$" >"$0"; exec "$@"' "$join_pid_file" "$@"
+}
+
+# watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
+# so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
+watch_join() {
+    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    stalled_since='' is_announced=''
+    while does_join_continue; do
+        forget_answers
+        join_state=$(get_join_state)
+        if [ "$join_state" = fine ]; then
+            stalled_since=''
+            continue
+        fi
+        IFS=. read -r watch_time _ </proc/uptime
+        stalled_since=${stalled_since:-$watch_time}
+        stalled_seconds=$((watch_time - stalled_since))
+        if [ "$join_state" = member-frozen ] && [ "$stalled_seconds" -ge 20 ] && [ -z "$is_announced" ]; then
+            explain_join_state "$join_state"
+            announce "$wrong. $wrong_do"
+            is_announced=yes
+        fi
+        if [ "$join_state" = removed ] || [ "$stalled_seconds" -ge $((20 + limit_quorum)) ]; then
+            # For timeout, this signal means that the time has run out (cleanup in timeout.c).
+            kill -s ALRM "$(cat "$join_pid_file" 2>/dev/null)" 2>/dev/null
+            return 0
+        fi
+    done
+}
+
+# does_join_continue: waits for three seconds, and returns whether pvecm and this script are still running.
+does_join_continue() {
+    for _ in 1 2 3; do
+        sleep 1
+        [ -e "$join_pid_file" ] || return 1
+    done
+    [ -d "/proc/$$" ]
 }
 
 # ---------------------------------------------------------------------------
@@ -1996,7 +2405,7 @@ answers_ping() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership f8688636e6c71ffb0d2e2e276b9b3517c176c558c35e0569ac6692af60dd1adc
+# CHAPTER membership 9d61f203b7dd7cd4e6aa701dc6d4407f6c1934badde3c87e20c86e29493e667e
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -2046,6 +2455,7 @@ in_quorum() {
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
+    need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
@@ -2091,7 +2501,7 @@ expect_own_certificate() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
+    certificate_there=$(connect_to_pveproxy "$(get_web_address "$1")" </dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi
@@ -2143,8 +2553,68 @@ list_copies_by_age() {
 }
 
 # ---------------------------------------------------------------------------
+# Why another node does not respond although it is up: a filter, or a network that loses large packets.
+# CHAPTER network-path 8e0837b8ec6259240af85ec76db3c0b15f22ae5fd12f76c77ffb8cee8ae78d2f
+
+# find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
+# $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
+find_path_fault() {
+    answers_ping "$2" 100 2 || return 1
+    case $(get_port_state "$2" "$3") in
+        blocked) set_filter_fault "$@" ;;
+        open) find_mtu_fault "$1" "$2" ;;
+        *) return 1 ;;
+    esac
+}
+
+# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" because no service listens, or "blocked".
+get_port_state() {
+    # shellcheck disable=SC2016 # for perl
+    perl -MIO::Socket::IP -e '
+        my $socket = IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1], Timeout => 5);
+        print $socket ? "open" : $!{ECONNREFUSED} ? "closed" : "blocked"' "$1" "$2" 2>/dev/null
+}
+
+# set_filter_fault NAME ADDRESS 22|8006: sets the results of find_path_fault for a blocked port.
+set_filter_fault() {
+    port_advice="Allow TCP port $3 between all nodes, in both directions. Check the firewalls on the nodes and between them."
+    if [ "$3" = 22 ]; then
+        set_path_fault --fault "path.ssh|name=$1|address=$2" "$1 is up, but a filter blocks SSH connections to $2" "$port_advice"
+    else
+        set_path_fault --fault "path.web|name=$1|address=$2" "$1 is up, but a filter blocks connections to its API at $2" "$port_advice"
+    fi
+}
+
+# find_mtu_fault NAME ADDRESS: works like find_path_fault, for packets of the full size of the outgoing interface.
+find_mtu_fault() {
+    path_interface=$(ip -o route get "$2" 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p')
+    read -r path_mtu 2>/dev/null <"/sys/class/net/$path_interface/mtu" || return 1
+    if answers_ping "$2" "$path_mtu" 3; then return 1; fi
+    set_path_fault --fault "health.mtu|name=$1|address=$2|mtu=$path_mtu" "$1 answers small packets at $2, but none of $path_mtu bytes" 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
+}
+
+# set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
+set_path_fault() {
+    path_fault=$2 wrong=$3 wrong_do=$4
+}
+
+# explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
+explain_failed_login() {
+    find_path_fault "$1" "$2" 22 || return 0
+    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
+# member that is up (proxy_request in PVE::APIServer::AnyEvent). That member itself reports a stopped pveproxy.
+expect_open_api_port() {
+    if [ "$(get_port_state "$2" 8006)" != blocked ]; then return 0; fi
+    set_filter_fault "$1" "$2" 8006
+    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 55490bd1f915dd8bdbbbea6ccbdbc687394911aeb6c1c792b98082d6261c55b7
+# CHAPTER objects 864344e0c384f86200e8490bfcf50c068e7a7f41c79ad57d6ee2d8c52ec7003c
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -2750,6 +3220,7 @@ thing_is() {
             return $name . join ";", sort split /;/, $value;
         }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
+        sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -2780,6 +3251,8 @@ thing_is() {
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
             $holds = $has{$key} && join("\n", sort split /\n/, $actual) eq join("\n", sort @$wanted) if $how eq ":";
+            # Described notes cannot start or end with a space, but those from a line "# text" do.
+            $holds ||= trim_encoded($actual) eq $value if "$file $key" eq "datacenter.cfg description";
             $holds ||= $actual eq $auto_mode if "$key=$value" eq "notification-mode=auto";
             # A dialog moves the expiry to the start of its day, in the time zone of the browser. 0 means never.
             $holds ||= $actual > 0 && $actual < $value && $value - $actual < 86400 if $key eq "expire";
@@ -3045,11 +3518,11 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers cabb1d57ac001180ff09d3f18573758f9a94e90120b8978e2be1ba7f63b38e93
+# CHAPTER peers fdd101766aa299c70804ca4ba5b38a0ade5ae864196bb7b5095c447cd40a8a56
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network. It also tests jumbo frames.
+# migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
@@ -3063,7 +3536,11 @@ expect_logins() {
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
             "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        if ! is_word "${other%%=*}" "$compared_peers"; then
+            explain_failed_login "${other%%=*}" "${other#*=}"
+            continue
+        fi
+        expect_open_api_port "${other%%=*}" "${other#*=}"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
@@ -3073,7 +3550,7 @@ expect_logins() {
         "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
     expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
         'the clocks of the online members agree' 0 \
-        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl" do_clocks_agree
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc" do_clocks_agree
     if [ -z "$api_command" ]; then return 0; fi
     expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
         'the online members reach the API of this node' 0 \
@@ -3302,6 +3779,58 @@ expect_healthy_thin_pool() {
 }
 
 # ---------------------------------------------------------------------------
+# Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
+# CHAPTER quorum 058e9d3aacc40d2a21fea5134753c65106011e910af9c7e9906ebea9ffc5c53c
+
+# need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
+# run. Other causes, such as a stopped corosync, are left to the steps that repair them.
+need_quorum() {
+    if [ "$phase" != need ] || [ "$call" = verify ] || [ -n "${is_quorum_tested:-}" ]; then return 0; fi
+    is_quorum_tested=yes
+    if [ ! -e /etc/pve/corosync.conf ] || has_quorum; then return 0; fi
+    systemctl is-active --quiet corosync || return 0
+    # Members that have just started need a moment to connect. A refused run checks single steps, which must not wait.
+    quorum_wait=$((limit_quorum < 15 ? limit_quorum : 15))
+    if [ -z "$only" ] && within "$quorum_wait" has_quorum; then return 0; fi
+    absent_members=$(list_member_nodes offline | grep -v -x -F -e "$node" | paste -s -d ' ' -)
+    if [ -z "$absent_members" ]; then return 0; fi
+    need_failed --fault "quorum.missing|node=$node" "$node has no quorum, so /etc/pve is read-only. These members are offline: $absent_members" \
+        "$(advise_on_absent_members "$absent_members"; advise_on_repair_steps)"
+}
+
+# advise_on_absent_members NAMES: prints how to regain quorum. Only a member that runs can have removed this node.
+advise_on_absent_members() {
+    running_members='' is_any_member_off=''
+    for absent_member in $1; do
+        absent_address=$(printf '%s\n' "$other_nodes" | tr ' ' '\n' | sed -n "s/^$absent_member=//p")
+        if timeout 5 ping -n -c 1 -W 1 "${absent_address:-$absent_member}" >/dev/null 2>&1; then
+            running_members="$running_members $absent_member"
+        else
+            is_any_member_off=yes
+        fi
+    done
+    if [ -n "$is_any_member_off" ]; then printf '%s\n' 'Start the members that are off, or repair their network. For a dead node, follow docs/dead-cluster.md, which begins with: sh dead_cluster.sh'; fi
+    if [ -n "$running_members" ]; then
+        printf '%s\n' "These members answer pings, but corosync does not reach them: ${running_members# }. Check that corosync runs there, and that UDP ports 5404 to 5412 are open between the nodes. See on each node: pvecm status; journalctl -b -u corosync."" $removed_do"
+    fi
+}
+
+# advise_on_repair_steps: prints the command for each step that has changes, and may reconnect this node.
+advise_on_repair_steps() {
+    if [ -n "$only" ] || [ ! -f "$script_file" ]; then return 0; fi
+    for repair_step in $step_names; do
+        is_word "$repair_step" 'address bridge resolver names' || continue
+        repair_options="--only $repair_step${take_back:+ --take-back}${overwrite:+ --overwrite}"
+        # shellcheck disable=SC2086 # split into words on purpose
+        /bin/sh "$script_file" check $repair_options </dev/null >/dev/null 2>&1 8>&- 9>&-
+        if [ "$?" = 2 ]; then
+            printf '%s\n' "The step $repair_step has changes that may restore quorum. To make them now, run: sh $again apply $repair_options"
+        fi
+    done
+    printf '%s\n' 'Steps that change only this node still run with --only. Cluster-wide users, tokens and keys cannot be revoked without quorum.'
+}
+
+# ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
 # CHAPTER root-key 06eee0fd19cca616847b3e0e3b1f6e75a824170fa3e998de8ed571085b22829c
 
@@ -3350,11 +3879,17 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 77bb329d8f8f921e262c6595119e1c7007765c807f72a4db342fe9cebba9cdde
+# CHAPTER root-login 5954d8c7576cfd4829df4c87e7c24ea6ba171f50f07b4d0f525ac134235e2988
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+}
+
+# read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
+read_root_login() {
+    present_root_policy=$(root_login)
+    [ -n "$present_root_policy" ]
 }
 
 # expect_root_login: tests that sshd uses the described PermitRootLogin.
@@ -3365,7 +3900,8 @@ expect_root_login() {
 
 # has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
-    actual=$(root_login)
+    ask_once read_root_login
+    actual=$present_root_policy
     [ "$actual" = "$root_policy" ]
 }
 
@@ -3387,7 +3923,7 @@ want_root_login() {
         if [ "$1" = keep ]; then
             block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
             root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
-            root_policy=${root_policy:-$(root_login)}
+            if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
@@ -3643,6 +4179,84 @@ is_as_packaged() {
 }
 
 # ---------------------------------------------------------------------------
+# The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
+# CHAPTER time-source 95b81167a175f8fa425b42c3a623a4f275f76e858a48488d19c5e3024aec6ccd
+
+# expect_time_source CHRONY-UNIT undescribed|client|server: reports a clock that runs free. Without described servers
+# that is only a note. A "server" is one of the described servers, so its own clock counts as a source.
+expect_time_source() {
+    if [ "$phase" != want ]; then return 0; fi
+    time_role=$2
+    if [ "$time_role" = server ] && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
+    # In check, chrony may not have the described servers yet.
+    if [ "$call" = check ]; then return 0; fi
+    look_at_unit "$1"
+    if [ "$unit_active" != active ] || ! command -v chronyc >/dev/null; then
+        if [ "$time_role" != undescribed ]; then note "also: "'The time source is not tested, because that needs a running chrony.'; fi
+    elif [ "$time_role" = undescribed ]; then
+        has_time_source || note "also: "'chrony has no working time source. Name a time server, or in format 3 one of the nodes, in [time] servers.'
+    elif has_time_source || wait_for_time_source; then
+        same 'the node has a working time source'
+    else
+        time_advice='Check that the servers in [time] answer on UDP port 123, and are synchronized themselves. A node among them serves once its script of format 3 is applied. If the site has no time server, name only nodes there. See: chronyc sources'
+        case $(list_time_sources) in *,x,*) time_advice='Its time servers disagree. Correct the wrong one, or remove it from [time]. See: chronyc sources' ;; esac
+        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$time_advice"
+    fi
+}
+
+# wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
+# it would take many minutes to notice that a server has become available.
+wait_for_time_source() {
+    wait_for 'chrony has queried its servers' 75 has_chrony_started
+    timeout 10 chronyc refresh >/dev/null 2>&1
+    wait_for 'the node has a working time source' 15 poll_time_sources
+}
+
+# has_chrony_started: returns false while a first burst of queries may be waiting for DNS. chronyd queries no server
+# before it has tried to resolve all names (ntp_source_resolving_end in main.c): 20 seconds for each silent DNS server.
+has_chrony_started() {
+    timeout 10 chronyc -c activity 2>/dev/null | awk -F , '
+        { in_burst = $3; unresolved = $5 }
+        END { exit (in_burst > 0 && unresolved > 0) }'
+}
+
+# poll_time_sources: works like has_time_source, and starts a burst of queries unless one is running
+# (NCR_InitiateSampleBurst in chrony's ntp_core.c).
+poll_time_sources() {
+    timeout 10 chronyc burst 4/4 >/dev/null 2>&1
+    has_time_source
+}
+
+# has_time_source: returns whether chronyd follows a source. "tracking" alone cannot tell, because it stays "Normal"
+# after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+has_time_source() {
+    case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
+        *',Not synchronised') return 1 ;;
+        server:7F7F0101,*) return 0 ;;
+        *) list_time_sources | has_recent_time_sample ;;
+    esac
+}
+
+# list_time_sources: prints one line of comma-separated values for each source whose address is known.
+list_time_sources() {
+    timeout 10 chronyc -c -n sources 2>/dev/null
+}
+
+# has_recent_time_sample <SOURCES: returns whether the selected source has given the time within 64 polls. A source that
+# has stopped answering counts as long, but at most for an hour. See process_cmd_sources in chrony's client.c.
+has_recent_time_sample() {
+    awk -F , '
+        {
+            state = $2; poll_exponent = $5; reach = $6; sample_age = $7
+            for (poll_seconds = 1; poll_exponent > 0; poll_exponent--) poll_seconds *= 2
+        }
+        NF < 7 || sample_age > 64 * poll_seconds { next }
+        reach != 0 && state == "*" { is_found = 1 }
+        reach == 0 && sample_age <= 3600 { is_found = 1 }
+        END { exit !is_found }'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_boot_partitions e2fb60d89bf5547fbd042bd27bcc3a6d15a9895b2c82e4bc190d232e86afbe7b
 
 # list_boot_partitions [missing]: prints the UUID of each listed ESP that exists, or of each that does not. The tool
@@ -3653,6 +4267,20 @@ list_boot_partitions() {
         if [ -e "/dev/disk/by-uuid/$partition_id" ]; then partition_state=present; else partition_state=missing; fi
         if [ "$partition_state" = "${1:-present}" ]; then printf '%s\n' "$partition_id"; fi
     done
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-load_corosync_conf 34efa32a8411ad351263fa116e0123d5183c56df13ff60f5d79dfdb4ae09c425
+
+# load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
+#   corosync_cluster  the name of the cluster
+#   corosync_nodes    the names of the nodes, on one line
+#   corosync_votes    the sum of their votes
+#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
+#   corosync_links    the lines of print_corosync_links
+#   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
+load_corosync_conf() {
+    parse_corosync_conf "$(remove_blanks)"
 }
 
 # ---------------------------------------------------------------------------
@@ -4036,6 +4664,16 @@ list_transfer_networks() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-read_sections 13558e9809009634baf8db69655a659fdbcdd9d3edfa20e29d2d9fb5320a77ed
+
+# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
+# missing file has no sections.
+read_sections() {
+    [ -r "$1" ] || return 0
+    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_cron_jobs 09bff5de2fa8dd261f172befca5f16171f9e468ac0ceac079cc9363ba3e9df67
 
 # list_cron_jobs: prints the jobs of vzdump.cron in the section format of the other Proxmox VE files. A job looks like
@@ -4117,7 +4755,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.10.0 etcnet 1d322c736d95b3f34ef27bdd2d3f17d12796699a1c328e308b962c7a17e750ff
+# RUNTIME 0.11.0 etcnet 972b607b8b294180e448a921c286fec4292330e1fbba5ef881e5fe4766f890df
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4125,7 +4763,7 @@ is_shared_by_api() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 2842bdf3681baac5ed12e8cbb164fd6d5acb332850a52f66bb28b32a734f3e33
+# HANDS af186d845df0952f9565b319319406456fb43fe99ec1c3b57f68c52e4fe22f19
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -4251,6 +4889,30 @@ save_plan() {
     warn_of_dropped_objects
     remark "Saved the plan to $plan_to. Its code: $plan_code"
     repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
+}
+
+# --- The lists of what applies at a console have removed. The workstation has no record of such an apply, and reads
+# them to keep a stale clone from restoring it. A line is "SCRIPT STEP NAME", with the name that the records had
+
+# record_cluster_removals LINES: lists objects in /etc/pve, because any node can create them again. Each line is
+# "STEP NAME". Writing needs quorum, like the removal itself.
+record_cluster_removals() {
+    is_console_apply || return 0
+    removal_list=$(printf '%s\n' "$1" | extend_removal_list /etc/pve/pvegen-removals) || return 0
+    write_cluster_record /etc/pve/pvegen-removals "$removal_list" || return 0
+}
+
+# is_console_apply: returns whether this is an apply that the pvegen command has not started.
+is_console_apply() {
+    [ "$call" = apply ] && [ -z "${PVEGEN_RUN:-}" ]
+}
+
+# extend_removal_list PATH <LINES: prints the last 1000 different lines of the list and this script's new ones.
+extend_removal_list() {
+    awk -v script="$digest" '
+        is_new { $0 = substr(script, 1, 16) " " $0 }
+        !seen[$0]++ { lines[++count] = $0 }
+        END { for (i = 1; i <= count; i++) if (i > count - 1000) print lines[i] }' "$(existing "$1")" is_new=1 -
 }
 
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
@@ -4543,10 +5205,10 @@ open_store() {
 tidy() {
     # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
     if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
-    while read -r _ _ _ listed; do
-        left=$(beside "$listed")
-        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
-    done <"$(existing "$state_dir/paths")"
+    while read -r _ _ _ listed; do beside "$listed"; done <"$(existing "$state_dir/paths")" | while read -r left; do
+        # ssh-keygen creates the .pub file.
+        if is_there "$left" || is_there "$left.pub"; then rm -f "$left" "$left.pub"; fi
+    done
     rm -f "$state_dir"/*.new "$state_dir"/sed*
     rm -rf /run/pvegen/validate # the copy that a file's validator tests may be a secret
 }
@@ -4716,7 +5378,8 @@ forget_deleted_references() {
 record_cluster_build() {
     set -- "$1" /etc/pve/pvegen-builds
     if ! pmxcfs_is_up; then return 0; fi
-    if is_member && is_last_applied && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+    if [ -f "$2" ] && [ "$(tail -n 1 "$2")" = "$1" ]; then return 0; fi
+    if is_member && is_last_applied; then
         { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
     fi
 }
@@ -5178,6 +5841,11 @@ record_described_objects() {
     # The "secret" command handles one object, and an upgrade defers the steps.
     if [ -n "${secret:-}" ] || { [ -z "${only:-}" ] && is_upgrade_under_way; }; then set --; fi
     access_verdicts=$(judge_dropped_objects "$@") || cannot_write
+    if [ -z "$access_verdicts" ] && ! has_described_record; then return 0; fi
+    case $access_verdicts in *"${line_break}gone "*)
+        record_cluster_removals "$(printf '%s\n' "$access_verdicts" | sed -n 's/^gone //p')"
+        ;;
+    esac
     save_described_record "$(
         print_described_record | sed -E '/ /!d; /^(cluster|found|new|object) /d'
         if [ -n "$access_verdicts" ]; then printf 'cluster %s\n' "$cluster"; fi
@@ -5192,7 +5860,7 @@ record_described_objects() {
 save_described_record() {
     set -- "$(printf '%s\n' "$1" | sed '/^$/d' | sort -u)"
     if [ "$1" = "$(cat "$(existing "$described_record")")" ] || write_cluster_record "$described_record" "$1"; then
-        rm -f "$state_dir/described"
+        if [ -e "$state_dir/described" ]; then rm -f "$state_dir/described"; fi
     else
         save "$state_dir/described" "$1$line_break"
     fi
@@ -5222,13 +5890,18 @@ has_answer() {
     is_word "$1" "${current_answers:-}"
 }
 
+# is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
+is_only_reading() {
+    [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
+}
+
 # ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
 # arguments. A failure is never remembered. While changes are made, the command always runs.
 ask_once() {
-    case ${phase:-}:${call:-} in
-        need:* | *:check | *:verify) ;;
-        *) "$@"; return ;;
-    esac
+    if ! is_only_reading; then
+        "$@"
+        return
+    fi
     case ${answered_commands:-} in *"<$*>"*) return 0 ;; esac
     "$@" || return
     answered_commands="${answered_commands:-}<$*>"
@@ -5459,7 +6132,7 @@ need_newest() {
         list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
         awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
     if [ -z "$reverted_changes" ]; then return 0; fi
-    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied, and would restore the earlier state of: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
 # find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
@@ -5520,7 +6193,7 @@ may_revert_other_steps() {
 
 # is_superseded: returns whether the node has applied this script, and another one since.
 is_superseded() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+    ! is_last_applied && grep -q -s -x -e "$digest" "$state_dir/builds"
 }
 
 # is_superseded_verify: returns whether an older script verifies. The objects that it lacks may be those of the newer
@@ -5537,7 +6210,7 @@ name_access_of_newer_script() {
 
 # is_last_applied: returns whether this script is the last one in the node's history.
 is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    [ -f "$state_dir/builds" ] && [ "$(tail -n 1 "$state_dir/builds")" = "$digest" ]
 }
 
 # stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts
@@ -5848,6 +6521,7 @@ end() {
     out "${3:-#} $2"
     show
     trap '' HUP INT TERM
+    if [ -n "${before_exit:-}" ]; then "$before_exit"; fi
     if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
     if [ -z "$receipt_to" ]; then exit "$1"; fi
     # In a subshell, an error cannot end the run and a hanging command does not hold the lock.
@@ -5935,9 +6609,17 @@ is_login_account() {
 
 # is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
 is_login_key() {
-    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
-        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
-        END { exit !is_used }'
+    if [ "$call" = verify ]; then return 1; fi
+    key_login=$(print_login)
+    key_use=$(printf '%s\n' "$key_login" | awk -v name="$1" -v key="$2" '
+        $1 != "ssh" || $2 != name { next }
+        index($0 " ", " " key " ") { print "certain"; exit }
+        $3 ~ /^(unknown|relayed)$/ { print "possible"; exit }')
+    case $key_use in
+        certain) return 0 ;;
+        possible) ! is_relayed_from_console "$key_login" ;;
+        *) return 1 ;;
+    esac
 }
 
 # leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so
@@ -5953,6 +6635,63 @@ leave_access() {
 # spare_login_account NAME CHANGE: reports that the change is left out, because it could lock out the administrator.
 spare_login_account() {
     leave_access --fault "login.account|name=$1|change=$2" "account $1 started this run, so this change is left out: $2" 'repeat this from a login of root or of another account'
+}
+
+# --- Where a login from another node began
+#
+# The web interface opens another node's shell with "ssh -t root@ADDRESS", as a child of termproxy or vncterm
+# (get_shell_command in PVE/API2/Nodes.pm). To sshd, that looks like the hop of an administrator whose own key must
+# stay. Only the processes on the other node show the difference.
+
+# This program gets the local ADDRESS:PORT of a connection. It prints "NAME PARENT-ID" for the only process that has the
+# connection, and for each of its ancestors. It prints nothing for an ssh with a control socket, which others can share.
+# shellcheck disable=SC2016 # for that shell
+client_ancestry_program='
+    process=$(ss -n -p -t state established src "$1" | grep -o -e "pid=[0-9]*" | cut -d = -f 2 | sort -u)
+    [ -d "/proc/${process:-none}" ] || exit 1
+    if ss -l -n -p -x | grep -q -F -e "pid=$process,"; then exit 1; fi
+    while [ "${process:-0}" -gt 1 ]; do
+        name=$(cat "/proc/$process/comm")
+        process=$(sed -n "s/^PPid:.//p" "/proc/$process/status")
+        printf "%s %s\n" "$name" "$process"
+    done'
+
+# is_relayed_from_console LOGIN: returns whether a member shows that it has made this login from its console or its web
+# interface. LOGIN is the output of print_login.
+is_relayed_from_console() {
+    printf '%s\n' "$1" | grep -x -e 'client [0-9A-Fa-f:.]* port [0-9]*' | {
+        read -r _ relay_address _ relay_port || exit 1
+        list_client_ancestry "$relay_address" "$relay_port" | is_console_ancestry
+    }
+}
+
+# list_client_ancestry ADDRESS PORT: runs the program above on the member with this address, if there is one. Under
+# all_nodes.sh, that can be this node.
+list_client_ancestry() {
+    relay_node=$(read_members | awk -v address="$1" '$1 == "node" && $5 == address { print $2 }')
+    case $1 in
+        *:*) relay_socket="[$1]:$2" ;;
+        *) relay_socket=$1:$2 ;;
+    esac
+    if [ "$relay_node" = "$node" ]; then
+        /bin/sh -c "$client_ancestry_program" sh "$relay_socket"
+    elif [ -n "$relay_node" ]; then
+        ssh_to "$relay_node=$1" "sh -c '$client_ancestry_program' sh '$relay_socket'"
+    fi
+} 2>/dev/null
+
+# is_console_ancestry <ANCESTRY: returns whether only shells lie between ssh and a terminal of the web interface, or a
+# console's login. A parent outside the PID namespace has the ID 0: the node is a container, and its host has opened the
+# shell. Root's login shell may print something first.
+is_console_ancestry() {
+    awk '
+        !has_begun && !/^[^ ]+ [0-9]+$/ { next }
+        !has_begun && $1 != "ssh" { exit }
+        { has_begun = 1 }
+        /^(termproxy|vncterm|spiceterm) [0-9]+$/ { is_console = 1; exit }
+        !/^(ssh|login|su|sudo|sh|bash|dash|zsh) [0-9]+$/ { exit }
+        $0 == "login 1" || $2 == 0 { is_console = 1; exit }
+        END { exit !is_console }'
 }
 
 # --- The login that started this run
@@ -6008,7 +6747,7 @@ list_login_traces() {
 # print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
 # "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
 # key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
-# tmux and screen, whose environment may be that of an earlier login.
+# tmux and screen, whose environment may be that of an earlier login. Outside them, it adds "client ADDRESS port PORT".
 print_login() {
     if [ -n "${PVEGEN_LOGIN:-}" ]; then
         printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
@@ -6021,6 +6760,7 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
     if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
@@ -6180,12 +6920,15 @@ need_this_host() {
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
     if [ "$here" = "$node" ]; then return 0; fi
-    set -- "this script is for $node, but this host is $here"
+    wrong_host="this script is for $node, but this host is $here"
     # A new Debian server still has the name that its provider chose.
     if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
-        refuse "$1. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+        refuse "$wrong_host. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
     fi
-    refuse "$1"
+    case " $other_nodes" in
+        *" $here="*) refuse "$wrong_host. ""Use $here.sh on this host. Over SSH, check the address of $node. If this machine is meant to be $node, rename it (docs/cluster.md)." ;;
+        *) refuse "$wrong_host. ""If this is the right machine, change the node's name to $here in the description and build again. Or, if it has no guests and is in no cluster, rename it: replace the host name $here with $node in /etc/hostname and /etc/hosts, and reboot." ;;
+    esac
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR
@@ -6333,7 +7076,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.10.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.11.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
@@ -7079,11 +7822,144 @@ hide_machine_id() {
     if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
 }
 
+# --- What a change means. Only a saved plan has these marks, so they reach neither TAP nor the comparison with a plan
+
+# shellcheck disable=SC2016 # awk text
+awk_plan_marks='
+# --- engine/plans/marks.awk
+# Decides what each change of a plan means, and appends that to it as lines "mark NAME [SUBJECT]". Every reader of a
+# plan relies on these marks; docs/reference/plans.md lists them. HostSteps names the steps of the host tables.
+
+/^change / { finish_change(); begin_change() }
+# The plan'\''s heading has the effects of removals.
+/^effect [1-5] / { next }
+# The marks precede the empty line between two changes.
+$0 == "" { EmptyLines = EmptyLines "\n"; next }
+{
+    print EmptyLines $0
+    EmptyLines = ""
+    read_detail()
+}
+END {
+    finish_change()
+    printf "%s", EmptyLines
+}
+
+function begin_change() {
+    Step = $2
+    Kind = $3
+    Name = Object = substr($0, length($1 $2 $3) + 4)
+    CommandCount = PackageCount = 0
+    split("", HasLine)
+    split("", HasSign)
+    split("", PackageSign)
+}
+
+function read_detail(    text) {
+    text = substr($0, length($1) + 2)
+    if ($0 ~ /^(mark|after|activate) /) HasLine[$0] = 1
+    else if ($0 ~ /^title /) Name = substr(text, 1, index(text ": ", ": ") - 1)
+    else if ($0 ~ /^(may-)?run /) Commands[++CommandCount] = text
+    else if ($0 ~ /^[-+]/ && $0 != "--- " Object && $0 != "+++ " Object) read_diff_line()
+}
+
+function read_diff_line(    sign, package) {
+    sign = substr($0, 1, 1)
+    HasSign[sign] = 1
+    if (Object != "apt-get") return
+    # An upgraded package has a line with each sign, of which "+" is the last.
+    package = substr($1, 2)
+    if (!(package in PackageSign)) Packages[++PackageCount] = package
+    PackageSign[package] = sign
+}
+
+function finish_change(    i) {
+    if (Step == "") return
+    if (Kind == "removal") print "mark removes"
+    else if (Kind == "network") print "mark", ("activate reboot" in HasLine) ? "needs-reboot" : "interrupts"
+    else {
+        mark_removed_objects()
+        for (i = 1; i <= CommandCount; i++) mark_command(Commands[i])
+    }
+    if ("mark stops-guest" in HasLine) print "mark interrupts"
+    if (changes_access()) print "mark changes-access"
+    if (Step ~ /^(accounts|root-keys|exclusive|bundle)$/) print "mark changes-logins"
+    if (can_lock_out()) print "mark can-lock-out"
+    if (needs_console()) print "mark needs-console"
+}
+
+function mark_removed_objects(    i) {
+    if ("after none" in HasLine) print "mark removes", Object
+    else if (Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) print "mark removes", Name
+    else if (Object ~ /authorized_keys/ && ("-" in HasSign) && !("+" in HasSign)) print "mark removes", Name
+    for (i = 1; i <= PackageCount; i++) if (PackageSign[Packages[i]] == "-") print "mark removes package", Packages[i]
+}
+
+function mark_command(command,    words) {
+    words = normalize_command(command)
+    if (words ~ /^ (rm|rmdir) | (gpasswd -d|usermod -e 1|userdel|pveum acldel) /) print "mark removes", command
+    if (is_interruption(words)) print "mark interrupts", command
+    if (needs_reboot(words)) print "mark needs-reboot", command
+}
+
+# Returns the words of a command, each between spaces. A custom step may name a program by its path, or inside "sh -c".
+function normalize_command(command) {
+    # The options of an object can have any text, such as a comment.
+    if (Kind == "object") sub(/ --.*/, "", command)
+    gsub(/[\047";&|() ]+/, " ", command)
+    command = " " command " "
+    gsub(/ (\/usr)?\/s?bin\//, " ", command)
+    return command
+}
+
+function is_interruption(words) {
+    # The reload of sshd or pveproxy keeps their connections. Another unit may have no reload, and is then restarted.
+    if (words ~ /^ systemctl reload-or-(try-)?restart (sshd?|pveproxy) $/) return 0
+    if (words ~ / systemctl (-[^ ]* )*(stop|kill|[a-z-]*restart) /) return 1
+    if (words ~ / systemctl (-[^ ]* )*(disable|mask) / && words ~ / --now /) return 1
+    if (words ~ / service [^ ]+ (stop|restart) /) return 1
+    return words ~ / (pvesh set (\/cluster\/sdn|\/nodes\/[^ ]+\/network)|ifreload) /
+}
+
+function needs_reboot(words) {
+    return words ~ / (update-grub|(proxmox-boot|pve-efiboot)-tool refresh|update-initramfs|make_all_initrds) /
+}
+
+function changes_access(    i) {
+    if (Kind == "record") return 0
+    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/) return 1
+    if ("mark grants-access" in HasLine) return 1
+    if (Object ~ /authorized_keys|^(account|root-key)\/|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return 1
+    for (i = 1; i <= CommandCount; i++)
+        if (normalize_command(Commands[i]) ~ / (pveum|user(add|mod|del)|gpasswd) | \/access\//) return 1
+    return 0
+}
+
+# Any file, package or command of a site may be one on which logins to this node depend.
+function can_lock_out() {
+    if (Kind == "record") return 0
+    if (Kind == "removal") return Object ~ /^(account|root-key)\//
+    if (needs_console() || index(" " HostSteps " ", " " Step " ")) return 1
+    return Step ~ /^(site-.*|certificate|linux-groups|root-login|ssh|web)$/
+}
+
+# A change of the network or the membership can cut off the other nodes, and their logins must not confirm a trial.
+function needs_console() {
+    if (Kind == "cluster") return Step != "qdevice"
+    return Kind == "network" || Step ~ /^(bridge|sdn-running)$/ || ("mark on-trial" in HasLine)
+}
+'
+
+# mark_changes <CHANGES: prints the changes as a plan has them, each with its marks.
+mark_changes() {
+    awk -v HostSteps="$undo_steps" "$awk_plan_marks"
+}
+
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.10.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.11.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
@@ -7102,7 +7978,7 @@ print_plan() {
     explain_dropped_objects | sed 's/^/warning undescribed: /'
     explain_takeovers | sed 's/^/note takeover: /'
     summarize_removals
-    printf '%s\n' "$planned_changes" | sed '/^effect [1-5] /d'
+    printf '%s\n' "$planned_changes" | mark_changes
 }
 
 # need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
@@ -7193,6 +8069,7 @@ compare_with_plan() {
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
         !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
         /^may-run / { next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
@@ -7329,6 +8206,7 @@ with_commands_allowed() {
 #   unit      check has reported a new file for it in /etc/systemd/system
 #   dataset   this ZFS pool or dataset will be created
 #   mount     a new dataset will be mounted on this path
+#   network   this step will change the running network or the name resolution
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
 
@@ -7883,12 +8761,12 @@ print_store_move() {
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
 look_at_unit() {
     unit=$1
-    # check and verify change nothing, so they query all units at once and reuse the result.
-    if [ "$call" != check ] && [ "$call" != verify ]; then
-        seen_units=$(query_units "$1")
+    # While nothing is changed, all units are queried at once, and the result is reused.
+    if ! is_only_reading; then
+        take_prefetched_unit "$1" || seen_units=$(query_units "$1")
     elif ! has_answer units; then
         # shellcheck disable=SC2086 # split into words
-        seen_units=$(query_units "$1" $unit_names)
+        seen_units=$(query_units "$1" ${unit_names:-})
         remember_answer units
     elif ! is_word "$1" "$seen_units"; then
         seen_units=$seen_units$(query_units "$1")
@@ -7897,6 +8775,25 @@ look_at_unit() {
     set -- $seen_units
     while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
+}
+
+# prefetch_units UNIT...: asks systemd with one query about the units that look_at_unit gets next, in this order. Each
+# answer is used only once, and not after a change.
+prefetch_units() {
+    if is_only_reading || [ "$#" -lt 2 ]; then return 0; fi
+    seen_units=$(query_units "$@")
+    prefetched_units="$* "
+    remember_answer prefetched_units
+}
+
+# take_prefetched_unit UNIT: returns whether the next of those answers is for this unit. If not, it discards them all.
+take_prefetched_unit() {
+    if has_answer prefetched_units && [ "${prefetched_units%% *}" = "$1" ] && is_word "$1" "$seen_units"; then
+        prefetched_units=${prefetched_units#* }
+        return 0
+    fi
+    prefetched_units=''
+    return 1
 }
 
 # require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. Without the earlier
@@ -7935,6 +8832,7 @@ want_units() {
     units_rule=$1 units_what=$2
     shift 2
     if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    prefetch_units "$@"
     for unit in "$@"; do
         # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
         if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
@@ -8115,7 +9013,7 @@ review_asked_plan() {
 # print_ask_notice: prints what the user must know before approving $asked_plan.
 print_ask_notice() {
     if [ -n "$reviewed_plan" ]; then printf '%s\n' 'These further changes could not be planned before the earlier ones were made.'; fi
-    if grep -q -x -F -e "info "'The change is reverted unless a new login confirms it within a minute.' "$asked_plan"; then
+    if has_mark on-trial "$asked_plan"; then
         printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "    sh $again confirm"
     fi
 }
@@ -8248,6 +9146,11 @@ is_secret_needed_to_plan() {
     [ "$1" = subscription ]
 }
 
+# can_secret_lock_out NAME: returns whether setting the secret is a node's own change on which logins may depend.
+can_secret_lock_out() {
+    [ "$(get_secret_scope "$1")" != cluster ] && [ "$1" != subscription ]
+}
+
 # prompt_secret NAME NODES: asks for a secret, and fails if the user skips it. It sets $secret_form, and for that form
 # $secret_value, or $secret_path and $secret_key_path.
 prompt_secret() {
@@ -8319,7 +9222,7 @@ awk_console_plans='
 # --- console/plans.awk
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME.
+# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -8327,7 +9230,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
-/^node / { Node = $2 }
+/^node / { Node = $2; AllNodes = AllNodes ", " Node }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -8339,9 +9242,9 @@ END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
     else {
-        print_sections("interruption access irreversible removal warning")
+        print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
-        print_counts("interruption access irreversible removal")
+        print_counts("reboot interruption access irreversible removal")
     }
 }
 
@@ -8387,7 +9290,6 @@ function begin_change() {
     Title = Marks = Commands = Details = ""
     IsDeletedFile = 0
     split("", HasMark)
-    split("", LastSign)
 }
 
 function read_detail(    text) {
@@ -8396,21 +9298,28 @@ function read_detail(    text) {
     if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
     if ($0 ~ /^[-+ ]/) read_diff_line()
     else if ($1 == "title") Title = text
-    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "mark") read_mark($2)
     else if ($1 == "run") Commands = Commands "    " text "\n"
     else if ($1 == "info") Details = Details "      " text "\n"
     else Details = Details "      " translate($1) " " text "\n"
 }
 
 function read_mark(mark) {
-    # The section says that a change is irreversible.
-    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    if (!(mark in HasMark) && !is_silent(mark)) add_remark(mark)
     HasMark[mark] = 1
 }
 
+# Returns whether a section, a notice or the question stands for the mark.
+function is_silent(mark) {
+    if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
+    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+}
+
+function add_remark(mark) {
+    Marks = Marks " (" translate(mark) ")"
+}
+
 function read_diff_line() {
-    # An upgraded package has a line with each sign.
-    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
     if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
     Details = Details "      " $0 "\n"
 }
@@ -8425,14 +9334,17 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    rank) {
+function finish_change(    rank, section) {
     if (Step == "") return
+    section = choose_section()
+    if ("interrupts" in HasMark && section != "interruption") add_remark("interrupts")
+    if ("needs-reboot" in HasMark && section != "reboot") add_remark("needs-reboot")
     if (Kind == "removal" && Object in RemovalRank) {
         rank = RemovalRank[Object]
         delete RemovalRank[Object]
         RankedStep[rank] = Step
         RankedText[rank] = format_change(RemovalTitle[rank])
-    } else add_item(choose_section(), Step, format_change(Title))
+    } else add_item(section, Step, format_change(Title))
     Step = ""
 }
 
@@ -8448,22 +9360,12 @@ function format_change(title,    text, at) {
 }
 
 function choose_section() {
-    if (is_removal()) return "removal"
-    if ("irreversible" in HasMark) return "irreversible"
-    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
-        return "access"
-    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
-    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
-    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
-    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
-}
-
-function is_removal(    name) {
-    if (Kind == "removal" || IsDeletedFile) return 1
-    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
-    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
-    for (name in LastSign) if (LastSign[name] == "-") return 1
-    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+    if ("irreversible" in HasMark && Kind != "removal") return "irreversible"
+    if ("removes" in HasMark) return "removal"
+    if ("changes-access" in HasMark) return "access"
+    if ("interrupts" in HasMark) return "interruption"
+    if ("needs-reboot" in HasMark) return "reboot"
+    return "routine"
 }
 
 # Adds the item, or this node to an equal one of another plan.
@@ -8504,7 +9406,8 @@ function print_section(section,    i, heading, last_heading) {
 }
 
 function print_counts(names,    sections, count, i, line) {
-    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    if (ChangeCount) line = translate("total") ": " ChangeCount "."
+    else line = translate("nothing") ": " substr(AllNodes, 3) "."
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
@@ -8581,16 +9484,19 @@ format_plans() {
             text_manual='Manual tasks' \
             text_secret='Missing secrets' \
             text_interruption='Interruptions' \
+            text_reboot='Needs reboot' \
             text_access='Access changes' \
             text_irreversible='Irreversible' \
             text_removal='Removals' \
             text_warning='Warnings' \
             text_total='All changes' \
-            text_nothing='No changes are planned.' \
+            text_nothing='No planned changes on' \
             text_conditional='if needed' \
             text_may_run='if needed': \
             text_needs_secret='with its secret' \
             text_stops_guest='stops the guest' \
+            text_interrupts='interrupts' \
+            text_needs_reboot='needs reboot' \
             text_grants_access='grants access' \
             text_grants='grants access': \
             text_remove='remove' \
@@ -8617,8 +9523,8 @@ confirm_plans() {
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
     plan_question='Apply these changes? Type yes:'
-    if has_planned_removals "$@"; then
-        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+    removal_count=$(count_irreversible_removals "$@")
+    if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
     page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
@@ -8685,6 +9591,21 @@ has_planned_removals() {
     grep -q -e '^change [^ ]* removal ' "$@" </dev/null
 }
 
+# count_irreversible_removals PLAN...: prints the number of objects that the plan files remove for good.
+count_irreversible_removals() {
+    awk '
+        /^change / { is_removal = $3 == "removal"; change = $0 }
+        is_removal && $0 == "mark irreversible" && !seen[change]++ { count++ }
+        END { print count + 0 }' "$@" </dev/null
+}
+
+# has_mark NAME PLAN...: returns whether a change in one of the plan files has the mark.
+has_mark() {
+    wanted_mark=$1
+    shift
+    grep -q -E -e "^mark $wanted_mark( |\$)" "$@" </dev/null
+}
+
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
 # conditional change.
 is_plan_covered() {
@@ -8694,7 +9615,8 @@ is_plan_covered() {
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
         }
-        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
+        $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }
 
 # --- The cluster's record of the guests that described objects refer to. A script without such objects only empties it
@@ -8784,8 +9706,23 @@ need_database_log() {
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    if [ -f "$member_file" ] && ask_once read_member_file "$member_file"; then
+        parse_corosync_conf "$member_text"
+    else
+        parse_corosync_conf ''
+    fi
     member_cluster=$corosync_cluster member_nodes=$corosync_nodes
+}
+
+# read_member_file PATH: sets $member_text. If the program for that fails, the shell reads the file itself. That is
+# slow, but a member must not pass for a standalone node.
+read_member_file() {
+    member_text=$(remove_blanks <"$1") && return 0
+    member_text=$(
+        while read -r key_word colon_word value_word _ || [ -n "$key_word" ]; do
+            printf '%s\n' "$key_word$colon_word$value_word"
+        done <"$1"
+    )
 }
 
 # is_member: returns whether this node is in a cluster.
@@ -8820,7 +9757,7 @@ report_other_cluster() {
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then
         set -- "the cluster of $member_nodes"
-        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied and would revert: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied, and would restore the earlier state of: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
@@ -8998,7 +9935,7 @@ ssh_to() {
     # Processes that ssh leaves running must not inherit the lock and the log.
     # shellcheck disable=SC2086 # split into words
     LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
-        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
+        -o ServerAliveInterval=5 ${ssh_socket:+-S "$ssh_socket"} "root@$ssh_address" "$@" 8>&- 9>&-
 }
 
 # name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:
@@ -12098,10 +13035,33 @@ print_shadowed_routes() {
         }'
 }
 
-# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds.
+# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds. If the node already uses it and it is silent
+# before any change, it is added to $silent_gateways, and only verify fails. It may be a guest that needs this network.
 expect_gateway() {
-    expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
-        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' answers "$@"
+    if [ "$phase" = need ]; then
+        if [ "$call" != verify ] && is_silent_gateway "$1"; then silent_gateways="${silent_gateways:-} $1"; fi
+    elif ! is_word "$1" "${silent_gateways:-}"; then
+        expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
+        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. If the gateway does not exist yet, remove it from the description until it does. See: ip neigh; bridge link' answers "$@"
+    elif [ "$call" = check ] || ! answers "$@"; then
+        note_warning "The present gateway $1 does not respond. apply continues without it, but verify fails until it responds. Check the cable, the switch port and the VLAN. If the gateway does not exist yet, such as a router guest, remove it from the description until it does: the node keeps its default route."
+    fi
+}
+
+# is_silent_gateway ADDRESS: returns whether a default route leads to this address now, and it does not respond.
+is_silent_gateway() {
+    case $1 in
+        *:*) default_route=$(ip -6 route show default) ;;
+        *) default_route=$(ip -4 route show default) ;;
+    esac
+    case $default_route in
+        *" via $1 dev "*) gateway_interface=${default_route#*" via $1 dev "} ;;
+        *) return 1 ;;
+    esac
+    gateway_interface=${gateway_interface%% *}
+    if answers "$1" "$gateway_interface"; then return 1; fi
+    within 10 is_neighbour_probe_over "$1" "$gateway_interface"
+    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
@@ -12143,6 +13103,7 @@ need_switchable_network() {
     own_now=${own_now%% *}
     network_files
     network_differs=$touched
+    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
     need_ports_stay
     if [ -n "$network_differs$network_lacks" ]; then
         need_nothing_lost
@@ -12353,10 +13314,12 @@ print_created_interfaces() {
 }
 
 # print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
+# gateways that are not in $silent_gateways, and whichever of the other nodes, the login address and the present gateway
+# answer now.
 print_test_addresses() {
     gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" |
+        awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")' | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # A rollback may return to another network, in which none of the present addresses answers.
     if [ "$call" = rollback ]; then
@@ -12633,7 +13596,7 @@ note_possible_users() {
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # In /etc/hosts, the script moves only the node's own names to the new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i !~ own) { print FILENAME; exit } }
+            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit } }
         ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi
@@ -12741,12 +13704,17 @@ expect_api() {
         "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
 }
 
+# connect_to_pveproxy ADDRESS [-quiet] <REQUEST: prints the details of the TLS connection, or with -quiet only the
+# response. No caller uses OpenSSL's verdict on the certificate, so it skips the slow loading of the system's CAs.
+connect_to_pveproxy() {
+    SSL_CERT_FILE=/dev/null timeout 10 openssl s_client ${2:+-quiet} -connect "$1:8006" 2>/dev/null
+}
+
 # api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
     set -- "$(get_web_address "$1")"
     # shellcheck disable=SC2059 # the request contains escapes
-    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
-        awk '{ print $2; exit }')
+    actual=$(printf "$api_request" | connect_to_pveproxy "$1" -quiet | awk '{ print $2; exit }')
     case $actual in 200 | 401) return 0 ;; esac
     is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
 }
@@ -12775,12 +13743,17 @@ does_pvedaemon_answer() {
 # exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
 # the response. Fails unless the server responds or closes the connection within SECONDS.
 exchange_over_tcp() {
+    # IO::Socket::IP would take three times as long to load.
     # shellcheck disable=SC2016 # for perl
-    timeout "$2" perl -MIO::Socket::IP -e '
+    timeout "$2" perl -MSocket=getaddrinfo,SOCK_STREAM -e '
         my ($server, $text) = @ARGV;
-        my $socket = IO::Socket::IP->new($server) or exit 1;
+        my ($host, $port) = $server =~ /^\[?(.*?)\]?:(\d+)$/;
+        my ($error, $peer) = getaddrinfo($host, $port, { socktype => SOCK_STREAM });
+        exit 1 if $error;
+        socket my $socket, $peer->{family}, SOCK_STREAM, 0 or exit 1;
+        connect $socket, $peer->{addr} or exit 1;
         $text =~ s/\\r\\n/\r\n/g;
-        print $socket $text;
+        syswrite $socket, $text;
         defined sysread $socket, my $response, 4096 or exit 1;
         print $response' "$1" "$3" 2>/dev/null
 }
@@ -12835,7 +13808,7 @@ need_clock() {
     last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
     if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
     need --fault 'need.clock' 'the system clock is set to a date in the past' \
-        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks: date -s \"YYYY-MM-DD hh:mm\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
+        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks, in UTC: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
@@ -13012,7 +13985,7 @@ new_hosts() {
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
         function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (single != "" && index(name ".", tolower(single) ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
             if (index(" " future, " " there "/")) return 1
             while (future == "" && ("ip -o address show scope global" | getline line) > 0)
@@ -13084,9 +14057,17 @@ resolves() {
     fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
-    whole=${3:-}
-    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
+    [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
+}
+
+# is_name_of_node FOUND NAME FQDN: returns whether FOUND is the name or starts with the FQDN. Like the resolver, it
+# ignores case. The domain "localdomain" stands for any domain.
+is_name_of_node() {
+    awk -v found="$1" -v name="$2" -v prefix="${3%localdomain}" 'BEGIN {
+        found = tolower(found)
+        exit !(found == tolower(name) || substr(found, 1, length(prefix)) == tolower(prefix))
+    }'
 }
 
 # expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.
@@ -13212,7 +14193,10 @@ END
 # package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
     read_package "$1" || return 1
-    ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
+    compared_version=${package_version#*:}
+    # A higher major version, the usual case, needs no program.
+    if [ "${compared_version%%[!0-9]*}" -gt "${2%%[!0-9]*}" ] 2>/dev/null; then return 1; fi
+    ! printf '%s\n' "$2" "$compared_version" | tr - . | sort -c -V 2>/dev/null
 }
 
 # --- A planned stop of one node or of the cluster
@@ -13243,6 +14227,7 @@ want_time_service() {
     shift
     time_lines='' time_ids='' time_running='' time_enabled='' time_off=''
     while IFS= read -r time_line; do time_lines=$time_lines$time_line$line_break; done
+    prefetch_units "$@"
     for time_unit in "$@"; do
         look_at_unit "$time_unit"
         if is_word "$unit_id" "$time_ids"; then continue; fi # an alias of an earlier unit
@@ -13283,6 +14268,38 @@ want_time_servers() {
     want_block "$time_file" 'time servers' last <<END
 $(printf '%s' "$2" | sed -n "s|^$1 $time_file ||p")
 END
+    want_time_serving "$1" "$time_file" "$2"
+}
+
+# want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE". They
+# are at the top of its file, so that a site's own "local" line overrides ours (parse_local in chrony's conf.c).
+want_time_serving() {
+    serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
+    case $1:$serving_lines in
+        *:) want_no_time_serving "$1" "$2" ;;
+        chrony:* | chronyd:*)
+            warn_of_own_clock "$2"
+            want_block "$2" 'time serving' first <<END
+$serving_lines
+END
+            ;;
+        *) if [ "$phase" = want ]; then note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $1 manually, or replace it with chrony."; fi ;;
+    esac
+}
+
+# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
+warn_of_own_clock() {
+    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
+    local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
+    if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
+    served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')
+    note_warning "$node will serve its own clock to the cluster. It shows $served_time. If that is wrong, set it there: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc"
+}
+
+# want_no_time_serving UNIT FILE: removes the directives of want_time_serving.
+want_no_time_serving() {
+    on_change "$1"
+    want_no_block "$2" 'time serving'
 }
 
 # --- A major upgrade, during which the nodes have different releases
@@ -13374,6 +14391,7 @@ awk_dropped_objects='
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
+#   gone STEP NAME       such an object no longer exists, and leaves the record
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
@@ -13595,6 +14613,7 @@ END {
 function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
     if (!(name in IsDescribed)) {
+        if (is_absent(name)) print "gone", get_step(name), name
         if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
@@ -13730,16 +14749,19 @@ judge_dropped_objects() {
     recorded_objects=''
     if has_described_record; then recorded_objects=$(print_described_record); fi
     if [ -z "$described_objects$last_objects$recorded_objects" ]; then return 0; fi
+    judged_in_check=''
+    if [ "$call" = check ]; then judged_in_check=1; fi
     {
-        printf '%s\n' "$described_objects" | sed 's/^/described /'
-        printf '%s\n' "$last_objects" | sed 's/^/last /'
-        printf '%s\n' "$recorded_objects" | sed 's/^/recorded /'
+        printf '= %s\n%s\n' described "$described_objects" last "$last_objects" recorded "$recorded_objects" |
+            awk '$1 == "=" { source = $2; next } { print source, $0 }'
         if [ "${1:-}" = access ]; then printf '%s\n' "${described:-}" | tr ' ' '\n' | sed -n 's|^sync/|handled &|p'; fi
         if [ "${phase:-} $call" = 'want apply' ] && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
         read_realm_user_record | sed 's/^/applied /'
-        printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        if [ -n "$planned_changes${approved_plan:-}" ]; then
+            printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        fi
         if list_present_objects; then echo complete; fi
-    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" -v FinishedStep="${1:-}" \
+    } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" -v UndoesDeletions="${undoes_deletions:-}" "$awk_object_names$awk_dropped_objects"
 }
 
@@ -13753,9 +14775,8 @@ list_present_objects() {
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
     named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
-    for section_file in storage.cfg domains.cfg jobs.cfg $named_files; do
-        read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
-    done
+    # shellcheck disable=SC2086 # split into words
+    read_section_files storage.cfg domains.cfg jobs.cfg $named_files || return 1
     case $named_files in *sdn/*) if has_unapplied_sdn_files; then echo sdn-pending; fi ;; esac
     pmxcfs_is_up
 }
@@ -13821,7 +14842,8 @@ record_applied_keys() {
 # forget_undescribed_keys: drops the keys of the objects that are gone or no longer described, so that a later object of
 # the same name keeps its options. Only a complete run of the first node has seen all objects.
 forget_undescribed_keys() {
-    if stays_older || ! has_described_objects || [ -n "$only$from" ] || [ "$bad" -gt 0 ]; then return 0; fi
+    if ! has_described_objects || ! has_described_record; then return 0; fi
+    if [ -n "$only$from" ] || [ "$bad" -gt 0 ] || stays_older; then return 0; fi
     save_described_record "$(print_record_without_keys unlisted "options ${objects_of_run:-}")"
 }
 
@@ -13852,7 +14874,7 @@ $1 == "change" { IsInChanges = 1; IsRemoval = $3 == "removal" }
 !IsInChanges && $1 == "except" { add_exception($2) }
 !IsInChanges && $1 == "found" { IsFound[$2] = 1; add_exception($2) }
 !IsRemoval { next }
-$1 == "change" { Names[++Count] = substr($0, length($1 $2 $3) + 4); Rank[Count] = 3 }
+$1 == "change" { Names[++Count] = substr($0, length($1 $2 $3) + 4); Rank[Count] = 3; IsRemoved[Names[Count]] = 1 }
 $1 == "effect" && $2 ~ /^[1-5]$/ { Rank[Count] = $2 + 0; Effect[Count] = substr($0, length($1 $2) + 3) }
 $0 == "mark grants-access" { GrantsAccess[Count] = 1 }
 
@@ -13861,6 +14883,7 @@ END {
         print_removals(Level, 1)
         print_removals(Level, 0)
     }
+    except_access_of_found_tokens()
     if (RemovesFoundObject) print "keep " ENVIRON["keep"] "\nexcept = [" Exceptions "]"
 }
 
@@ -13869,6 +14892,23 @@ function add_exception(pattern) {
     gsub(/[$`"\047\\]|[^ -~]/, "*", pattern)
     if (!(pattern in IsException)) Exceptions = Exceptions (Exceptions == "" ? "" : ", ") "\"" pattern "\""
     IsException[pattern] = 1
+}
+
+# A token never has more permissions than its user, with or without privilege separation (permissions in
+# PVE::RPCEnvironment). An exception for a user covers its groups and roles.
+function except_access_of_found_tokens(    i, user) {
+    for (i = 1; i <= Count; i++) {
+        if (Names[i] !~ /^token\// || !(Names[i] in IsFound)) continue
+        user = substr(Names[i], length("token/") + 1)
+        sub(/![^!]*$/, "", user)
+        if (loses_access(user)) add_exception("user/" user)
+    }
+}
+
+# Returns whether the plan removes the user, or one of its permissions or memberships.
+function loses_access(user,    name) {
+    for (name in IsRemoved) if (name ~ /^(acl|member)\// && index(name ":", ":" user ":")) return 1
+    return ("user/" user) in IsRemoved
 }
 
 function get_rank(number) {
@@ -13949,7 +14989,8 @@ has_described_record() {
 
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    cat "$(existing "$described_record")" "$(existing "$state_dir/described")"
+    if [ -f "$described_record" ]; then cat "$described_record" || return 1; fi
+    if [ -f "$state_dir/described" ]; then cat "$state_dir/described"; fi
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.
@@ -14067,7 +15108,7 @@ function get_harmless_keywords(path) {
     if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
     if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
         return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
-            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile"
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile|local"
     if (path ~ /^\/etc\/(sysconfig|default)\//)
         return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
             "|pvegen-parameters"
@@ -14463,20 +15504,21 @@ get_account_field() {
     getent "$1" "$2" | cut -d : -f "$3"
 }
 
-# load_corosync_conf <COROSYNC.CONF: sets these variables (parse_conf in PVE::Corosync):
-#   corosync_cluster  the name of the cluster
-#   corosync_nodes    the names of the nodes, on one line
-#   corosync_votes    the sum of their votes
-#   corosync_qdevice  the address of the QDevice; "-" if it has none, and nothing without a QDevice
-#   corosync_links    the lines of print_corosync_links
-#   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
-load_corosync_conf() {
+# remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
+remove_blanks() {
+    tr -d ' \t\r'
+}
+
+# parse_corosync_conf TEXT: sets those variables from a text without blanks. It uses no here-document, which bash cannot
+# create on a full disk.
+parse_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
 '
-    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
-        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
-        conf_line=$conf_line$conf_key$conf_value
+    conf_rest=$1$conf_newline
+    while [ -n "$conf_rest" ]; do
+        conf_line=${conf_rest%%"$conf_newline"*}
+        conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
         conf_line=${conf_line%%[!!-~]*}
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
@@ -14634,11 +15676,14 @@ awk_sections='
     }
 '
 
-# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
-# missing file has no sections.
-read_sections() {
-    [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+# read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
+read_section_files() {
+    # Replace each name by the arguments for awk.
+    for section_file in "$@"; do
+        shift
+        if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
+    done
+    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized

@@ -29,6 +29,7 @@ oldest_major='9' newest_major='9' suite='trixie' previous_suite='bookworm'
 checker='pve8to9' ceph_release='squid'
 debian_major='13'
 described_roles=''
+described_proxy=''
 here=$(uname -n)
 here=${here%%.*}
 # The update lock is a file named after the node that is being updated. Its lines are notes, see take_update_lock.
@@ -918,6 +919,8 @@ call_apt() {
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    [ -z "$apt_proxy" ] || set -- -o "Acquire::http::Proxy=$apt_proxy" "$@"
     set -- "$program" -q "$@"
     flock /run/pvegen-apt.lock "$@" </dev/null
 }
@@ -2360,8 +2363,8 @@ require_no_new_failures() {
     other_build='[[:blank:]]requirements: [a-z-]+: build[.](other|unrecorded)([|]|$)'
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
-    # Keeping the guests off would fix none of these, and one of the guests may serve the inactive storage.
-    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved)([|]|$)'
+    # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
+    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved|time)([|]|$)'
     tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
@@ -2509,7 +2512,7 @@ describe_apt_error() {
     files=$([ -z "$url" ] || find_source_files "$url" | join_lines ', ')
     case $error in
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
-        *) advice='' ;;
+        *) advice=$(print_download_advice "$1") ;;
     esac
     # Without a subscription this repository cannot work, whichever error comes first.
     if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
@@ -2517,6 +2520,25 @@ describe_apt_error() {
         advice="$advice Otherwise set proxmox = \"no-subscription\" in [packages], and run: pvegen apply"
     fi
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
+}
+
+# print_download_advice OUTPUT: prints a space and the advice, if a date or the proxy may have caused APT's errors.
+print_download_advice() {
+    node_time=$(date -u '+%Y-%m-%d %H:%M UTC')
+    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
+    case $(classify_apt_errors "$1"):$apt_proxy in
+        future:*)
+            printf ' %s' "This node's clock is behind the date of the repository: it shows $node_time." \
+                'Set it: date -u -s "YYYY-MM-DD hh:mm" && hwclock --systohc'
+            ;;
+        expired:*)
+            printf ' %s' "The mirror's snapshot has expired, unless this node's clock is ahead: it shows $node_time." \
+                'Update the mirror, or put this line into /etc/apt/apt.conf.d/80snapshot:' \
+                'Acquire::Check-Valid-Until "false";'
+            ;;
+        http:?*) printf ' %s' "Check the proxy $apt_proxy, from http_proxy in [datacenter]." ;;
+        *) ;;
+    esac
 }
 
 # list_kept_back_packages OUTPUT: prints the updates that APT's simulation does not install.
@@ -3410,6 +3432,46 @@ main() {
 
 # --- Readers that all scripts of pvegen share
 
+# select_apt_proxy PROXY DIRECTORY: prints the described proxy, unless APT's configuration in DIRECTORY has its own. A
+# setting for a single host does not count, because APT prefers it anyway (HttpServerState::Open in http.cc).
+select_apt_proxy() {
+    if [ -z "$1" ]; then return 0; fi
+    if ! print_site_apt_configuration "$2" | apt-config dump -c /dev/stdin 2>/dev/null |
+        grep -q -i -E -e '^Acquire::https?::Proxy(-?Auto-?Detect)? "[^"]'; then
+        printf '%s\n' "$1"
+    fi
+}
+
+# print_site_apt_configuration DIRECTORY: prints directives that replace APT's download options by those of the files in
+# DIRECTORY, without 76pveproxy. Proxmox VE copies the datacenter's proxy to that file, but only once a day
+# (update_database in PVE::API2::APT).
+print_site_apt_configuration() {
+    echo '#clear Acquire;'
+    for apt_configuration_file in "$1"/apt.conf.d/* "$1/apt.conf"; do
+        # APT ignores other characters and other extensions (GetListOfFilesInDir).
+        case ${apt_configuration_file##*/} in
+            76pveproxy | *[!A-Za-z0-9_.:-]*) continue ;;
+            *.conf) ;;
+            *.*) continue ;;
+            *) ;;
+        esac
+        if [ -f "$apt_configuration_file" ]; then printf '#include "%s";\n' "$apt_configuration_file"; fi
+    done
+}
+
+# classify_apt_errors OUTPUT: prints why APT has rejected a repository, or nothing if the cause is another one:
+#   future    its date is after the node's (pkgAcqMetaBase::VerifyVendor). In Debian 13, sqv rejects the signature first
+#   expired   its Valid-Until date has passed
+#   http      a download has failed, and may have gone through a proxy
+classify_apt_errors() {
+    case $1 in
+        *' is not valid yet '* | *'Not live until '*) echo future ;;
+        *' is expired (invalid since '*) echo expired ;;
+        *'Failed to fetch http'*) echo http ;;
+        *) ;;
+    esac
+}
+
 # read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
 # input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
 # and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
@@ -3708,12 +3770,24 @@ has_ceph_monitor() {
 #   corosync_links    the lines of print_corosync_links
 #   corosync_options  a line "SECTION KEY VALUE" for each other option, except the secret key. SECTION is the innermost.
 load_corosync_conf() {
+    parse_corosync_conf "$(remove_blanks)"
+}
+
+# remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.
+remove_blanks() {
+    tr -d ' \t\r'
+}
+
+# parse_corosync_conf TEXT: sets those variables from a text without blanks. It uses no here-document, which bash cannot
+# create on a full disk.
+parse_corosync_conf() {
     corosync_cluster='' corosync_nodes='' corosync_votes=0 corosync_qdevice='' corosync_links='' corosync_options=''
     conf_path='' conf_node='' conf_rings='' conf_newline='
 '
-    while read -r conf_line conf_key conf_value _ || [ -n "$conf_line" ]; do
-        # Join the words of "KEY : VALUE", and remove a comment and a carriage return.
-        conf_line=$conf_line$conf_key$conf_value
+    conf_rest=$1$conf_newline
+    while [ -n "$conf_rest" ]; do
+        conf_line=${conf_rest%%"$conf_newline"*}
+        conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
         conf_line=${conf_line%%[!!-~]*}
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}

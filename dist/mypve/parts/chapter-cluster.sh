@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 8319763d6c8ab37b35396b65656b38c6720609da4669aaebaa5c378c5d53c7a2
+# CHAPTER cluster 34306707fb332ac180af62947f69bf85482120e88f4e21632566c8185b810f82
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -13,6 +13,8 @@ stop_without_quorum() {
 made_by() {
     end_verify_without_pmxcfs
     set_maker "$1"
+    # Root's keys can be revoked from this node's own key files without quorum.
+    if [ "$phase $makes" = 'need yes' ] && [ "$step" != root-keys ]; then need_quorum; fi
     last_cluster_step=$step
     built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
     built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 13ccbd6a5e4bc7e2d06c182154f45b8d243dc9c6ef76bf85a561bdf94f7d7844
+# CHAPTER creating 37653cca065fa9f2ff16698dd97559e67bf76be1af093ac0b6082969f441f3b7
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -37,7 +37,8 @@ ask_others() {
     others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
     if [ -n "$others_in" ]; then
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
-    elif [ -n "$others_silent" ]; then
+    # pvegen has asked the nodes itself, with its own login.
+    elif [ -n "$others_silent" ] && [ -z "${PVEGEN_RUN:-}" ]; then
         announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
@@ -54,7 +55,10 @@ END
         if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
     fi
-    by_web=$(timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>/dev/null |
+    web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
+    # A member runs pveproxy. A node that is not set up yet may not.
+    case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
+    by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
     case $by_web$by_login in

@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining fdcd4e6483f9ddd32061e70e68990f01ec46b10be457bac5dddf3bb5bbc12c24
+# CHAPTER joining 52c4408d04c7f3038899167a05847fd1dc472f562df8b976cba5193dc9f9b52e
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
 want_joined() {
     join_address=$1 join_member=$2
     shift 2
+    join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
@@ -19,6 +20,13 @@ want_joined() {
             "run pvecm add $join_address $* (irreversible)" '' join_cluster "$@"
         predict_membership join
     fi
+}
+
+# get_join_option NAME: prints the value of an option of pvecm add, without its properties. Fails if it is not given.
+get_join_option() {
+    is_word "--$1" "$join_options" || return 1
+    join_option=${join_options#*"--$1 "}
+    printf '%s\n' "${join_option%%[ ,]*}"
 }
 
 # describe_join_cluster [OPTION...]: describes a join over ssh, for a plan.
@@ -68,9 +76,24 @@ list_data_lost_by_join() {
 need_member() {
     if [ "$call" != apply ] || is_member || ! has_own_address; then return 0; fi
     within 2 ask_member
+    if [ "$answer" != out ] || ! can_ask_for_login; then
+        need_acceptable_answer
+    elif open_member_login; then
+        ssh_socket=$member_socket
+        ask_member
+        need_acceptable_answer
+        ssh_socket=''
+    else
+        need_failed "$wrong" "Run this on a terminal, and enter the root password of $join_member, not that of this node. If the correct password was rejected, $join_member does not allow root password login yet. To allow it, run on $join_member: sh $join_member.sh admit (valid for $open_minutes minutes)"
+    fi
+}
+
+# need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
+need_acceptable_answer() {
     # This run may still install a host key from the description.
     if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
         point ok "$step: ""member $join_member responds"
+        if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
@@ -86,12 +109,15 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "qdevice yes" and "storage ID NODES".
+        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
+        # "custom-ports", "qdevice yes" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
                 load_corosync_conf
-                printf '%s' "$corosync_links" | sed 's/^[^ ]* /ring/'
+                printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
+                printf 'votes %s\n' "$corosync_votes"
+                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
@@ -110,14 +136,16 @@ ask_member() {
             ;;
         *)
             answer=silent
-            wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description."
+            wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description. If it is up, check that TCP port 22 is open between the nodes, and that the network carries their MTU."
             return 1
             ;;
     esac
 }
 
-# print_member_query: prints the commands that ask_member runs on the member.
+# print_member_query: prints the commands that ask_member runs on the member. The first is padding of the largest MTU: a
+# network that loses large packets may let a login pass, and must fail here rather than during the join.
 print_member_query() {
+    printf ': %09216d\n' 0
     cat <<END
 echo
 date '+time %s'
@@ -134,6 +162,7 @@ END
 # judge_member: returns whether this node may join through the member. If not, sets $wrong to the fault, and $wrong_do
 # to the fix.
 judge_member() {
+    if [ "$answer" = silent ]; then find_path_fault "$join_member" "$join_address" 22; fi
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
@@ -175,7 +204,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date on both nodes, and check their time services.'
+        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s "YYYY-MM-DD hh:mm:ss" && hwclock --systohc'
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
@@ -222,12 +251,326 @@ describe_finish_join() {
 
 # holds_join_lock: returns whether this node holds the join lock, for a join over SSH or through the API.
 holds_join_lock() {
-    lock_owner=''
-    read -r lock_owner 2>/dev/null </etc/pve/priv/pvegen-join/node
-    if [ "$lock_owner" = "$node" ]; then return 0; fi
+    if grep -q -s -x -F -e "$node" /etc/pve/priv/pvegen-join/node; then return 0; fi
     [ -r /etc/pve/user.cfg ] && awk -F : -v node="$node" "$awk_users"'
         $1 == "group" && $2 == "pvegen-join" && $4 "" == node { found = 1 }
         END { exit !found }' /etc/pve/user.cfg
+}
+
+# --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
+# packets are then dropped, a single member loses quorum, and HA fences it.
+
+# The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
+# The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
+# socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
+# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# shellcheck disable=SC2016 # for perl
+perl_link_test='
+    use strict;
+    use Socket qw(:DEFAULT inet_pton);
+    my ($role, $links) = @ARGV;
+    my ($question, $answer, $udp) = ("pvegen link test", "pvegen link okay", 17);
+    my (%socket, %datagram);
+
+    sub pack_endpoint {
+        my ($address, $port) = @_;
+        return length $address == 4 ? pack_sockaddr_in($port, $address) : pack_sockaddr_in6($port, $address);
+    }
+    sub build_datagram {
+        my ($source, $destination, $port) = @_;
+        my $length = 8 + length $question;
+        # The checksum covers the pseudo header, the header and the data (RFC 768; RFC 8200, section 8.1).
+        my $sum = unpack("%32n*", $source . $destination . $question) + $udp + 2 * $length + 2 * $port;
+        return pack("n4", $port, $port, $length, 0xffff - $sum % 0xffff) . $question;
+    }
+    sub open_link {
+        my ($link, $member, $new, $port) = @_;
+        my $family = $new =~ /:/ ? AF_INET6 : AF_INET;
+        $member = inet_pton($family, $member) // return;
+        $new = inet_pton($family, $new) // return;
+        my ($type, $local, $remote, $socket_port) = (SOCK_DGRAM, $new, $member, $port);
+        ($type, $local, $remote, $socket_port) = (SOCK_RAW, $member, $new, 0) if $role eq "send";
+        socket(my $socket, $family, $type, $udp) or return;
+        bind($socket, pack_endpoint($local, $socket_port)) or return;
+        # This fails without a route. Nothing can be sent then, so the link counts as blocked.
+        connect($socket, pack_endpoint($remote, $socket_port));
+        $datagram{$link} = build_datagram($member, $new, $port);
+        return $socket{$link} = $socket;
+    }
+    sub has_received {
+        my ($link, $text) = @_;
+        while (defined recv($socket{$link}, my $packet, 200, MSG_DONTWAIT)) {
+            return 1 if $packet =~ /$text\z/;
+        }
+        return 0;
+    }
+    sub send_questions {
+        for (my $round = 0; $round < 50 && %socket; $round++) {
+            send($socket{$_}, $datagram{$_}, MSG_DONTWAIT) for keys %socket;
+            select(undef, undef, undef, 0.1);
+            for my $link (grep { has_received($_, $answer) } keys %socket) {
+                print "passed $link\n";
+                delete $socket{$link};
+            }
+        }
+        print "blocked $_\n" for keys %socket;
+    }
+    sub answer_questions {
+        while (1) {
+            my $ready = "";
+            vec($ready, fileno $_, 1) = 1 for \*STDIN, values %socket;
+            select($ready, undef, undef, undef);
+            send($socket{$_}, $answer, 0) for grep { has_received($_, $question) } keys %socket;
+            next if !vec($ready, 0, 1);
+            sysread(STDIN, my $text, 4096) or return;
+            print $text;
+        }
+    }
+
+    print "\n"; # the login may have printed an incomplete line
+    for my $line (split /\n/, $links) {
+        my @fields = split " ", $line;
+        open_link(@fields) or print "untested $fields[0]\n";
+    }
+    $role eq "send" ? send_questions() : answer_questions();
+'
+
+# need_open_links: requires that the links are not known to be blocked. Earlier steps may still repair any other
+# network, so the test runs this early only if the node's main address, which has reached the member, is on link 0.
+need_open_links() {
+    if [ "$(get_own_link_address 0)" != "$own_address" ]; then return 0; fi
+    test_links
+    if [ "$link_verdict" = blocked ] && ! judge_links; then need_failed --fault "$link_fault" "$wrong" "$wrong_do"; fi
+}
+
+# stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+stop_for_unsafe_links() {
+    test_links
+    if ! judge_links; then
+        note "id: $link_fault"
+        stop "$wrong" "$wrong_do"
+    fi
+    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you allow this traffic: $blocked_links"; fi
+    if [ "$link_verdict" = untested ]; then note_warning "The corosync links are not fully tested before the join: $untested_reason."; fi
+}
+
+# judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
+judge_links() {
+    pause_advice="Guests keep running while HA is paused. To pause it, run on $join_member: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm."
+    if [ "$link_verdict" = blocked ]; then
+        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. The node has not joined.'
+        if has_member_active_ha; then
+            wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $pause_advice"
+            return 1
+        fi
+        wrong_do="$wrong_do "'If you know that corosync'\''s own packets will pass, add --overwrite.'
+        [ -n "$overwrite" ]
+    elif [ "$link_verdict" = untested ] && does_quorum_need_this_node && has_member_active_ha; then
+        set_link_fault --fault "join.untested_with_ha|member=$join_member" "HA would fence $join_member if the join failed, and the corosync links are not fully tested: $untested_reason" \
+            "$pause_advice ""Then run only the join, because the script of $join_member would resume HA: sh $again apply --only join. Afterwards, run on $join_member: systemctl start pve-ha-crm pve-ha-lrm; then run apply again."
+        return 1
+    fi
+}
+
+# set_link_fault --fault ID TEXT ADVICE: sets the results of judge_links.
+set_link_fault() {
+    link_fault=$2 wrong=$3 wrong_do=$4
+}
+
+# test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
+# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
+# which $untested_reason explains.
+test_links() {
+    link_verdict=untested blocked_links=''
+    if [ "$join_method" = api ]; then
+        untested_reason='the API cannot run the test'
+        return 0
+    elif member_state_matches '^custom-ports'; then
+        untested_reason='corosync.conf sets another port or protocol'
+        return 0
+    fi
+    peer_verdicts=''
+    for link_peer in $(get_member_value link | cut -d ' ' -f 1 | uniq); do
+        test_links_of "$link_peer"
+        peer_verdicts="$peer_verdicts $peer_verdict"
+    done
+    case $peer_verdicts in
+        *blocked*) link_verdict=blocked ;;
+        *untested* | '') untested_reason='the test could not run on every node' ;;
+        *)
+            untested_reason='the test does not cover multicast'
+            uses_multicast || link_verdict=passed
+            ;;
+    esac
+}
+
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+test_links_of() {
+    link_lines=$(list_link_ends "$1")
+    link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
+        perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
+    link_states=''
+    while read -r link_number member_end own_end link_port; do
+        case $link_results in
+            *"untested $link_number"*) link_state=untested ;;
+            *"passed $link_number"*) link_state=passed ;;
+            *"blocked $link_number"*) link_state=blocked ;;
+            *) link_state=untested ;;
+        esac
+        link_states="$link_states $link_state"
+        if [ "$link_state" != blocked ]; then continue; fi
+        blocked_links=${blocked_links:+$blocked_links; }"UDP port $link_port between $member_end ($1) and $own_end ($node)"
+    done <<END
+$link_lines
+END
+    case $link_states in
+        *passed*) peer_verdict=passed ;;
+        *untested*) peer_verdict=untested ;;
+        *) peer_verdict=blocked ;;
+    esac
+}
+
+# list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number
+# to the port (configure_link_params in totemconfig.c).
+list_link_ends() {
+    get_member_value "link $1" | while read -r end_number end_host; do
+        end_port=$((5405 + end_number))
+        if uses_multicast; then end_port=5405; fi
+        printf '%s %s %s %s\n' "$end_number" "$(resolve_link_end "$end_host")" \
+            "$(resolve_link_end "$(get_own_link_address "$end_number")")" "$end_port"
+    done
+}
+
+# resolve_link_end NAME|ADDRESS: prints the address, or "-".
+resolve_link_end() {
+    case $1 in
+        *:*) resolved_end=$1 ;;
+        *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
+        *) resolved_end=$1 ;;
+    esac
+    printf '%s\n' "${resolved_end:--}"
+}
+
+# get_own_link_address LINK: prints the address or name with which "pvecm add" will list this node.
+get_own_link_address() {
+    get_join_option "link$1" || get_join_option "ring${1}_addr" || printf '%s\n' "${own_address:-$node}"
+}
+
+# run_on_member NAME COMMAND: runs the command on any member. This node knows only the host key of the one through which
+# it joins, so that one logs in to the others.
+run_on_member() {
+    if [ "$1" = "$join_member" ]; then
+        ssh_to "$join_address" "$2"
+        return
+    fi
+    hop_address=$(get_member_value members | parse_members | awk -v name="$1" '$1 == "node" && $2 "" == name { print $5 }')
+    ssh_to "$join_address" "$(as_typed ssh -n -o BatchMode=yes -o "ConnectTimeout=$limit_ssh" -o "HostKeyAlias=$1" \
+        -o "UserKnownHostsFile=/root/.ssh/known_hosts /etc/pve/nodes/$1/ssh_known_hosts" "root@$hop_address" "$2")"
+}
+
+# uses_multicast: returns whether this is corosync 2. The test covers only its token, which is unicast.
+uses_multicast() {
+    [ "${pve_version%%.*}" -lt 6 ]
+}
+
+# --- Root's password login to the member. The requirements query the member through it, and the join later sends root's
+# key through it, so the password is typed once.
+
+# can_ask_for_login: returns whether somebody can type the password, and no other requirement has failed so far.
+can_ask_for_login() {
+    [ "$trust" = password ] || return 1
+    [ "$bad" = 0 ] || return 1
+    { true </dev/tty; } 2>/dev/null
+}
+
+# open_member_login: logs in, and sets $member_socket to the connection. ssh itself asks on the terminal, and records
+# the host key that the user confirms. The connection of a killed run ends after ten minutes.
+open_member_login() {
+    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"
+    member_socket=/run/pvegen/member.$$ before_exit=close_member_login
+    ssh -n -M -S "$member_socket" -o ControlPersist=600 -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 \
+        "root@$join_address" true >/dev/null 8>&- 9>&-
+}
+
+# close_member_login: ends that connection.
+close_member_login() {
+    ssh -S "$member_socket" -O exit "root@$join_address" 2>/dev/null
+}
+
+# --- The member's quorum and HA during a join
+
+# does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
+does_quorum_need_this_node() {
+    [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
+}
+
+# has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the
+# watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
+# (work and shutdown_request in PVE::HA::LRM).
+has_member_active_ha() {
+    ha_facts=$(read_member_ha) || return 0
+    case $ha_facts in
+        *'/disarm/state disarmed'* | *'/mode restart'*) return 1 ;;
+        *'/resource '* | *'/state active'*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# read_member_ha: prints "/resource ID" for each HA resource, "/disarm/state VALUE", and "/mode VALUE" and "/state
+# VALUE" of the member's resource manager. Fails if the member does not answer.
+read_member_ha() {
+    if [ "$join_method" = api ]; then
+        get_member_value ha
+        return
+    fi
+    ha_files=$(ssh_to "$join_address" \
+        'echo; cd /etc/pve || exit; grep -s ^ ha/resources.cfg ha/manager_status local/lrm_status; :' 2>/dev/null) || return 1
+    select_ha_file ha/resources.cfg | awk "$awk_sections"'Key == "" { print "/resource", SectionId }'
+    select_ha_file ha/manager_status | flatten_json | sed -n '\|^/disarm/state |p'
+    select_ha_file local/lrm_status | flatten_json | sed -n -E '\#^/(mode|state) #p'
+}
+
+# select_ha_file PATH: prints the lines of one file in $ha_files.
+select_ha_file() {
+    printf '%s\n' "$ha_files" | sed -n "s|^$1:||p"
+}
+
+# get_join_state: prints the state of a join that has begun:
+#   member-frozen  the member has no quorum
+#   removed        the member has removed this node again
+#   waiting        this node has no quorum yet, but the member has
+#   fine           none of these
+# Without a login to the member, its state follows from this node's and from the votes.
+get_join_state() {
+    member_view='' is_waiting=''
+    if is_member && ! has_quorum; then is_waiting=yes; fi
+    if [ "$join_method" = ssh ]; then
+        member_view=$(ssh_to "$join_address" cat /etc/pve/.members 2>/dev/null | parse_members)
+    fi
+    if [ -n "$member_view" ] && ! is_quorate_view "$member_view"; then
+        echo member-frozen
+    elif [ -z "$is_waiting" ]; then
+        echo fine
+    else
+        case $member_view in
+            '') if does_quorum_need_this_node; then echo member-frozen; else echo waiting; fi ;;
+            *"${line_break}node $node "*) echo waiting ;;
+            *) echo removed ;;
+        esac
+    fi
+}
+
+# explain_join_state STATE: sets $wrong and $wrong_do for a join that has not reached quorum.
+explain_join_state() {
+    case $1 in
+        member-frozen)
+            member_votes=$(get_member_value votes)
+            wrong="$join_member has lost quorum, because it waits for the vote of $node. Its /etc/pve is read-only, and active HA fences it after one minute"
+            wrong_do="To restore its quorum, run on $join_member now: pvecm expected $member_votes; sleep 3; pvecm delnode $node"
+            ;;
+        removed) wrong="$join_member has removed $node from the cluster during the join" wrong_do='Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast). See: journalctl -b -u corosync' ;;
+        *) wrong="$node was added to the cluster, but its corosync does not reach the members" wrong_do='Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast). See: journalctl -b -u corosync' ;;
+    esac
 }
 
 # --- State-changing functions of a join, on this node and on the member
@@ -238,6 +581,7 @@ join_cluster() {
     within "$limit_ssh" ask_member
     if [ "$answer-$trust" = out-password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
+    stop_for_unsafe_links
     warn_of_storage_changes
     lock_join
     add_node ask_member "$@"
@@ -253,15 +597,15 @@ prepare_join() {
     if [ -n "$valuables" ]; then stop 'joining would delete configuration from /etc/pve' "Back up guests and remove them here, then restore them after joining. If another node also uses a guest's disks, only move its .conf file away. Other settings are replaced by the cluster's: note them down and remove them here. Found in /etc/pve: $valuables"; fi
 }
 
-# send_key: copies root's public key to the member. ssh itself asks for the password on the terminal.
+# send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
 send_key() {
-    announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"
+    if [ ! -S "${member_socket:-}" ]; then announce "Root's public key will be copied to $join_member: ssh asks you to confirm the host key, then for the root password of that node. If the correct password is rejected, run there: sh $join_member.sh admit"; fi
     # shellcheck disable=SC2016 # for the member's shell
-    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 "root@$join_address" '
+    ssh -o ConnectTimeout="$limit_ssh" -o ServerAliveInterval=5 -S "${member_socket:-none}" "root@$join_address" '
         umask 077
         mkdir -p .ssh
         key=$(cat)
-        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" >>.ssh/authorized_keys' \
+        grep -q -s -F -x -e "$key" .ssh/authorized_keys || printf "\n%s\n" "$key" 2>/dev/null >>.ssh/authorized_keys' \
         </root/.ssh/id_rsa.pub 8>&- 9>&-
     case $? in
         0) ask_member ;;
@@ -318,7 +662,7 @@ add_node() {
         (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
-    run_pvecm add "$join_address" "$@"
+    run_watched_join "$@"
     if within 5 is_member; then
         undo=''
         return 0
@@ -351,5 +695,67 @@ remove_key_backup() {
     if [ "$(readlink /root/.ssh/authorized_keys2)" = authorized_keys.pvegen ]; then
         rm -f /root/.ssh/authorized_keys2
     fi
+}
+
+# --- Running "pvecm add", which waits for quorum without a limit (finish_join in PVE::Cluster::Setup)
+
+# run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
+# time has run out while this node waits for quorum.
+run_watched_join() {
+    copy_cluster
+    join_pid_file=/run/pvegen/join.pid
+    true >"$join_pid_file" || cannot_write /run/pvegen
+    (exec 9>&- && watch_join) &
+    run pvecm with_join_pid timeout -k 10 "$limit_join" pvecm add "$join_address" "$@"
+    join_status=$?
+    rm -f "$join_pid_file"
+    # These are the statuses of timeout.
+    if is_word "$join_status" '124 137' && is_member && ! within 5 has_quorum; then
+        explain_join_state "$(get_join_state)"
+        stop "$wrong" "$wrong_do. $removed_do"
+    fi
+}
+
+# with_join_pid COMMAND...: runs the command, with the password if there is one, and records its process ID.
+with_join_pid() {
+    # shellcheck disable=SC2016 # for the inner shell
+    ${password:+with_password} sh -c 'echo "$$" >"$0"; exec "$@"' "$join_pid_file" "$@"
+}
+
+# watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
+# so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
+watch_join() {
+    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    stalled_since='' is_announced=''
+    while does_join_continue; do
+        forget_answers
+        join_state=$(get_join_state)
+        if [ "$join_state" = fine ]; then
+            stalled_since=''
+            continue
+        fi
+        IFS=. read -r watch_time _ </proc/uptime
+        stalled_since=${stalled_since:-$watch_time}
+        stalled_seconds=$((watch_time - stalled_since))
+        if [ "$join_state" = member-frozen ] && [ "$stalled_seconds" -ge 20 ] && [ -z "$is_announced" ]; then
+            explain_join_state "$join_state"
+            announce "$wrong. $wrong_do"
+            is_announced=yes
+        fi
+        if [ "$join_state" = removed ] || [ "$stalled_seconds" -ge $((20 + limit_quorum)) ]; then
+            # For timeout, this signal means that the time has run out (cleanup in timeout.c).
+            kill -s ALRM "$(cat "$join_pid_file" 2>/dev/null)" 2>/dev/null
+            return 0
+        fi
+    done
+}
+
+# does_join_continue: waits for three seconds, and returns whether pvecm and this script are still running.
+does_join_continue() {
+    for _ in 1 2 3; do
+        sleep 1
+        [ -e "$join_pid_file" ] || return 1
+    done
+    [ -d "/proc/$$" ]
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership f8688636e6c71ffb0d2e2e276b9b3517c176c558c35e0569ac6692af60dd1adc
+# CHAPTER membership 9d61f203b7dd7cd4e6aa701dc6d4407f6c1934badde3c87e20c86e29493e667e
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -50,6 +50,7 @@ in_quorum() {
 
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
+    need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
     if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
@@ -95,7 +96,7 @@ expect_own_certificate() {
 # shows_own_certificate ADDRESS: returns whether the web interface presents the certificate that the other nodes expect.
 # It also succeeds if none is presented. A custom certificate takes precedence (PVE/Cluster.pm, get_node_fingerprint).
 shows_own_certificate() {
-    certificate_there=$(timeout 10 openssl s_client -connect "$(get_web_address "$1"):8006" </dev/null 2>/dev/null |
+    certificate_there=$(connect_to_pveproxy "$(get_web_address "$1")" </dev/null |
         openssl x509 2>/dev/null | tr -d '\n')
     certificate=/etc/pve/local/pveproxy-ssl.pem
     if [ ! -f "$certificate" ]; then certificate=/etc/pve/local/pve-ssl.pem; fi

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 55490bd1f915dd8bdbbbea6ccbdbc687394911aeb6c1c792b98082d6261c55b7
+# CHAPTER objects 864344e0c384f86200e8490bfcf50c068e7a7f41c79ad57d6ee2d8c52ec7003c
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -606,6 +606,7 @@ thing_is() {
             return $name . join ";", sort split /;/, $value;
         }
         sub evened { join "\n", sort map { join ",", sort split /[,; ]+/, $_ || 0 } @_ }
+        sub trim_encoded { $_[0] =~ s/^(?: |%20|%09|%0A)+|(?: |%20|%09|%0A)+$//gr }
         sub format_options {
             my ($key, $is_hidden, @values) = @_;
             return map { $is_hidden ? ("--$key (hidden)", "hidden --$key $_") : "--$key $_" } @values;
@@ -636,6 +637,8 @@ thing_is() {
             my $holds = $how eq "?" || evened(split /\n/, $actual || 0) eq evened(@$wanted);
             $holds = $actual eq $value if $key =~ /^(comment|.*name|description|notes-template|maxfiles|.*_dn|filter)$/;
             $holds = $has{$key} && join("\n", sort split /\n/, $actual) eq join("\n", sort @$wanted) if $how eq ":";
+            # Described notes cannot start or end with a space, but those from a line "# text" do.
+            $holds ||= trim_encoded($actual) eq $value if "$file $key" eq "datacenter.cfg description";
             $holds ||= $actual eq $auto_mode if "$key=$value" eq "notification-mode=auto";
             # A dialog moves the expiry to the start of its day, in the time zone of the browser. 0 means never.
             $holds ||= $actual > 0 && $actual < $value && $value - $actual < 86400 if $key eq "expire";

@@ -1,10 +1,16 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 77bb329d8f8f921e262c6595119e1c7007765c807f72a4db342fe9cebba9cdde
+# CHAPTER root-login 5954d8c7576cfd4829df4c87e7c24ea6ba171f50f07b4d0f525ac134235e2988
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
     print_sshd_settings - 0.0.0.0 | sed -n "s/[a-z]*-password\$/$root_by_key/; s/^permitrootlogin //p"
+}
+
+# read_root_login: sets $present_root_policy to that value. Fails if sshd does not print it.
+read_root_login() {
+    present_root_policy=$(root_login)
+    [ -n "$present_root_policy" ]
 }
 
 # expect_root_login: tests that sshd uses the described PermitRootLogin.
@@ -15,7 +21,8 @@ expect_root_login() {
 
 # has_root_login: returns whether PermitRootLogin is as described.
 has_root_login() {
-    actual=$(root_login)
+    ask_once read_root_login
+    actual=$present_root_policy
     [ "$actual" = "$root_policy" ]
 }
 
@@ -37,7 +44,7 @@ want_root_login() {
         if [ "$1" = keep ]; then
             block_range="/^# BEGIN pvegen $cluster: root login/,/^# END/"
             root_policy=$(sed -n "${block_range}s/^ PermitRootLogin //p" "$sshd_config" 2>/dev/null)
-            root_policy=${root_policy:-$(root_login)}
+            if [ -z "$root_policy" ] && ask_once read_root_login; then root_policy=$present_root_policy; fi
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi

@@ -33,10 +33,10 @@ open_store() {
 tidy() {
     # Before the log is open they may belong to another run. During a network change paths-before.new is still needed.
     if [ -z "$log" ] || [ "$undo" = end_network_change ]; then return 0; fi
-    while read -r _ _ _ listed; do
-        left=$(beside "$listed")
-        rm -f "$left" "$left.pub" # ssh-keygen creates the .pub file
-    done <"$(existing "$state_dir/paths")"
+    while read -r _ _ _ listed; do beside "$listed"; done <"$(existing "$state_dir/paths")" | while read -r left; do
+        # ssh-keygen creates the .pub file.
+        if is_there "$left" || is_there "$left.pub"; then rm -f "$left" "$left.pub"; fi
+    done
     rm -f "$state_dir"/*.new "$state_dir"/sed*
     rm -rf /run/pvegen/validate # the copy that a file's validator tests may be a secret
 }

@@ -3,7 +3,8 @@
 record_cluster_build() {
     set -- "$1" /etc/pve/pvegen-builds
     if ! pmxcfs_is_up; then return 0; fi
-    if is_member && is_last_applied && [ "$(tail -n 1 "$(existing "$2")")" != "$1" ]; then
+    if [ -f "$2" ] && [ "$(tail -n 1 "$2")" = "$1" ]; then return 0; fi
+    if is_member && is_last_applied; then
         { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
     fi
 }

@@ -5,7 +5,7 @@
 save_described_record() {
     set -- "$(printf '%s\n' "$1" | sed '/^$/d' | sort -u)"
     if [ "$1" = "$(cat "$(existing "$described_record")")" ] || write_cluster_record "$described_record" "$1"; then
-        rm -f "$state_dir/described"
+        if [ -e "$state_dir/described" ]; then rm -f "$state_dir/described"; fi
     else
         save "$state_dir/described" "$1$line_break"
     fi

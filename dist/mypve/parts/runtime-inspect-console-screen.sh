@@ -5,7 +5,7 @@ awk_console_plans='
 # --- console/plans.awk
 # Formats plan files (docs/reference/plans.md) for the console. A change or remark that reads the same on several nodes
 # is printed once. Part is "routine", or "decisions" for all that belongs directly above the question.
-# The environment has the texts, as text_NAME.
+# The environment has the texts, as text_NAME. Only the marks of a change decide its section.
 #
 # Item[number, FIELD] is a change or a remark, with the fields section, step, text and nodes.
 
@@ -13,7 +13,7 @@ FNR == 1 { finish_plan(); PlanCount++ }
 /^(change|code) / { finish_change() }
 /^change / { begin_change(); next }
 Step != "" { read_detail(); next }
-/^node / { Node = $2 }
+/^node / { Node = $2; AllNodes = AllNodes ", " Node }
 # A prompt takes the place of this command.
 /^manual / && sub(/.* sh [^ ]+[.]sh secret /, "") { add_item("secret", "", $1); next }
 /^(note|manual|warning) / { add_item($1, "", drop_words($0, 1)) }
@@ -25,9 +25,9 @@ END {
     finish_plan()
     if (Part == "routine") print_sections("routine note manual secret")
     else {
-        print_sections("interruption access irreversible removal warning")
+        print_sections("reboot interruption access irreversible removal warning")
         if (Exceptions != "") print "\n" KeepAdvice "\nexcept = [" substr(Exceptions, 3) "]"
-        print_counts("interruption access irreversible removal")
+        print_counts("reboot interruption access irreversible removal")
     }
 }
 
@@ -73,7 +73,6 @@ function begin_change() {
     Title = Marks = Commands = Details = ""
     IsDeletedFile = 0
     split("", HasMark)
-    split("", LastSign)
 }
 
 function read_detail(    text) {
@@ -82,21 +81,28 @@ function read_detail(    text) {
     if ($0 ~ /^(before |after |@@ |$)/ || $0 == "--- " Object || $0 == "+++ " Object) return
     if ($0 ~ /^[-+ ]/) read_diff_line()
     else if ($1 == "title") Title = text
-    else if ($1 == "mark") read_mark(text)
+    else if ($1 == "mark") read_mark($2)
     else if ($1 == "run") Commands = Commands "    " text "\n"
     else if ($1 == "info") Details = Details "      " text "\n"
     else Details = Details "      " translate($1) " " text "\n"
 }
 
 function read_mark(mark) {
-    # The section says that a change is irreversible.
-    if (mark !~ /^(irreversible|unknown)$/ && !(mark in HasMark)) Marks = Marks " (" translate(mark) ")"
+    if (!(mark in HasMark) && !is_silent(mark)) add_remark(mark)
     HasMark[mark] = 1
 }
 
+# Returns whether a section, a notice or the question stands for the mark.
+function is_silent(mark) {
+    if (mark ~ /^(removes|irreversible|changes-access|interrupts|needs-reboot)$/) return 1
+    return mark ~ /^(unknown|changes-logins|can-lock-out|needs-console|on-trial)$/
+}
+
+function add_remark(mark) {
+    Marks = Marks " (" translate(mark) ")"
+}
+
 function read_diff_line() {
-    # An upgraded package has a line with each sign.
-    if (Object == "apt-get") LastSign[substr($1, 2)] = substr($0, 1, 1)
     if (IsDeletedFile || $0 ~ /^ [# \t]*([(]hidden[)])?$/ || is_shown_as_option($0)) return
     Details = Details "      " $0 "\n"
 }
@@ -111,14 +117,17 @@ function is_shown_as_option(line,    at, option, value) {
         index(Commands, option "\047" value "\047")
 }
 
-function finish_change(    rank) {
+function finish_change(    rank, section) {
     if (Step == "") return
+    section = choose_section()
+    if ("interrupts" in HasMark && section != "interruption") add_remark("interrupts")
+    if ("needs-reboot" in HasMark && section != "reboot") add_remark("needs-reboot")
     if (Kind == "removal" && Object in RemovalRank) {
         rank = RemovalRank[Object]
         delete RemovalRank[Object]
         RankedStep[rank] = Step
         RankedText[rank] = format_change(RemovalTitle[rank])
-    } else add_item(choose_section(), Step, format_change(Title))
+    } else add_item(section, Step, format_change(Title))
     Step = ""
 }
 
@@ -134,22 +143,12 @@ function format_change(title,    text, at) {
 }
 
 function choose_section() {
-    if (is_removal()) return "removal"
-    if ("irreversible" in HasMark) return "irreversible"
-    if (Step ~ /^(access|accounts|linux-groups|root-keys|(password|root)-login|trust|firewall|web|bundle)$/)
-        return "access"
-    if ("grants-access" in HasMark || Commands ~ / (pveum|useradd|usermod|gpasswd) | \/access\//) return "access"
-    if (Object ~ /authorized_keys|^\/etc\/(sudoers|pam[.]d|security|(open)?ssh\/sshd)/) return "access"
-    if (Kind == "network" || "stops-guest" in HasMark) return "interruption"
-    return Commands ~ / systemctl (stop|restart) / ? "interruption" : "routine"
-}
-
-function is_removal(    name) {
-    if (Kind == "removal" || IsDeletedFile) return 1
-    if (Kind == "command" && Object ~ /^(close_account|remove_empty_directory|retire_bundle_signer)$/) return 1
-    if (Commands ~ /^ *(rm|rmdir|gpasswd -d|usermod -e 1|pveum acldel) /) return 1
-    for (name in LastSign) if (LastSign[name] == "-") return 1
-    return Object ~ /authorized_keys/ && Details ~ /^      -/ && Details !~ /\n      [+]/
+    if ("irreversible" in HasMark && Kind != "removal") return "irreversible"
+    if ("removes" in HasMark) return "removal"
+    if ("changes-access" in HasMark) return "access"
+    if ("interrupts" in HasMark) return "interruption"
+    if ("needs-reboot" in HasMark) return "reboot"
+    return "routine"
 }
 
 # Adds the item, or this node to an equal one of another plan.
@@ -190,7 +189,8 @@ function print_section(section,    i, heading, last_heading) {
 }
 
 function print_counts(names,    sections, count, i, line) {
-    line = ChangeCount ? translate("total") ": " ChangeCount "." : translate("nothing")
+    if (ChangeCount) line = translate("total") ": " ChangeCount "."
+    else line = translate("nothing") ": " substr(AllNodes, 3) "."
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
@@ -267,16 +267,19 @@ format_plans() {
             text_manual='Manual tasks' \
             text_secret='Missing secrets' \
             text_interruption='Interruptions' \
+            text_reboot='Needs reboot' \
             text_access='Access changes' \
             text_irreversible='Irreversible' \
             text_removal='Removals' \
             text_warning='Warnings' \
             text_total='All changes' \
-            text_nothing='No changes are planned.' \
+            text_nothing='No planned changes on' \
             text_conditional='if needed' \
             text_may_run='if needed': \
             text_needs_secret='with its secret' \
             text_stops_guest='stops the guest' \
+            text_interrupts='interrupts' \
+            text_needs_reboot='needs reboot' \
             text_grants_access='grants access' \
             text_grants='grants access': \
             text_remove='remove' \
@@ -303,8 +306,8 @@ confirm_plans() {
     decision_rows=$(format_plans decisions "$@" && if [ -n "$plan_notice" ]; then print_wrapped "$plan_notice"; fi) ||
         return 1
     plan_question='Apply these changes? Type yes:'
-    if has_planned_removals "$@"; then
-        removal_count=$(awk '/^change [^ ]* removal / && !seen[$0]++ { count++ } END { print count }' "$@")
+    removal_count=$(count_irreversible_removals "$@")
+    if [ "$removal_count" != 0 ]; then
         plan_question="Removals that cannot be undone: $removal_count."" $plan_question"
     fi
     page_rows "$routine_rows" "$decision_rows" && ask_yes "$plan_question"
@@ -371,6 +374,21 @@ has_planned_removals() {
     grep -q -e '^change [^ ]* removal ' "$@" </dev/null
 }
 
+# count_irreversible_removals PLAN...: prints the number of objects that the plan files remove for good.
+count_irreversible_removals() {
+    awk '
+        /^change / { is_removal = $3 == "removal"; change = $0 }
+        is_removal && $0 == "mark irreversible" && !seen[change]++ { count++ }
+        END { print count + 0 }' "$@" </dev/null
+}
+
+# has_mark NAME PLAN...: returns whether a change in one of the plan files has the mark.
+has_mark() {
+    wanted_mark=$1
+    shift
+    grep -q -E -e "^mark $wanted_mark( |\$)" "$@" </dev/null
+}
+
 # is_plan_covered NEW APPROVED: returns whether the approved plan has each change of the new one, if only as a
 # conditional change.
 is_plan_covered() {
@@ -380,6 +398,7 @@ is_plan_covered() {
             else if (change ~ /^change / && !(change in approved)) exit 1
             change = ""
         }
-        !/^(mark (conditional|needs-secret|unknown))?$/ { change = change $0 "\n" }' "$2" "$1"
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
+        $0 != "" { change = change $0 "\n" }' "$2" "$1"
 }
 

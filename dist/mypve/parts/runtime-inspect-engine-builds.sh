@@ -19,7 +19,7 @@ need_newest() {
         list_reverted_changes ${only:+--only "$only"} ${from:+--from "$from"} |
         awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
     if [ -z "$reverted_changes" ]; then return 0; fi
-    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied and would revert: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+    failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied, and would restore the earlier state of: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
 }
 
 # find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
@@ -80,7 +80,7 @@ may_revert_other_steps() {
 
 # is_superseded: returns whether the node has applied this script, and another one since.
 is_superseded() {
-    grep -q -s -x -e "$digest" "$state_dir/builds" && ! is_last_applied
+    ! is_last_applied && grep -q -s -x -e "$digest" "$state_dir/builds"
 }
 
 # is_superseded_verify: returns whether an older script verifies. The objects that it lacks may be those of the newer
@@ -97,7 +97,7 @@ name_access_of_newer_script() {
 
 # is_last_applied: returns whether this script is the last one in the node's history.
 is_last_applied() {
-    [ "$(tail -n 1 "$(existing "$state_dir/builds")")" = "$digest" ]
+    [ -f "$state_dir/builds" ] && [ "$(tail -n 1 "$state_dir/builds")" = "$digest" ]
 }
 
 # stays_older: returns whether this run leaves the script superseded. Only a --take-back that covers all its reverts

@@ -50,6 +50,7 @@ end() {
     out "${3:-#} $2"
     show
     trap '' HUP INT TERM
+    if [ -n "${before_exit:-}" ]; then "$before_exit"; fi
     if [ "$1" = 78 ]; then receipt_to=$receipt_file; fi # the node is unchanged, so its receipt is kept
     if [ -z "$receipt_to" ]; then exit "$1"; fi
     # In a subshell, an error cannot end the run and a hanging command does not hold the lock.

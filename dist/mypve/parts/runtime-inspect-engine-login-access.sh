@@ -8,9 +8,17 @@ is_login_account() {
 
 # is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.
 is_login_key() {
-    [ "$call" != verify ] && print_login | awk -v name="$1" -v key="$2" '
-        $1 == "ssh" && $2 == name && ($3 ~ /^(unknown|relayed)$/ || index($0 " ", " " key " ")) { is_used = 1 }
-        END { exit !is_used }'
+    if [ "$call" = verify ]; then return 1; fi
+    key_login=$(print_login)
+    key_use=$(printf '%s\n' "$key_login" | awk -v name="$1" -v key="$2" '
+        $1 != "ssh" || $2 != name { next }
+        index($0 " ", " " key " ") { print "certain"; exit }
+        $3 ~ /^(unknown|relayed)$/ { print "possible"; exit }')
+    case $key_use in
+        certain) return 0 ;;
+        possible) ! is_relayed_from_console "$key_login" ;;
+        *) return 1 ;;
+    esac
 }
 
 # leave_access --fault ID TEXT ADVICE: reports a change of access that this run must not, or cannot, make. It fails, so

@@ -139,12 +139,15 @@ need_this_host() {
     read -r here </proc/sys/kernel/hostname
     here=${here%%.*}
     if [ "$here" = "$node" ]; then return 0; fi
-    set -- "this script is for $node, but this host is $here"
+    wrong_host="this script is for $node, but this host is $here"
     # A new Debian server still has the name that its provider chose.
     if [ "$target" = pve-9 ] && ! command -v pveversion >/dev/null; then
-        refuse "$1. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
+        refuse "$wrong_host. "'Proxmox VE is not installed''. ''Install it first. On Debian 13, set proxmox_key in [packages], and run: pvegen apply'
     fi
-    refuse "$1"
+    case " $other_nodes" in
+        *" $here="*) refuse "$wrong_host. ""Use $here.sh on this host. Over SSH, check the address of $node. If this machine is meant to be $node, rename it (docs/cluster.md)." ;;
+        *) refuse "$wrong_host. ""If this is the right machine, change the node's name to $here in the description and build again. Or, if it has no guests and is in no cluster, rename it: replace the host name $here with $node in /etc/hostname and /etc/hosts, and reboot." ;;
+    esac
 }
 
 # stop_exporting_tmpdir: lets all further programs use their own temporary directories. Until the first change, TMPDIR

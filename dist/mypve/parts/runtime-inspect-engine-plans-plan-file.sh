@@ -2,7 +2,7 @@
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.10.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.11.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi
@@ -21,7 +21,7 @@ print_plan() {
     explain_dropped_objects | sed 's/^/warning undescribed: /'
     explain_takeovers | sed 's/^/note takeover: /'
     summarize_removals
-    printf '%s\n' "$planned_changes" | sed '/^effect [1-5] /d'
+    printf '%s\n' "$planned_changes" | mark_changes
 }
 
 # need_plan_path: refuses to save the plan over anything but an empty file or an earlier plan, or without a salt.
@@ -112,6 +112,7 @@ compare_with_plan() {
         /^title / { title = substr($0, 7); next }
         $0 == "mark conditional" { is_conditional = is_pending; next }
         $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
         !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
         /^may-run / { next }
         is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }

@@ -14,6 +14,7 @@
 #   unit      check has reported a new file for it in /etc/systemd/system
 #   dataset   this ZFS pool or dataset will be created
 #   mount     a new dataset will be mounted on this path
+#   network   this step will change the running network or the name resolution
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
 

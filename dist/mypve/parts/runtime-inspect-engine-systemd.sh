@@ -4,12 +4,12 @@
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
 look_at_unit() {
     unit=$1
-    # check and verify change nothing, so they query all units at once and reuse the result.
-    if [ "$call" != check ] && [ "$call" != verify ]; then
-        seen_units=$(query_units "$1")
+    # While nothing is changed, all units are queried at once, and the result is reused.
+    if ! is_only_reading; then
+        take_prefetched_unit "$1" || seen_units=$(query_units "$1")
     elif ! has_answer units; then
         # shellcheck disable=SC2086 # split into words
-        seen_units=$(query_units "$1" $unit_names)
+        seen_units=$(query_units "$1" ${unit_names:-})
         remember_answer units
     elif ! is_word "$1" "$seen_units"; then
         seen_units=$seen_units$(query_units "$1")
@@ -18,6 +18,25 @@ look_at_unit() {
     set -- $seen_units
     while [ "$#" -gt 6 ] && [ "$1" != "$unit" ] && [ "$2" != "$unit" ]; do shift 6; done
     unit_id=${2:-} unit_load=${3:-} unit_active=${4:-} unit_state=${5:-} unit_file=${6:-}
+}
+
+# prefetch_units UNIT...: asks systemd with one query about the units that look_at_unit gets next, in this order. Each
+# answer is used only once, and not after a change.
+prefetch_units() {
+    if is_only_reading || [ "$#" -lt 2 ]; then return 0; fi
+    seen_units=$(query_units "$@")
+    prefetched_units="$* "
+    remember_answer prefetched_units
+}
+
+# take_prefetched_unit UNIT: returns whether the next of those answers is for this unit. If not, it discards them all.
+take_prefetched_unit() {
+    if has_answer prefetched_units && [ "${prefetched_units%% *}" = "$1" ] && is_word "$1" "$seen_units"; then
+        prefetched_units=${prefetched_units#* }
+        return 0
+    fi
+    prefetched_units=''
+    return 1
 }
 
 # require_unit_state UNIT: works like look_at_unit, but stops the run if systemd does not answer. Without the earlier
@@ -56,6 +75,7 @@ want_units() {
     units_rule=$1 units_what=$2
     shift 2
     if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    prefetch_units "$@"
     for unit in "$@"; do
         # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
         if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then

@@ -38,8 +38,23 @@ need_database_log() {
 look_member() {
     member_file=/etc/pve/corosync.conf
     if [ -e /etc/corosync/authkey ] && ! pmxcfs_is_up; then member_file=/etc/corosync/corosync.conf; fi
-    if [ -f "$member_file" ]; then load_corosync_conf <"$member_file"; else load_corosync_conf </dev/null; fi
+    if [ -f "$member_file" ] && ask_once read_member_file "$member_file"; then
+        parse_corosync_conf "$member_text"
+    else
+        parse_corosync_conf ''
+    fi
     member_cluster=$corosync_cluster member_nodes=$corosync_nodes
+}
+
+# read_member_file PATH: sets $member_text. If the program for that fails, the shell reads the file itself. That is
+# slow, but a member must not pass for a standalone node.
+read_member_file() {
+    member_text=$(remove_blanks <"$1") && return 0
+    member_text=$(
+        while read -r key_word colon_word value_word _ || [ -n "$key_word" ]; do
+            printf '%s\n' "$key_word$colon_word$value_word"
+        done <"$1"
+    )
 }
 
 # is_member: returns whether this node is in a cluster.
@@ -74,7 +89,7 @@ report_other_cluster() {
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then
         set -- "the cluster of $member_nodes"
-        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied and would revert: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied, and would restore the earlier state of: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi

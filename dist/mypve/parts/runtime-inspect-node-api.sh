@@ -34,12 +34,17 @@ expect_api() {
         "the API responds on https://$api_address:8006" "$limit_api" 'See: systemctl status pveproxy pvedaemon; journalctl -b -u pveproxy; ss -tln sport = 8006' api_answers "$1"
 }
 
+# connect_to_pveproxy ADDRESS [-quiet] <REQUEST: prints the details of the TLS connection, or with -quiet only the
+# response. No caller uses OpenSSL's verdict on the certificate, so it skips the slow loading of the system's CAs.
+connect_to_pveproxy() {
+    SSL_CERT_FILE=/dev/null timeout 10 openssl s_client ${2:+-quiet} -connect "$1:8006" 2>/dev/null
+}
+
 # api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
     set -- "$(get_web_address "$1")"
     # shellcheck disable=SC2059 # the request contains escapes
-    actual=$(printf "$api_request" | timeout 10 openssl s_client -quiet -connect "$1:8006" 2>/dev/null |
-        awk '{ print $2; exit }')
+    actual=$(printf "$api_request" | connect_to_pveproxy "$1" -quiet | awk '{ print $2; exit }')
     case $actual in 200 | 401) return 0 ;; esac
     is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
 }
@@ -68,12 +73,17 @@ does_pvedaemon_answer() {
 # exchange_over_tcp ADDRESS:PORT SECONDS TEXT: sends the text, in which \r\n ends a line, and prints the start of
 # the response. Fails unless the server responds or closes the connection within SECONDS.
 exchange_over_tcp() {
+    # IO::Socket::IP would take three times as long to load.
     # shellcheck disable=SC2016 # for perl
-    timeout "$2" perl -MIO::Socket::IP -e '
+    timeout "$2" perl -MSocket=getaddrinfo,SOCK_STREAM -e '
         my ($server, $text) = @ARGV;
-        my $socket = IO::Socket::IP->new($server) or exit 1;
+        my ($host, $port) = $server =~ /^\[?(.*?)\]?:(\d+)$/;
+        my ($error, $peer) = getaddrinfo($host, $port, { socktype => SOCK_STREAM });
+        exit 1 if $error;
+        socket my $socket, $peer->{family}, SOCK_STREAM, 0 or exit 1;
+        connect $socket, $peer->{addr} or exit 1;
         $text =~ s/\\r\\n/\r\n/g;
-        print $socket $text;
+        syswrite $socket, $text;
         defined sysread $socket, my $response, 4096 or exit 1;
         print $response' "$1" "$3" 2>/dev/null
 }

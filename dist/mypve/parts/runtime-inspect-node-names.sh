@@ -145,7 +145,7 @@ new_hosts() {
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
         function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", single ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
+            if (single != "" && index(name ".", tolower(single) ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
             if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
             if (index(" " future, " " there "/")) return 1
             while (future == "" && ("ip -o address show scope global" | getline line) > 0)
@@ -217,9 +217,17 @@ resolves() {
     fi
     if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The entry for the address may start with a former name of the node.
-    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == name ? name : tolower($2) }')
-    whole=${3:-}
-    case $actual in "$1" | "${whole%localdomain}"*) ;; *) return 1 ;; esac
+    actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
+    [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
+}
+
+# is_name_of_node FOUND NAME FQDN: returns whether FOUND is the name or starts with the FQDN. Like the resolver, it
+# ignores case. The domain "localdomain" stands for any domain.
+is_name_of_node() {
+    awk -v found="$1" -v name="$2" -v prefix="${3%localdomain}" 'BEGIN {
+        found = tolower(found)
+        exit !(found == tolower(name) || substr(found, 1, length(prefix)) == tolower(prefix))
+    }'
 }
 
 # expect_name_resolves NAME FQDN: tests that the name resolves to one address, and back.

@@ -17,7 +17,8 @@ record_applied_keys() {
 # forget_undescribed_keys: drops the keys of the objects that are gone or no longer described, so that a later object of
 # the same name keeps its options. Only a complete run of the first node has seen all objects.
 forget_undescribed_keys() {
-    if stays_older || ! has_described_objects || [ -n "$only$from" ] || [ "$bad" -gt 0 ]; then return 0; fi
+    if ! has_described_objects || ! has_described_record; then return 0; fi
+    if [ -n "$only$from" ] || [ "$bad" -gt 0 ] || stays_older; then return 0; fi
     save_described_record "$(print_record_without_keys unlisted "options ${objects_of_run:-}")"
 }
 

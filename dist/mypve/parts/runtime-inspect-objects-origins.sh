@@ -17,7 +17,7 @@ $1 == "change" { IsInChanges = 1; IsRemoval = $3 == "removal" }
 !IsInChanges && $1 == "except" { add_exception($2) }
 !IsInChanges && $1 == "found" { IsFound[$2] = 1; add_exception($2) }
 !IsRemoval { next }
-$1 == "change" { Names[++Count] = substr($0, length($1 $2 $3) + 4); Rank[Count] = 3 }
+$1 == "change" { Names[++Count] = substr($0, length($1 $2 $3) + 4); Rank[Count] = 3; IsRemoved[Names[Count]] = 1 }
 $1 == "effect" && $2 ~ /^[1-5]$/ { Rank[Count] = $2 + 0; Effect[Count] = substr($0, length($1 $2) + 3) }
 $0 == "mark grants-access" { GrantsAccess[Count] = 1 }
 
@@ -26,6 +26,7 @@ END {
         print_removals(Level, 1)
         print_removals(Level, 0)
     }
+    except_access_of_found_tokens()
     if (RemovesFoundObject) print "keep " ENVIRON["keep"] "\nexcept = [" Exceptions "]"
 }
 
@@ -34,6 +35,23 @@ function add_exception(pattern) {
     gsub(/[$`"\047\\]|[^ -~]/, "*", pattern)
     if (!(pattern in IsException)) Exceptions = Exceptions (Exceptions == "" ? "" : ", ") "\"" pattern "\""
     IsException[pattern] = 1
+}
+
+# A token never has more permissions than its user, with or without privilege separation (permissions in
+# PVE::RPCEnvironment). An exception for a user covers its groups and roles.
+function except_access_of_found_tokens(    i, user) {
+    for (i = 1; i <= Count; i++) {
+        if (Names[i] !~ /^token\// || !(Names[i] in IsFound)) continue
+        user = substr(Names[i], length("token/") + 1)
+        sub(/![^!]*$/, "", user)
+        if (loses_access(user)) add_exception("user/" user)
+    }
+}
+
+# Returns whether the plan removes the user, or one of its permissions or memberships.
+function loses_access(user,    name) {
+    for (name in IsRemoved) if (name ~ /^(acl|member)\// && index(name ":", ":" user ":")) return 1
+    return ("user/" user) in IsRemoved
 }
 
 function get_rank(number) {

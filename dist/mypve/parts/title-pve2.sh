@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='df6be24a0549c7e8e0b6905a84bfb160aaf4fb86191c2faefa5170ad5d036999'
+digest='c563c994e28670ffbf0e261e92feed095189ee967252616d452c1d6959cf6f89'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Corosync links.
-# CHAPTER links 8fb5de56512d94eb8d35e2b8cd1ed8e66759dac9eeb8683d24650e9685e85590
+# CHAPTER links b63293d1dfecf0ace53bc485c26c394661218257828611f410db420f46e92565
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -28,11 +28,20 @@ expect_links() {
         'corosync has loaded the links of corosync.conf' 0 'The cluster cannot use this link, and a node that restarts may not find the others. Reload the file: corosync-cfgtool -R. If that fails, see why: journalctl -b -u corosync. Corosync cannot change the address of a loaded link: restore it in /etc/pve/corosync.conf, and increase config_version.' within 5 are_links_loaded
 }
 
+# read_link_states: sets $link_states to the records of parse_link_states. If it fails, that is corosync's error.
+read_link_states() {
+    link_states=$(corosync-cmapctl -m stats 2>&1) || return 1
+    link_states=$(printf '%s\n' "$link_states" | parse_link_states)
+}
+
 # are_links_up: returns whether every link reaches all online members, according to corosync's statistics (stats.c:
 # knet).
 are_links_up() {
-    actual=$(corosync-cmapctl -m stats 2>&1) || return 1
-    actual=$({ read_members; printf '%s\n' "$actual" | parse_link_states; } | awk -v own="$node" '
+    if ! ask_once read_link_states; then
+        actual=$link_states
+        return 1
+    fi
+    actual=$({ read_members; printf '%s\n' "$link_states"; } | awk -v own="$node" '
         $1 == "node" && $2 "" != own && $4 == 1 { peer[$3] = $2 }
         ($1 in peer) && $3 == 0 { print peer[$1] ": link " $2 }')
     [ -z "$actual" ]
@@ -46,10 +55,10 @@ are_links_loaded() {
     actual=''
     # are_links_up reports a corosync that is not running.
     loaded_nodelist=$(corosync-cmapctl nodelist.node. 2>/dev/null) || return 0
+    ask_once read_link_states || link_states=''
     actual=$({
         read_members
-        printf '%s\n' "$loaded_nodelist"
-        corosync-cmapctl -m stats 2>/dev/null | parse_link_states
+        printf '%s\n' "$loaded_nodelist" "$link_states"
         printf '%s' "$corosync_links" | sed 's/^/link /'
     } | awk -v own="$node" '
         $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }

@@ -1,10 +1,10 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers cabb1d57ac001180ff09d3f18573758f9a94e90120b8978e2be1ba7f63b38e93
+# CHAPTER peers fdd101766aa299c70804ca4ba5b38a0ade5ae864196bb7b5095c447cd40a8a56
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
-# migration network. It also tests jumbo frames.
+# migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
     if [ "$call $phase" != 'verify want' ]; then return 0; fi
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
@@ -18,7 +18,11 @@ expect_logins() {
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
             "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then continue; fi
+        if ! is_word "${other%%=*}" "$compared_peers"; then
+            explain_failed_login "${other%%=*}" "${other#*=}"
+            continue
+        fi
+        expect_open_api_port "${other%%=*}" "${other#*=}"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
@@ -28,7 +32,7 @@ expect_logins() {
         "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
     expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
         'the clocks of the online members agree' 0 \
-        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl" do_clocks_agree
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc" do_clocks_agree
     if [ -z "$api_command" ]; then return 0; fi
     expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
         'the online members reach the API of this node' 0 \

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf b45b80ef338d4d30d2e1fe6a19e432fa0de63ebbc034948bdf5996b0d9c022c9
+# CHAPTER resolv-conf f9a77a7e6d0e3a868ce7c5f88e3fc13dc54df5dee778c72866d0c8b747fd3b98
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
@@ -11,6 +11,7 @@ want_resolv_conf() {
     fi
     resolver_generator=$(print_resolver_generator)
     if [ -z "$resolver_generator" ]; then
+        provide network "$step"
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
         need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.'

@@ -38,7 +38,7 @@ each_step() {
     if step create 'create cluster office'; then step_create; fi
     if step manager 'web interface and its services'; then step_manager; fi
     if step datacenter 'datacenter options'; then step_datacenter; fi
-    if step health 'disks below the system and the storages'; then step_health; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
     if step exclusive 'deleted objects'; then in_batch step_exclusive; fi
 }
 
@@ -223,11 +223,12 @@ step_datacenter() {
     want_no_deleted_options
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
-# guests. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chrony client # reports a clock that runs free
 }
 
 # Only apply --plan removes what has left the description, and only after all additions. It deletes no guest, volume,

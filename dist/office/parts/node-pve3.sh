@@ -38,7 +38,7 @@ each_step() {
     if step trust 'root SSH keys between the nodes'; then step_trust; fi
     if step join 'join cluster office through pve1'; then step_join; fi
     if step manager 'web interface and its services'; then step_manager; fi
-    if step health 'disks below the system and the storages'; then step_health; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
 }
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
@@ -225,11 +225,12 @@ step_manager() {
     check_undescribed_backups # checks the backups in a script without the step "backup"
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
-# guests. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chrony client # reports a clock that runs free
 }
 
 # ===========================================================================

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 04a01b7016305639cde722ac4270e61da71944beb943fe895dd34d4033ca5802
+# HANDS f6eb9014161acb885f278b9874e43876f67daede75c7489c4f907f92867b2c16
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -31,6 +31,14 @@ forget_entry() {
     if is_changing; then remove_lines entries "$step $1 "; fi
 }
 
+# record_node_removal NAME: lists an entry or a path that the step undoes at a console. An entry "PATH|PART" stands for
+# its path.
+record_node_removal() {
+    is_console_apply || return 0
+    removal_list=$(printf '%s\n' "$step ${1%|*}" | extend_removal_list "$state_dir/removals") || cannot_write
+    save "$state_dir/removals" "$removal_list$line_break"
+}
+
 # release_path PATH: removes the step's records of PATH, if the run is making changes. The file stays as it is.
 release_path() {
     if ! is_changing; then return 0; fi
@@ -50,6 +58,7 @@ remove_lines() {
 # restore_path PATH SERVICE: puts the original file back, and leaves SERVICE to be settled.
 restore_path() {
     mark_pending "$2"
+    record_node_removal "$1"
     restore_original "$1" || return 1
     forget_path "$1"
 }

@@ -7,6 +7,11 @@ record_described_objects() {
     # The "secret" command handles one object, and an upgrade defers the steps.
     if [ -n "${secret:-}" ] || { [ -z "${only:-}" ] && is_upgrade_under_way; }; then set --; fi
     access_verdicts=$(judge_dropped_objects "$@") || cannot_write
+    if [ -z "$access_verdicts" ] && ! has_described_record; then return 0; fi
+    case $access_verdicts in *"${line_break}gone "*)
+        record_cluster_removals "$(printf '%s\n' "$access_verdicts" | sed -n 's/^gone //p')"
+        ;;
+    esac
     save_described_record "$(
         print_described_record | sed -E '/ /!d; /^(cluster|found|new|object) /d'
         if [ -n "$access_verdicts" ]; then printf 'cluster %s\n' "$cluster"; fi

@@ -115,7 +115,7 @@ encode_key_lines() {
 # keeps the first ones. Fails if they have to stay.
 want_key_lines() {
     if is_login_key "$1" "$2"; then
-        leave_revocation "$(name_key "$1" "$2")" --fault "login.key_options|name=$1|fingerprint=$2" "the options of the SSH key $2 of $1 are left unchanged, because this login may depend on the key" 'repeat this on the console, or log in directly with another key, outside tmux and screen'
+        leave_revocation "$(name_key "$1" "$2")" --fault "login.key_options|name=$1|fingerprint=$2" "the options of the SSH key $2 of $1 are left unchanged, because this login may depend on the key" 'repeat this on this node'\''s console or in its own web interface, or log in directly with another key, outside tmux and screen'
     elif ! can_edit_key_file "$1" "$(get_key_file "$1")"; then
         leave_key_file "$(name_key "$1" "$2")" "$1" "$(get_key_file "$1")"
     else

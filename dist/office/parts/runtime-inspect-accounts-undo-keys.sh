@@ -84,7 +84,7 @@ spare_possible_node_key() {
 
 # spare_login_key OWNER FINGERPRINT: reports that the key stays, because the administrator may depend on it.
 spare_login_key() {
-    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on the console, or log in directly with a key that stays, outside tmux and screen'
+    leave_revocation "$(name_key "$1" "$2")" --fault "login.key|name=$1|fingerprint=$2" "the SSH key $2 of $1 is not described, but is kept because this login may depend on it" 'repeat this on this node'\''s console or in its own web interface, or log in directly with a key that stays, outside tmux and screen'
 }
 
 # leave_shared_key OWNER FINGERPRINT PATH: reports that the key stays in a file that others depend on too.
@@ -105,6 +105,7 @@ leave_key_file() {
 # node removes it from the cluster's file. Fails if it stays in any.
 revoke_key_of() {
     note_unseen_keys "$1"
+    track_key revoked "account/$1" "$2"
     files_with_key=$(list_files_with_key "$1" "$2")
     if [ -z "$files_with_key" ]; then return 0; fi
     if is_login_key "$1" "$2"; then spare_login_key "$1" "$2" || return 1; fi

@@ -89,6 +89,7 @@ read_regular_accounts() {
 
 # want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
 want_account_closed() {
+    track_closed_account "$1"
     if [ -n "$(print_account_access "$1")" ]; then
         if is_login_account "$1"; then spare_revocation "$1" 'expire, and remove its keys and sudo' || return 1; fi
         note_unrevoked "account/$1"
@@ -188,6 +189,7 @@ revoke_sudo() {
     if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
     if is_login_account "$1"; then spare_revocation "$1" 'revoke sudo' || return 1; fi
     note_unrevoked "account/$1"
+    record_node_removal "$1/sudo"
     differs --fault "account.extra_sudo|name=$1" "account $1 still has sudo, which is not described" "account/$1" 'revoke sudo' '' \
         run "account/$1" rm -f "$(get_sudo_file "$1")"
 }

@@ -18,6 +18,7 @@ undo_bundle_signers() {
 
 # undo_bundle_signer FINGERPRINT: reports a key that is no longer described. apply retires it.
 undo_bundle_signer() {
+    track_key revoked bundle-signers "$1"
     note_unrevoked "bundle-signer/$1"
     differs --fault "signer.undescribed|fingerprint=$1" "pvegen-bundle still accepts the signer $1, which is not described" "bundle-signer/$1" 'remove: no longer described' \
         "-$(print_bundle_signer "$1")" retire_bundle_signer "$1"

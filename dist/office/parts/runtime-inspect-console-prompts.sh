@@ -38,6 +38,11 @@ is_secret_needed_to_plan() {
     [ "$1" = subscription ]
 }
 
+# can_secret_lock_out NAME: returns whether setting the secret is a node's own change on which logins may depend.
+can_secret_lock_out() {
+    [ "$(get_secret_scope "$1")" != cluster ] && [ "$1" != subscription ]
+}
+
 # prompt_secret NAME NODES: asks for a secret, and fails if the user skips it. It sets $secret_form, and for that form
 # $secret_value, or $secret_path and $secret_key_path.
 prompt_secret() {

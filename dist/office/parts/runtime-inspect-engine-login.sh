@@ -51,7 +51,7 @@ list_login_traces() {
 # print_login: prints "account NAME" for each account that the login has passed through, and for an SSH login
 # "ssh NAME METHOD [FINGERPRINT...]". Only sshd's log has the method (auth_log in OpenSSH). It is "relayed" for root's
 # key login from another node, and "unknown" for each possible account if the log lacks the login. It is also unknown in
-# tmux and screen, whose environment may be that of an earlier login.
+# tmux and screen, whose environment may be that of an earlier login. Outside them, it adds "client ADDRESS port PORT".
 print_login() {
     if [ -n "${PVEGEN_LOGIN:-}" ]; then
         printf '%s\n' "$PVEGEN_LOGIN" | sed '/^connection /d'
@@ -64,6 +64,7 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
+    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
     if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i

@@ -92,7 +92,9 @@ undo_entries() {
     gone_entries=$(shift && list_gone_entries "$@")$line_break || stop_for_records
     while [ -n "${gone_entries#"$line_break"}" ]; do
         gone_entry=${gone_entries%%"$line_break"*} gone_entries=${gone_entries#*"$line_break"}
-        if "$1" "${gone_entry%% *}" "${gone_entry#* }"; then forget_entry "${gone_entry%% *}"; fi
+        "$1" "${gone_entry%% *}" "${gone_entry#* }" || continue
+        record_node_removal "${gone_entry%% *}"
+        forget_entry "${gone_entry%% *}"
     done
 }
 

@@ -21,7 +21,7 @@ ssh_to() {
     # Processes that ssh leaves running must not inherit the lock and the log.
     # shellcheck disable=SC2086 # split into words
     LC_PVE_TICKET=pvegen ssh -n $ssh_options -o BatchMode=yes -o ConnectTimeout="$limit_ssh" \
-        -o ServerAliveInterval=5 "root@$ssh_address" "$@" 8>&- 9>&-
+        -o ServerAliveInterval=5 ${ssh_socket:+-S "$ssh_socket"} "root@$ssh_address" "$@" 8>&- 9>&-
 }
 
 # name_to_ssh [NAME=]ADDRESS: sets $ssh_options to the options with which Proxmox VE verifies a member (PVE/SSHInfo.pm:

@@ -507,10 +507,33 @@ print_shadowed_routes() {
         }'
 }
 
-# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds.
+# expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds. If the node already uses it and it is silent
+# before any change, it is added to $silent_gateways, and only verify fails. It may be a guest that needs this network.
 expect_gateway() {
-    expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
-        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. See: ip neigh; bridge link' answers "$@"
+    if [ "$phase" = need ]; then
+        if [ "$call" != verify ] && is_silent_gateway "$1"; then silent_gateways="${silent_gateways:-} $1"; fi
+    elif ! is_word "$1" "${silent_gateways:-}"; then
+        expect --fault "net.gateway|gateway=$1" "gateway $1 does not respond" \
+        "gateway $1 responds" "$limit_network" 'Check the cable, the switch port, the VLAN and the gateway. If the gateway does not exist yet, remove it from the description until it does. See: ip neigh; bridge link' answers "$@"
+    elif [ "$call" = check ] || ! answers "$@"; then
+        note_warning "The present gateway $1 does not respond. apply continues without it, but verify fails until it responds. Check the cable, the switch port and the VLAN. If the gateway does not exist yet, such as a router guest, remove it from the description until it does: the node keeps its default route."
+    fi
+}
+
+# is_silent_gateway ADDRESS: returns whether a default route leads to this address now, and it does not respond.
+is_silent_gateway() {
+    case $1 in
+        *:*) default_route=$(ip -6 route show default) ;;
+        *) default_route=$(ip -4 route show default) ;;
+    esac
+    case $default_route in
+        *" via $1 dev "*) gateway_interface=${default_route#*" via $1 dev "} ;;
+        *) return 1 ;;
+    esac
+    gateway_interface=${gateway_interface%% *}
+    if answers "$1" "$gateway_interface"; then return 1; fi
+    within 10 is_neighbour_probe_over "$1" "$gateway_interface"
+    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some

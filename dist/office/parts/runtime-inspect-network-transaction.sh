@@ -14,6 +14,7 @@ need_switchable_network() {
     own_now=${own_now%% *}
     network_files
     network_differs=$touched
+    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
     need_ports_stay
     if [ -n "$network_differs$network_lacks" ]; then
         need_nothing_lost
@@ -224,10 +225,12 @@ print_created_interfaces() {
 }
 
 # print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways, and whichever of the other nodes, the login address and the present gateway answer now.
+# gateways that are not in $silent_gateways, and whichever of the other nodes, the login address and the present gateway
+# answer now.
 print_test_addresses() {
     gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | grep . ||
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" |
+        awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")' | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # A rollback may return to another network, in which none of the present addresses answers.
     if [ "$call" = rollback ]; then

@@ -103,6 +103,9 @@ END
 # package_older NAME VERSION: returns whether the package is installed and older than VERSION.
 package_older() {
     read_package "$1" || return 1
-    ! printf '%s\n' "$2" "${package_version#*:}" | tr - . | sort -c -V 2>/dev/null
+    compared_version=${package_version#*:}
+    # A higher major version, the usual case, needs no program.
+    if [ "${compared_version%%[!0-9]*}" -gt "${2%%[!0-9]*}" ] 2>/dev/null; then return 1; fi
+    ! printf '%s\n' "$2" "$compared_version" | tr - . | sort -c -V 2>/dev/null
 }
 

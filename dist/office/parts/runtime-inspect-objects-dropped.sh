@@ -47,6 +47,7 @@ awk_dropped_objects='
 #   record new NAME      a described object that was missing, and that no step has applied yet
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
+#   gone STEP NAME       such an object no longer exists, and leaves the record
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
@@ -268,6 +269,7 @@ END {
 function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
     if (!(name in IsDescribed)) {
+        if (is_absent(name)) print "gone", get_step(name), name
         if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
@@ -403,16 +405,19 @@ judge_dropped_objects() {
     recorded_objects=''
     if has_described_record; then recorded_objects=$(print_described_record); fi
     if [ -z "$described_objects$last_objects$recorded_objects" ]; then return 0; fi
+    judged_in_check=''
+    if [ "$call" = check ]; then judged_in_check=1; fi
     {
-        printf '%s\n' "$described_objects" | sed 's/^/described /'
-        printf '%s\n' "$last_objects" | sed 's/^/last /'
-        printf '%s\n' "$recorded_objects" | sed 's/^/recorded /'
+        printf '= %s\n%s\n' described "$described_objects" last "$last_objects" recorded "$recorded_objects" |
+            awk '$1 == "=" { source = $2; next } { print source, $0 }'
         if [ "${1:-}" = access ]; then printf '%s\n' "${described:-}" | tr ' ' '\n' | sed -n 's|^sync/|handled &|p'; fi
         if [ "${phase:-} $call" = 'want apply' ] && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
         read_realm_user_record | sed 's/^/applied /'
-        printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        if [ -n "$planned_changes${approved_plan:-}" ]; then
+            printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
+        fi
         if list_present_objects; then echo complete; fi
-    } | awk -v Now="$(date +%s)" -v IsChecking="$([ "$call" != check ] || echo 1)" -v FinishedStep="${1:-}" \
+    } | awk -v Now="$(date +%s)" -v IsChecking="$judged_in_check" -v FinishedStep="${1:-}" \
         -v IsRunFinished="${2:-}" -v UndoesDeletions="${undoes_deletions:-}" "$awk_object_names$awk_dropped_objects"
 }
 
@@ -426,9 +431,8 @@ list_present_objects() {
         perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
     named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
-    for section_file in storage.cfg domains.cfg jobs.cfg $named_files; do
-        read_sections "/etc/pve/$section_file" | sed "s|^|$section_file |"
-    done
+    # shellcheck disable=SC2086 # split into words
+    read_section_files storage.cfg domains.cfg jobs.cfg $named_files || return 1
     case $named_files in *sdn/*) if has_unapplied_sdn_files; then echo sdn-pending; fi ;; esac
     pmxcfs_is_up
 }

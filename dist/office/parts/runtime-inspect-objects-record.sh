@@ -11,7 +11,8 @@ has_described_record() {
 
 # print_described_record: prints the record, with the lines that the store keeps while /etc/pve is read-only.
 print_described_record() {
-    cat "$(existing "$described_record")" "$(existing "$state_dir/described")"
+    if [ -f "$described_record" ]; then cat "$described_record" || return 1; fi
+    if [ -f "$state_dir/described" ]; then cat "$state_dir/described"; fi
 }
 
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.

@@ -26,11 +26,14 @@ awk_sections='
     }
 '
 
-# read_sections FILE: prints "ID TYPE" for each section, followed by "ID TYPE KEY VALUE" for each of its options. A
-# missing file has no sections.
-read_sections() {
-    [ -r "$1" ] || return 0
-    awk "$awk_sections"'{ print SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$1"
+# read_section_files NAME...: prints the records of read_sections for these files in /etc/pve, each after its NAME.
+read_section_files() {
+    # Replace each name by the arguments for awk.
+    for section_file in "$@"; do
+        shift
+        if [ -r "/etc/pve/$section_file" ]; then set -- "$@" "name=$section_file" "/etc/pve/$section_file"; fi
+    done
+    awk "$awk_sections"'{ print name, SectionId, SectionType (Key == "" ? "" : " " Key " " Value) }' "$@" </dev/null
 }
 
 # print_section FILE SECTION: prints a section, such as [RULES], of a file in /etc/pve, with its header and normalized

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b48f44dd95eb948674edc344a7c1ad04727d85e1da4726f7091ca3469dbb97dd'
+digest='cab254d5f1519694945260514b40ffaa2691abf0659fed5bc60d54539f8188e3'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

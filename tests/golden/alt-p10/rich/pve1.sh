@@ -1,6 +1,7 @@
 node='pve1'
 cluster='rich'
 target='alt-p10'
+undoes_deletions=yes # format 3: undoes the entries of /etc/pve/pvegen-described that this script lacks
 packages_by='rpm'
 other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
 open_minutes=15 # how long "admit" allows root password login
@@ -19,10 +20,10 @@ secret_names='copies'
 member_undoes_files='time packages web copy watch'
 member_undoes_units='time copy watch'
 # The watch reports the findings of these steps once for the whole cluster.
-cluster_steps=''
+cluster_steps='datacenter exclusive'
 
 # The steps, in order.
-step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web health copy watch'
+step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web datacenter health copy watch exclusive'
 each_step() {
     if step host 'host and system requirements'; then step_host; fi
     if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
@@ -40,9 +41,11 @@ each_step() {
     if step kernel 'kernel pin, parameters and modules'; then step_kernel; fi
     if step sysctl 'sysctl settings'; then step_sysctl; fi
     if step web 'access to the web interface'; then step_web; fi
-    if step health 'disks below the system and the storages'; then step_health; fi
+    if step datacenter 'datacenter options'; then step_datacenter; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
     if step copy 'scheduled copies'; then step_copy; fi
     if step watch 'drift detection'; then step_watch; fi
+    if step exclusive 'deleted objects'; then step_exclusive; fi
 }
 
 # Checks that this is the right host with the right system, and that it has enough disk space for a run.
@@ -56,7 +59,7 @@ step_host() {
     # need_no_rival UNIT...: requires that no other network manager is running or enabled
     need_no_rival NetworkManager systemd-networkd networking
     # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
-    need_cluster_build d7ca2f952df1a348 pve1
+    need_cluster_build 22fbe49e73541699 pve1
     # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
     # permissions are recorded in /etc/pve/pvegen-described.
     set_described_objects <<'END'
@@ -597,11 +600,19 @@ END
     settle pveproxy systemctl restart pveproxy spiceproxy
 }
 
-# Tests their redundancy, mounts and free space, whether or not they are described, and that HA can recover its
-# guests. It changes nothing.
+# Sets cluster-wide options in /etc/pve/datacenter.cfg. Options that were never described are left unchanged.
+step_datacenter() {
+    made_by pve1 # names the node whose script applies this step
+    # Runs "pvesh set /cluster/options", which edits /etc/pve/datacenter.cfg.
+    want_no_deleted_options
+}
+
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chronyd client # reports a clock that runs free
 }
 
 # A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can
@@ -638,6 +649,20 @@ watch_seconds=604800
 watch_minutes=20
 watch_before=''
 watch_metrics='/srv/metrics'
+
+# Only apply --plan removes what has left the description, and only after all additions. It deletes no guest, volume,
+# backup or replica.
+step_exclusive() {
+    made_by pve1
+    # Runs the command that removal_rules below gives for each object that /etc/pve/pvegen-described has from an earlier
+    # description. Irreversible. The plan lists them.
+    # After the removal of SDN objects, "pvesh set /cluster/sdn" makes every node run "ifreload -a".
+    want_no_deleted_objects
+}
+
+# The kinds of objects that are exclusive, and the objects that stay. exclusive/model.awk below explains these lines.
+exclusive_kinds=''
+exclusive_rules='used storage/spare [copies]'
 
 # ===========================================================================
 # The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime

@@ -1,0 +1,60 @@
+# ---------------------------------------------------------------------------
+# Why another node does not respond although it is up: a filter, or a network that loses large packets.
+# CHAPTER network-path 8e0837b8ec6259240af85ec76db3c0b15f22ae5fd12f76c77ffb8cee8ae78d2f
+
+# find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
+# $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
+find_path_fault() {
+    answers_ping "$2" 100 2 || return 1
+    case $(get_port_state "$2" "$3") in
+        blocked) set_filter_fault "$@" ;;
+        open) find_mtu_fault "$1" "$2" ;;
+        *) return 1 ;;
+    esac
+}
+
+# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" because no service listens, or "blocked".
+get_port_state() {
+    # shellcheck disable=SC2016 # for perl
+    perl -MIO::Socket::IP -e '
+        my $socket = IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1], Timeout => 5);
+        print $socket ? "open" : $!{ECONNREFUSED} ? "closed" : "blocked"' "$1" "$2" 2>/dev/null
+}
+
+# set_filter_fault NAME ADDRESS 22|8006: sets the results of find_path_fault for a blocked port.
+set_filter_fault() {
+    port_advice="Allow TCP port $3 between all nodes, in both directions. Check the firewalls on the nodes and between them."
+    if [ "$3" = 22 ]; then
+        set_path_fault --fault "path.ssh|name=$1|address=$2" "$1 is up, but a filter blocks SSH connections to $2" "$port_advice"
+    else
+        set_path_fault --fault "path.web|name=$1|address=$2" "$1 is up, but a filter blocks connections to its API at $2" "$port_advice"
+    fi
+}
+
+# find_mtu_fault NAME ADDRESS: works like find_path_fault, for packets of the full size of the outgoing interface.
+find_mtu_fault() {
+    path_interface=$(ip -o route get "$2" 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p')
+    read -r path_mtu 2>/dev/null <"/sys/class/net/$path_interface/mtu" || return 1
+    if answers_ping "$2" "$path_mtu" 3; then return 1; fi
+    set_path_fault --fault "health.mtu|name=$1|address=$2|mtu=$path_mtu" "$1 answers small packets at $2, but none of $path_mtu bytes" 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
+}
+
+# set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
+set_path_fault() {
+    path_fault=$2 wrong=$3 wrong_do=$4
+}
+
+# explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
+explain_failed_login() {
+    find_path_fault "$1" "$2" 22 || return 0
+    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
+# member that is up (proxy_request in PVE::APIServer::AnyEvent). That member itself reports a stopped pveproxy.
+expect_open_api_port() {
+    if [ "$(get_port_state "$2" 8006)" != blocked ]; then return 0; fi
+    set_filter_fault "$1" "$2" 8006
+    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+

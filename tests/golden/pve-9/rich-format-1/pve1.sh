@@ -1,0 +1,535 @@
+node='pve1'
+cluster='rich'
+target='pve-9'
+packages_by='dpkg'
+other_nodes='pve2=10.20.0.12 pve3=10.20.0.13'
+open_minutes=15 # how long "admit" allows root password login
+ssh_dir='/etc/ssh'
+sshd_config=$ssh_dir/sshd_config
+# All units that the steps use, so that check can query systemd once.
+unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
+unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
+unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
+unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
+sshd_unit='ssh'
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+secret_names='copies'
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time packages web copy watch'
+member_undoes_units='time copy watch'
+# The watch reports the findings of these steps once for the whole cluster.
+cluster_steps=''
+
+# The steps, in order.
+step_names='host time bridge names packages repositories install ssh root-login services trust create manager kernel sysctl web health copy watch'
+each_step() {
+    if step host 'host and system requirements'; then step_host; fi
+    if step time 'time zone Europe/Moscow and one time service'; then step_time; fi
+    if step bridge 'Ethernet bridge vmbr0 over bond0'; then step_bridge; fi
+    if step names 'host names of all nodes'; then step_names; fi
+    if step packages 'APT repositories'; then step_packages; fi
+    if step repositories 'further APT repositories'; then step_repositories; fi
+    if step install 'packages'; then step_install; fi
+    if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
+    if step root-login 'root login over SSH'; then step_root_login; fi
+    if step services 'services that Proxmox VE needs'; then step_services; fi
+    if step trust 'root SSH keys between the nodes'; then step_trust; fi
+    if step create 'create cluster rich'; then step_create; fi
+    if step manager 'web interface and its services'; then step_manager; fi
+    if step kernel 'kernel pin, parameters and modules'; then step_kernel; fi
+    if step sysctl 'sysctl settings'; then step_sysctl; fi
+    if step web 'access to the web interface'; then step_web; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
+    if step copy 'scheduled copies'; then step_copy; fi
+    if step watch 'drift detection'; then step_watch; fi
+}
+
+# Checks that this is the right host with the right system, and that it has enough disk space for a run.
+step_host() {
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client # reads their versions at once
+    need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
+    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
+    need_cluster_build d7ca2f952df1a348 pve1
+    # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
+    # permissions are recorded in /etc/pve/pvegen-described.
+    set_described_objects <<'END'
+END
+}
+
+# Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
+step_time() {
+    need_clock 1754352000 # requires a system time after 2025-08-05
+    need_time_zone Europe/Moscow # requires that the time zone is installed
+    # want_link PATH TARGET: ensures that PATH is a symbolic link to TARGET, or to an identical file
+    want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
+    want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
+chrony /etc/chrony/chrony.conf server ntp1.example.org iburst
+chrony /etc/chrony/chrony.conf server ntp2.example.org iburst
+ntpsec /etc/ntpsec/ntp.conf server ntp1.example.org
+ntpsec /etc/ntpsec/ntp.conf server ntp2.example.org
+ntp /etc/ntp.conf server ntp1.example.org
+ntp /etc/ntp.conf server ntp2.example.org
+openntpd /etc/openntpd/ntpd.conf server ntp1.example.org
+openntpd /etc/openntpd/ntpd.conf server ntp2.example.org
+systemd-timesyncd /etc/systemd/timesyncd.conf [Time]
+systemd-timesyncd /etc/systemd/timesyncd.conf NTP=ntp1.example.org ntp2.example.org
+END
+}
+
+# Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
+# systemd restores the old network unless the new one passes the node's connectivity test.
+step_bridge() {
+    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
+    need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
+    prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
+    # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
+    need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_free bond0.40 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
+    need_commands iptables # requires that these commands are installed
+    on_change network # names the service to reload if one of the following files changes
+    # Writes the file of network_files below. If it or the running network differs, it reloads the network:
+    #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
+    #   which interrupts their traffic; "ifreload -a" brings up the new network.
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
+    need_leases_alone # requires that no interface gets a described address beside a DHCP lease
+    need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
+    # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
+    # effect
+    want_command sysctl -w net/ipv4/ip_forward=1
+    want_command iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
+    want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
+    expect_bond_ports # fails verify if a bond port has no link
+    expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
+    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    want_resolv_conf_without_resolvconf '10.20.0.1 2001:db8:20::1' 'example.org example.net' example.org
+    expect_gateway 10.20.0.1 # tests that the gateway responds
+    expect_gateway 2001:db8:20::1
+    expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf
+    expect_nameserver 2001:db8:20::1
+    # expect_search_domains DOMAINS: reports a manual task unless /etc/resolv.conf has these search domains
+    expect_search_domains 'example.org example.net'
+    # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
+    expect_nameservers_respond 10.20.0.1 2001:db8:20::1
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot networking
+}
+
+# Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
+network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
+network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
+network_nics='eno1 eno2'
+network_peers='10.20.0.12 10.20.0.13'
+
+# The desired running network, as the commands that would create it.
+network_state='ip link set eno3 up
+ip link set eno3 mtu 9000
+ip address add 10.30.0.11/24 dev eno3
+ip link set eno1 up
+ip link set eno1 mtu 9000
+ip link set eno1 master bond0
+ip link set eno2 up
+ip link set eno2 mtu 9000
+ip link set eno2 master bond0
+ip link set bond0 up
+ip link set bond0 mtu 9000
+ip link set bond0 master vmbr0
+ip link set bond0 type bond mode 802.3ad
+ip link set bond0.50 up
+ip link set bond0.50 mtu 1500
+ip link set bond0.50 master vmbr50
+ip link add bond0.50 link bond0 type vlan id 50
+ip link set bond0.40 up
+ip link set bond0.40 mtu 1500
+ip link add bond0.40 link bond0 type vlan id 40
+ip address add 10.40.0.11/24 dev bond0.40
+ip link set vmbr0 up
+ip link set vmbr0 mtu 9000
+ip address add 10.20.0.11/24 dev vmbr0
+ip address add 2001:db8:20::11/64 dev vmbr0
+ip address add 10.20.0.111/24 dev vmbr0
+ip -4 route add default via 10.20.0.1 dev vmbr0
+ip -6 route add default via 2001:db8:20::1 dev vmbr0
+ip -4 route add 10.60.0.0/16 via 10.20.0.2 dev vmbr0
+ip -6 route add 2001:db8:60::/64 via 2001:db8:20::2 dev vmbr0 metric 50
+ip link set vmbr50 up
+ip link set vmbr1 up
+ip link set vmbr1 type bridge vlan_filtering 1
+ip address add 2001:db8:21::11/64 dev vmbr1
+ip link set vmbr10 up
+ip address add 10.10.10.1/24 dev vmbr10'
+
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
+network_files() {
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
+auto eno3
+iface eno3 inet static
+	address 10.30.0.11/24
+	mtu 9000
+
+auto eno1
+iface eno1 inet manual
+	mtu 9000
+
+auto eno2
+iface eno2 inet manual
+	mtu 9000
+
+auto bond0
+iface bond0 inet manual
+	bond-slaves eno1 eno2
+	bond-miimon 100 # if new
+	bond-mode 802.3ad
+	bond-xmit-hash-policy layer3+4
+	mtu 9000
+
+auto bond0.50
+iface bond0.50 inet manual
+	vlan-raw-device bond0 # if new
+	vlan-id 50 # if new
+	mtu 1500
+
+auto bond0.40
+iface bond0.40 inet static
+	address 10.40.0.11/24
+	vlan-raw-device bond0 # if new
+	vlan-id 40 # if new
+	mtu 1500
+
+auto vmbr0
+iface vmbr0 inet static
+	address 10.20.0.11/24
+	gateway 10.20.0.1
+	bridge-ports bond0
+	bridge-stp off # if new
+	bridge-fd 0 # if new
+	mtu 9000
+	dns-nameservers 10.20.0.1 2001:db8:20::1
+	dns-search example.org example.net
+	post-up ip address replace 10.20.0.111/24 dev vmbr0
+	post-up ip route replace 10.60.0.0/16 via 10.20.0.2 dev vmbr0
+
+iface vmbr0 inet6 static
+	address 2001:db8:20::11/64
+	gateway 2001:db8:20::1
+	post-up ip -6 route replace 2001:db8:60::/64 via 2001:db8:20::2 dev vmbr0 metric 50
+
+auto vmbr50
+iface vmbr50 inet manual
+	bridge-ports bond0.50
+	bridge-stp off # if new
+	bridge-fd 0 # if new
+
+auto vmbr1
+iface vmbr1 inet manual
+	bridge-ports none
+	bridge-stp off # if new
+	bridge-fd 0 # if new
+	bridge-vlan-aware yes
+	bridge-vids 2-4094 # if new
+
+iface vmbr1 inet6 static
+	address 2001:db8:21::11/64
+
+auto vmbr10
+iface vmbr10 inet static
+	address 10.10.10.1/24
+	bridge-ports none
+	bridge-stp off # if new
+	bridge-fd 0 # if new
+	post-up echo 1 >/proc/sys/net/ipv4/ip_forward
+	post-up iptables -t nat -C POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE 2>/dev/null || iptables -t nat -A POSTROUTING -s 10.10.10.0/24 -o vmbr0 -j MASQUERADE
+	post-up iptables -t raw -C PREROUTING -i fwbr+ -j CT --zone 1 2>/dev/null || iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
+END
+}
+
+# pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
+step_names() {
+    further_addresses='pve1=10.20.0.111'
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
+10.20.0.11 pve1.example.org pve1
+10.20.0.12 pve2.example.org pve2
+10.20.0.13 pve3.example.org pve3
+END
+}
+
+# Configures the APT repositories. Other entries for the same packages are disabled, not removed.
+step_packages() {
+    # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
+    # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the
+    # other extension (.list or .sources) is deleted too.
+    want_source proxmox /etc/apt/sources.list.d/pvegen-proxmox.sources <<'END'
+Types: deb
+URIs: http://10.20.0.9/pve
+Suites: trixie
+Components: pve-no-subscription
+Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+END
+    want_source ceph /etc/apt/sources.list.d/pvegen-ceph.sources <<'END'
+Types: deb
+URIs: http://10.20.0.9/ceph
+Suites: trixie
+Components: no-subscription
+Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+END
+    want_source system /etc/apt/sources.list.d/pvegen-system.sources 'extra' <<'END'
+Types: deb
+URIs: http://10.20.0.9/mirror
+Suites: trixie trixie-updates
+Components: main non-free-firmware
+Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
+END
+    want_source security /etc/apt/sources.list.d/pvegen-security.sources 'extra' <<'END'
+Types: deb
+URIs: http://10.20.0.9/security
+Suites: trixie-security
+Components: main non-free-firmware
+Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
+END
+    need_accepted_sources # requires that APT accepts all its sources after the changes
+}
+
+# Adds APT components and repositories, each in a file of its own. A signing key is valid only for its repository.
+step_repositories() {
+    # undo_repositories [KEPT-PATH...]: removes the other source files and keys that the step has written
+    undo_repositories \
+        /etc/apt/sources.list.d/pvegen-components.list \
+        /etc/apt/sources.list.d/pvegen-components.sources
+    # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
+    # or /etc/apt/sources.list.d/pvegen-components.sources.
+    want_components trixie 'trixie-security' 'extra' ''
+    need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
+}
+
+# Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
+# packages as they are.
+step_install() {
+    # Runs "apt-get install" to install the first packages and to remove the second ones. Only the node can find the
+    # files and services that this changes. A package's own scripts may restart its service.
+    # If another repository fails, it uses only those in the last argument.
+    want_packages 'smartmontools sudo' 'os-prober' \
+        'http://10.20.0.9/pve http://10.20.0.9/ceph http://10.20.0.9/mirror http://10.20.0.9/security'
+}
+
+# The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
+step_ssh() {
+    want_units required run ssh
+}
+
+# pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
+# top of sshd_config.
+step_root_login() {
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
+    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
+    # manual task
+    keeps_own_root_login prohibit-password || return 0
+    on_change ssh
+    # Sets PermitRootLogin in /etc/ssh/sshd_config.
+    want_root_login prohibit-password
+    settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
+    expect_root_login # tests that sshd uses the described PermitRootLogin
+}
+
+# Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
+# later.
+step_services() {
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
+    end_verify_without_pmxcfs # ends verify with one failure if /etc/pve is not mounted
+    want_units present run rrdcached ksmtuned cron lxcfs
+    want_units required run pve-cluster
+}
+
+# Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
+# its key earlier.
+step_trust() {
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
+    want_no_block /root/.ssh/known_hosts keys
+}
+
+# pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
+step_create() {
+    need_own_cluster 10.20.0.11 # requires that this node is in no other cluster
+    need_earlier_steps 10.20.0.11 # requires that the steps which pvecm depends on are done
+    need_version_for_token_coefficient 9.1.0 # requires at least this version of pve-cluster
+    # Unless this node is already a member, runs "pvecm create rich" with these options. Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster rich --link0 10.20.0.11 --link2 10.30.0.11,priority=20 --token-coefficient 200
+    if is_member; then want_units required run corosync; fi
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
+    want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
+    expect_links # reports each corosync link that is down
+    expect_token_coefficient 200 # checks that corosync.conf has this value
+}
+
+# Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
+step_manager() {
+    end_verify_without_pmxcfs
+    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
+    want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
+    want_units present boot pve-guests
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
+    expect_api 10.20.0.11 # tests that the API responds on port 8006
+    expect_pvedaemon # makes verify test pvedaemon
+    expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests # reports each such guest, with the command that gives it to a node
+    check_undescribed_backups # checks the backups in a script without the step "backup"
+}
+
+# The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
+# pending reboot.
+step_kernel() {
+    # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
+    undo_kernel_pin
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
+    begin_kernel_step 'nouveau vfio_pci' \
+        /etc/default/grub.d/zz-pvegen.cfg \
+        /etc/modprobe.d/zz-pvegen.conf \
+        /etc/modules-load.d/pvegen.conf
+    need_boot_loader # requires a boot loader whose entries the script can update
+    need_initramfs_tool # requires a program that rebuilds the initramfs, which has its own copy of /etc/modprobe.d
+    # need_dispensable_module MODULE: requires that the node can boot and be reached without this driver
+    need_dispensable_module nouveau
+    # need_loadable_module MODULE: requires that the module is not built into the kernel, which ignores /etc/modprobe.d
+    need_loadable_module vfio_pci
+    on_change 'boot-entries'
+    want_file /etc/default/grub.d/zz-pvegen.cfg 644 <<'END' # ensures that the file has exactly this content
+# Written by pvegen. To change it, edit the cluster's description.
+pvegen_parameters='intel_iommu=on console=ttyS0'
+pvegen_drop_replaced() {
+    printf ' %s \n' "$1" | sed -E -e :a -e 's# ((intel[-_]iommu)(=([^ "]|"[^"]*")*)?|console=ttyS0) # #; ta' -e 's/^ +| +$//g'
+}
+if [ -n "${grub_mkconfig_dir:-}" ]; then
+    export GRUB_CMDLINE_LINUX="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX")"
+    export GRUB_CMDLINE_LINUX_DEFAULT="$(pvegen_drop_replaced "$GRUB_CMDLINE_LINUX_DEFAULT") $pvegen_parameters"
+fi
+END
+    on_change 'initramfs'
+    want_file /etc/modprobe.d/zz-pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+blacklist nouveau
+options vfio_pci ids=10de:1b81
+END
+    on_change ''
+    want_file /etc/modules-load.d/pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+vfio_pci
+END
+    on_change boot-entries
+    # Removes the parameters from /etc/sysconfig/grub2, if an earlier description put them there.
+    want_no_grub_block
+    # Where systemd-boot is used, merges the parameters (second argument) into /etc/kernel/cmdline. The first argument
+    # selects the words that they replace.
+    want_kernel_cmdline 'intel_iommu console=ttyS0' 'intel_iommu=on console=ttyS0'
+    want_module_loaded vfio_pci # ensures that the module is loaded
+    # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
+    # "update-grub" or "proxmox-boot-tool refresh", and for modules "update-initramfs -u -k all".
+    finish_kernel_step 'intel_iommu=on console=ttyS0'
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
+    # that nothing overrides one
+    expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
+    expect_module_options # tests each option in our file of /etc/modprobe.d
+    # expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot
+    expect_modules_loadable vfio_pci
+    # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot, and that it is
+    # not loaded, unless it is waiting for a reboot
+    expect_module_unloaded nouveau
+}
+
+# Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
+# next boot.
+step_sysctl() {
+    begin_sysctl_step '' # reads the settings of the node's other files into $other_sysctls
+    # Restores the keys of earlier scripts that are not listed here.
+    undo_entries undo_sysctl_value \
+        vm.swappiness
+    # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
+    # overrides it
+    want_sysctl vm.swappiness 10
+    want_file /etc/sysctl.d/zz-pvegen.conf 644 <<'END'
+# Written by pvegen. To change it, edit the cluster's description.
+vm.swappiness = 10
+END
+}
+
+# Only the described addresses may use the web interface and the API. The nodes are always included, because they
+# forward requests to each other.
+step_web() {
+    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
+    need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
+    on_change pveproxy
+    want_block /etc/default/pveproxy web end <<'END' # ensures that the file has these lines between our two markers
+ALLOW_FROM="127.0.0.0/8,::1/128,10.20.0.0/24,2001:db8:20::/64,10.20.0.11/32,10.20.0.12/32,10.20.0.13/32"
+DENY_FROM=""
+POLICY="deny"
+END
+    settle pveproxy systemctl restart pveproxy spiceproxy
+}
+
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
+step_health() {
+    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chrony client # reports a clock that runs free
+}
+
+# A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can
+# restore a lost node.
+step_copy() {
+    # Writes /etc/systemd/system/pvegen-copy.service and /etc/systemd/system/pvegen-copy.timer, and starts
+    # pvegen-copy.timer. Its records are in /var/lib/pvegen/rich/copy.
+    want_copy_timer '03:30'
+    # "secret copies" writes /etc/pve/priv/pvegen-copies.secret.
+    want_copy_secret pve1
+    # Writes to pvegen-copies/rich/pve1 on the storage, and removes this installation's oldest copies there.
+    want_recent_copy
+}
+
+# Settings of the copies: their storage, the age limit of the newest in hours, and how many are kept.
+copy_storage='spare'
+copy_hours=48
+copy_keep=30
+
+# A systemd timer runs verify (Sun 03:00) to detect manual edits, package changes, failed services and expiring
+# certificates. Root gets one mail when the node drifts from the description, and one when that is resolved.
+step_watch() {
+    # Writes /etc/systemd/system/pvegen-watch.service and /etc/systemd/system/pvegen-watch.timer, and starts
+    # pvegen-watch.timer. The checks write to /var/lib/pvegen/rich/watch and /etc/pve/local/pvegen-watch.
+    # They also write a metrics file in /srv/metrics.
+    want_watch 'Sun 03:00'
+    expect_lasting_certificates # makes a scheduled check detect a web interface certificate that expires soon
+    expect_others_up # makes a scheduled check detect the members that are offline
+}
+
+# Settings of the scheduled check: its interval in seconds, the minutes that a problem must persist before it is
+# reported, the nodes that take precedence in reporting shared problems, and node_exporter's textfile directory.
+watch_seconds=604800
+watch_minutes=20
+watch_before=''
+watch_metrics='/srv/metrics'
+
+# ===========================================================================
+# The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
+# prints it.
+

@@ -1,0 +1,190 @@
+node='pve1'
+cluster='small'
+target='pve-9'
+other_nodes='pve2=10.0.0.12'
+open_minutes=15 # how long "admit" allows root password login
+ssh_dir='/etc/ssh'
+sshd_config=$ssh_dir/sshd_config
+# All units that the steps use, so that check can query systemd once.
+unit_names='NetworkManager systemd-networkd connman dhcpcd chrony ntpsec ntp openntpd'
+unit_names=$unit_names' systemd-timesyncd networking ssh rrdcached ksmtuned cron lxcfs pve-cluster corosync'
+unit_names=$unit_names' pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm'
+unit_names=$unit_names' pve-ha-crm qmeventd pve-lxc-syscalld pve-guests'
+sshd_unit='ssh'
+root_by_key='prohibit-password' # this sshd's spelling of "keys only"
+
+# On a cluster member, rollback undoes only the files, and the units, of these steps.
+member_undoes_files='time'
+member_undoes_units='time'
+
+# The steps, in order.
+step_names='host time bridge names ssh root-login services trust create manager health'
+each_step() {
+    if step host 'host and system requirements'; then step_host; fi
+    if step time 'one time service'; then step_time; fi
+    if step bridge 'Ethernet bridge vmbr0 over eth0'; then step_bridge; fi
+    if step names 'host names of all nodes'; then step_names; fi
+    if step ssh 'sshd, with console ticket forwarding'; then step_ssh; fi
+    if step root-login 'root login over SSH'; then step_root_login; fi
+    if step services 'services that Proxmox VE needs'; then step_services; fi
+    if step trust 'root SSH keys between the nodes'; then step_trust; fi
+    if step create 'create cluster small'; then step_create; fi
+    if step manager 'web interface and its services'; then step_manager; fi
+    if step health 'disks, HA and the time source'; then step_health; fi
+}
+
+# Checks that this is the right host with the right system, and that it has enough disk space for a run.
+step_host() {
+    if [ "$phase" = want ]; then return 0; fi # this step has only requirements
+    need_space /etc /root /var/lib /var/log # requires enough free space for a run
+    query_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client # reads their versions at once
+    need_release /etc/debian_version '13.*' '9' # requires this OS release and Proxmox VE major version
+    # need_packages NAME...: requires that these packages are installed, or that this run installs them
+    need_packages pve-manager pve-cluster ifupdown2 openssh-server openssh-client
+    # need_no_rival UNIT...: requires that no other network manager is running or enabled
+    need_no_rival NetworkManager systemd-networkd connman dhcpcd
+    # Requires that this description, named by its checksum, is not outdated according to /etc/pve/pvegen-builds.
+    need_cluster_build d7ca2f952df1a348 pve1
+    # The described cluster-wide objects, so that a later script can name the deleted ones. Users, tokens and
+    # permissions are recorded in /etc/pve/pvegen-described.
+    set_described_objects <<'END'
+END
+}
+
+# Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
+step_time() {
+    need_clock 1754352000 # requires a system time after 2025-08-05
+    # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
+    # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd </dev/null
+}
+
+# Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
+# systemd restores the old network unless the new one passes the node's connectivity test.
+step_bridge() {
+    need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
+    on_change network # names the service to reload if one of the following files changes
+    # Writes the file of network_files below. If it or the running network differs, it reloads the network:
+    #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
+    #   which interrupts their traffic; "ifreload -a" brings up the new network.
+    # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
+    switch_network
+    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
+    need_name_servers # requires that the DNS servers do not come from DHCP
+    expect_carriers eth0 # fails verify for each of these NICs that has no carrier
+    expect_gateway 10.0.0.1 # tests that the gateway responds
+    # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where
+    # needed; "present" skips missing units
+    want_units required boot networking
+}
+
+# Settings for applying the network.
+network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
+network_bridges='vmbr0'
+network_interfaces='vmbr0 eth0'
+network_nics='eth0'
+network_peers='10.0.0.12'
+
+# The desired running network, as the commands that would create it.
+network_state='ip link set eth0 up
+ip link set eth0 master vmbr0
+ip link set vmbr0 up
+ip address add 10.0.0.11/24 dev vmbr0
+ip -4 route add default via 10.0.0.1 dev vmbr0'
+
+# The described lines of /etc/network/interfaces. All other lines are kept. A line that ends in "# if new" is
+# added only with a new interface, or with a new option just above it.
+network_files() {
+    want_interfaces <<'END' # ensures that /etc/network/interfaces has these stanzas
+auto vmbr0
+iface vmbr0 inet static
+	address 10.0.0.11/24
+	gateway 10.0.0.1
+	bridge-ports eth0
+	bridge-stp off # if new
+	bridge-fd 0 # if new
+END
+}
+
+# pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
+step_names() {
+    want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
+10.0.0.11 pve1.example.org pve1
+10.0.0.12 pve2.example.org pve2
+END
+}
+
+# The nodes reach each other over SSH, and consoles receive their ticket through it, in LC_PVE_TICKET.
+step_ssh() {
+    want_units required run ssh
+}
+
+# pvecm silently sets PermitRootLogin to yes. To prevent that, a line with the described value is first added at the
+# top of sshd_config.
+step_root_login() {
+    need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
+    on_change ssh
+    # Sets PermitRootLogin in /etc/ssh/sshd_config. "keep" is the value from before pvecm.
+    want_root_login keep
+    settle ssh systemctl reload-or-restart ssh # runs the command if the unit's files have changed
+    expect_root_login # tests that sshd uses the described PermitRootLogin
+}
+
+# Starts the services that Proxmox VE depends on, and pve-cluster, which provides /etc/pve. pvecm starts corosync
+# later.
+step_services() {
+    need_bare_mountpoint # requires that /etc/pve is empty while it is unmounted
+    end_verify_without_pmxcfs # ends verify with one failure if /etc/pve is not mounted
+    want_units present run rrdcached ksmtuned cron lxcfs
+    want_units required run pve-cluster
+}
+
+# Proxmox VE runs commands on other nodes as root, with SSH keys. pvecm creates these keys, but a joining node needs
+# its key earlier.
+step_trust() {
+    # want_no_block PATH TAG: removes our block with this tag, which an earlier description may have added
+    want_no_block /root/.ssh/known_hosts keys
+}
+
+# pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
+step_create() {
+    need_own_cluster 10.0.0.11 # requires that this node is in no other cluster
+    need_earlier_steps 10.0.0.11 # requires that the steps which pvecm depends on are done
+    # Unless this node is already a member, runs "pvecm create small" with these options. Irreversible.
+    # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
+    want_cluster small --link0 10.0.0.11
+    if is_member; then want_units required run corosync; fi
+    expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
+    expect_links # reports each corosync link that is down
+}
+
+# Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
+step_manager() {
+    end_verify_without_pmxcfs
+    want_units present run pvedaemon pveproxy pvestatd pvescheduler spiceproxy pve-firewall pvefw-logger pve-ha-lrm
+    want_units present run pve-ha-crm qmeventd pve-lxc-syscalld
+    want_units present boot pve-guests
+    # If /etc/pve/local/pve-ssl.pem is missing or from another cluster, replaces it and its key: runs
+    # "pvecm updatecerts --force" and "systemctl try-restart pveproxy". Irreversible.
+    want_certificate
+    expect_api 10.0.0.11 # tests that the API responds on port 8006
+    expect_pvedaemon # makes verify test pvedaemon
+    expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
+    expect_logins # makes verify log in to every online node, as Proxmox VE does
+    if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
+    report_orphaned_guests # reports each such guest, with the command that gives it to a node
+    check_undescribed_backups # checks the backups in a script without the step "backup"
+}
+
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
+# synchronized. It changes nothing.
+step_health() {
+    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    expect_time_source chrony undescribed # reports a clock that runs free
+}
+
+# ===========================================================================
+# The node-specific part ends here. The code below is identical in every script that uses it, and pvegen runtime
+# prints it.
+
