@@ -31,6 +31,8 @@ def map_risks(comparison: Comparison) -> dict[str, str]:
         (JOB + "keep_daily = 1\n", "keep_last = 7", "keep_last = 0", "prunes_backups"),
         (JOB + "keep_last = 1\n", "guests = [100]", "guests = [100, 101]", "prunes_backups"),
         (JOB + "keep_last = 1\n", "guests = [100, 101]", "guests = [100]", "shared"),
+        (JOB + "keep_last = 1\n", "exclude = [100, 101]", "exclude = [100]", "prunes_backups"),
+        (JOB + "keep_last = 1\n", "exclude = [100]", "exclude = [100, 101]", "shared"),
         (JOB, "remove = false", "remove = true", "prunes_backups"),
         (JOB, "", 'script = "/usr/local/bin/hook"', "backup_hook"),
         (STORAGE, "", "keep_weekly = 4", "prunes_backups"),

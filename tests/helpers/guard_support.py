@@ -22,8 +22,9 @@ same() { :; }
 def run_during_apply(folder: Path, commands: str, *chapters: str) -> list[str]:
     """Runs shell commands in the folder, and returns their output: "run COMMAND" and "stop REASON" lines.
 
-    The chapters see the subfolder "pve" as /etc/pve, and "config.db" as its database.
+    The chapters see the subfolders "pve" and "corosync" as those of /etc, and "config.db" as the database of pmxcfs.
     """
     functions = read_chapters(*chapters).replace("/etc/pve", f"{folder}/pve")
+    functions = functions.replace("/etc/corosync", f"{folder}/corosync")
     functions = functions.replace("/var/lib/pve-cluster", str(folder))
     return run_runtime(f"{functions}{APPLYING}cd {folder} || exit\nstate_dir=$PWD/state\n{commands}").splitlines()

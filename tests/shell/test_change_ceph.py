@@ -144,7 +144,8 @@ def test_removing_the_last_metadata_server_advises_creating_another_first(tmp_pa
 def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: Path) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
     ceph = add_ceph(pve)
-    kept = "[mds.pve2-old]\n\thost = pve3\n"
+    kept = "[mds.pve2-old]\n\thost = pve20\n"
+    ceph.run("mock add mon.pve20").check()
     (pve.pve / "ceph.conf").write_text(f"{CEPH_CONF}[mds.files-a]\n\thost = pve2\n{kept}")
     pve.set_offline("pve2")
     for daemon in ("mon.pve2", "osd.1", "osd.3"):
@@ -152,3 +153,4 @@ def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: 
     results = [pve.call("pve1", number) for number in ("4", "5", "6")]
     assert [status for status, _ in results] == [0, 0, 0] and "ceph auth del mds.files-a" in results[-1][1]
     assert (pve.pve / "ceph.conf").read_text().endswith(f"10.0.0.13\n{kept}")
+    assert results[-1][1].count("ceph mon remove") == 1

@@ -139,3 +139,13 @@ def test_a_new_machine_at_the_address_of_a_removed_node_is_not_told_to_power_off
     assert pve.call("pve1", REMOVE_NODE)[0] == 0
     (tmp_path / "answers").write_text("10.0.0.2\n")
     assert pve.get_due_step() == "5 pve1"
+
+
+@pytest.mark.not_quick
+def test_a_member_whose_name_begins_with_that_of_the_removed_node_keeps_its_key(tmp_path: Path) -> None:
+    pve = create_cluster_with_dead_node(tmp_path, 1, 3)
+    keys = pve.pve / "priv/authorized_keys"
+    for path in (pve.conf, pve.pve / ".members", keys):
+        path.write_text(path.read_text().replace("pve3", "pve20"))
+    assert pve.call("pve1", REMOVE_NODE)[0] == pve.call("pve1", "5")[0] == 0
+    assert keys.read_text() == "ssh-rsa AAAA1 root@pve1\nssh-rsa AAAA3 root@pve20\n"

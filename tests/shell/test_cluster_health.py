@@ -204,6 +204,9 @@ def test_the_plan_gets_the_described_rules_and_jobs_of_each_resource(tmp_path: P
         [[replication]]
         id = "102-0"
         target = "pve2"
+        [[replication]]
+        id = "1001-0"
+        target = "pve3"
     """
     view = workstation.load_view_from_text(workstation.describe_small_cluster(target="pve-9") + tables, tmp_path)
     assert list(list_placements(view)) == ["100/pve2,pve3", "101/pve2,pve3", "102//pve2"]

@@ -179,6 +179,11 @@ def test_a_lower_number_that_deletes_nothing_needs_no_plan(node: Node) -> None:
     assert node.run("want_recent_copy; print_copy_limit") == "same\n2"
 
 
+def test_an_earlier_number_with_more_digits_stays_in_effect(node: Node) -> None:
+    write_files(node.root, {"state/copy/keep": "10\n"})
+    assert node.run("print_copy_limit") == "10"
+
+
 def test_each_installation_gets_its_own_id_and_keeps_it(node: Node) -> None:
     record = node.root / "state/copy/installation"
     node.run("begin_copies")

@@ -194,3 +194,11 @@ def test_a_frozen_guest_stays_if_ha_does_not_release_it(node: MockNode) -> None:
     status, output = node.run("guests", "pve2", "100")
     assert status == 1 and "ha-manager remove vm:100" in output
     assert (node.root / "etc/pve/nodes/pve2/qemu-server/100.conf").exists()
+
+
+def test_only_the_guest_with_exactly_the_given_number_is_taken_over(node: MockNode) -> None:
+    for number in (100, 1001):
+        node.write(f"etc/pve/nodes/pve2/qemu-server/{number}.conf", "")
+    node.set_quorate(1)
+    assert node.run("guests", "pve2", "1001")[0] == 0
+    assert [path.name for path in (node.root / "etc/pve/nodes/pve1/qemu-server").iterdir()] == ["1001.conf"]

@@ -152,8 +152,8 @@ def test_restore_refuses_a_damaged_copy_that_can_still_be_read(member: MockNode)
 def test_restore_refuses_a_host_whose_name_is_not_in_the_copy(member: MockNode) -> None:
     add_local_copy(member)
     (member.root / "etc/corosync/corosync.conf").unlink()
-    member.mock("uname", "echo pve9")
-    assert "has no node pve9" in refuse_restore(member)
+    member.mock("uname", "echo pve")
+    assert "has no node pve." in refuse_restore(member)
 
 
 def test_a_member_of_another_cluster_is_refused_but_a_damaged_corosync_conf_is_replaced(member: MockNode) -> None:

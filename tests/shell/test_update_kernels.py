@@ -224,6 +224,17 @@ def test_no_kernel_is_removed_without_a_good_boot(tmp_path: Path, obstacle: str)
     assert node.list_calls("^systemd-run") == []
 
 
+def test_no_kernel_is_removed_if_purging_all_together_changes_other_packages(tmp_path: Path) -> None:
+    node = start_node_with_old_kernels(tmp_path, "remove_old = true")
+    node.run("can_purge_alone() { [ $# = 1 ]; }; remove_old_kernels")
+    assert node.list_calls("^systemd-run") == []
+
+
+def test_old_kernels_are_removed_only_on_a_node_with_exactly_the_described_name(tmp_path: Path) -> None:
+    node = start_node(tmp_path, "remove_old = true")
+    assert node.run("for here in pve pve1; do may_remove_old_kernels && echo $here; done").stdout == "pve1\n"
+
+
 def set_free_space(node: ScriptedNode, root: int, boot: int | None = None, partition: int | None = None) -> None:
     """Sets the free MiB. The running kernel has an image of 1 MiB, an initramfs of 2, and modules of 4."""
     sizes = {f"boot/vmlinuz-{RUNNING}": 1, f"boot/initrd.img-{RUNNING}": 2, f"lib/modules/{RUNNING}/a.ko": 4}

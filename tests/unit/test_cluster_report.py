@@ -108,3 +108,9 @@ def test_a_truncated_or_changed_report_never_loses_a_file_silently() -> None:
         changed[chosen.randrange(length)] = chosen.randrange(256)
         with suppress(UserError):
             assert cluster_report.parse_report("file", bytes(changed)).files.keys() == FILES.keys()
+
+
+@pytest.mark.parametrize("size", [0, 511, 512, 513, 1024])
+def test_a_member_may_end_anywhere_in_a_block(size: int) -> None:
+    files = {"pve1.plan": b"x" * size, "pve2.plan": b"next"}
+    assert cluster_report.parse_report("report", pack(files)).files == files

@@ -17,7 +17,7 @@ ABSENT_TEXT = re.compile(r""""([^"\n]*)"\s+not in\b|not any\(\s*f?"([^"\n]*)" in
 PHRASE = re.compile(r"(?<!\S)[A-Za-z]+(?: [A-Za-z]+)+(?![\w/=@-])|^[A-Z][a-z]+$")
 COMMENT = re.compile(r'^ *(#(?! CHAPTER)[^\n]*|"""\w.*?""")', re.MULTILINE | re.DOTALL)
 # The output of other programs, and commands that a script assembles.
-OTHER_PHRASES = {"Broken pipe", "Traceback", "qm start"}
+OTHER_PHRASES = {"Broken pipe", "Traceback", "never called", "qm start"}
 
 
 def test_a_script_message_is_found_by_its_key_and_values() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -36,6 +37,7 @@ def test_stop_needs_exactly_one_scope(words: str) -> None:
     ("markers", "script_status", "key", "status"),
     [
         (["done detach", "done stop"], LOST, "cluster_stopped", 0),
+        (["done detach", "done stop"], 128 + signal.SIGTERM, "cluster_stopped", 0),
         (["done detach", "done stop"], 1, "repeat", 1),
         (["done detach"], LOST, "detached", 4),
         ([], LOST, "lost", 1),

@@ -1,0 +1,62 @@
+"""all_nodes.sh changes a node only by an approved plan, and the next one only after a success and a new login."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.all_nodes_support import run_all_nodes
+
+PASSING = (
+    *("plan_nodes", "list_unplanned_nodes", "need_all_plans", "list_plan_notices", "confirm_plans", "recheck_plans"),
+    *("print_plans", "store_approved_plans", "install_script", "has_finished", "log_in", "print_wrapped"),
+    *("print_findings", "verify_nodes", "encode_secret", "has_planned_changes", "has_planned_removals"),
+)
+CLUSTER = """
+mkdir applied
+exec 3>&1
+parse_arguments apply --yes
+yes='' run_folder=run driven_nodes=$selected_nodes reached_nodes=$selected_nodes applied_nodes='' exposed_nodes=''
+find_console_node() { :; }
+offer_secrets() { false; }
+has_terminal() { false; }
+run_script() { echo "$1${3:+ $3}" >&3; touch "$1.changed"; }
+send_secret() { run_script "$1"; }
+fetch_receipt() { touch "$1.receipt"; }
+finish() { echo "status $1"; exit; }
+"""
+LOCKED_OUT = 'log_in() { [ ! -e "$1.changed" ]; }'
+CASES = {
+    "no fault": ("", ["pve1 --plan", "pve2 --plan"]),
+    "missing plan": ("need_all_plans() { finish 1; }", ["status 1"]),
+    "change for the console": ("find_console_node() { driven_nodes=pve1; }", ["pve1 --plan"]),
+    "declined": ("confirm_plans() { false; }", ["status 4"]),
+    "outdated plan": ("recheck_plans() { finish 1; }", ["status 1"]),
+    "outdated reviewed plan": ("reviewed_report=file; recheck_plans() { finish 1; }", ["status 1"]),
+    "removals not allowed": ("yes=yes", ["pve1", "pve2"]),
+    "outdated plan without removals": ("yes=yes; recheck_plans() { finish 1; }", ["status 1"]),
+    "failed apply": ("has_finished() { false; }", ["pve1 --plan", "status 1"]),
+    "locked out": (LOCKED_OUT, ["pve1 --plan", "status 1"]),
+}
+
+
+def drive(folder: Path, commands: str) -> list[str]:
+    """Returns the nodes that are changed, and the exit status if the run ends early."""
+    mocks = "".join(f"{name}() {{ :; }}\n" for name in PASSING)
+    done = run_all_nodes(folder, mocks + CLUSTER + commands, {"pve1.plan": "", "pve2.plan": ""})
+    assert done.stderr == ""
+    return done.stdout.splitlines()
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_an_apply_ends_at_the_first_guard_that_fails(tmp_path: Path, name: str) -> None:
+    fault, expected = CASES[name]
+    assert drive(tmp_path, f"{fault}\napply_and_verify") == expected
+
+
+def test_further_changes_need_their_own_approval(tmp_path: Path) -> None:
+    assert drive(tmp_path, "confirm_plans() { false; }; apply_further_changes") == ["status 4"]
+
+
+def test_a_secret_that_locks_out_reaches_no_other_node(tmp_path: Path) -> None:
+    assert drive(tmp_path, f"{LOCKED_OUT}; set_secret file/etc/site 'pve1 pve2'") == ["pve1", "status 1"]
