@@ -47,7 +47,11 @@ need_right_member() {
 need_member_by_api() {
     ask_member_password
     ask_by_api
-    judge_member || need_failed "$wrong" "$wrong_do"
+    if judge_member; then
+        need_open_links
+    else
+        need_failed "$wrong" "$wrong_do"
+    fi
 }
 
 # ask_member_password: prompts for the member's root password, unless this run already has it.
@@ -145,6 +149,7 @@ ask_api() {
         print "ha /resource $_->{sid}\n" for @{ $api->get("cluster/ha/resources") };
         my $ha = $api->get("cluster/ha/status/manager_status");
         print "ha /disarm/state ", $ha->{manager_status}{disarm}{state} // "-", "\n";
+        print "ha /$_ ", $ha->{manager_status}{$_} // 0, "\n" for qw(master_node timestamp);
         print "ha /$_ ", $ha->{lrm_status}{ $ha->{quorum}{node} }{$_} // "-", "\n" for qw(mode state);
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
         print "storage $_->{storage} ", $_->{nodes} || "-", "\n"

@@ -76,12 +76,22 @@ perl_link_test='
     $role eq "send" ? send_questions() : answer_questions();
 '
 
-# need_open_links: requires that the links are not known to be blocked. Earlier steps may still repair any other
-# network, so the test runs this early only if the node's main address, which has reached the member, is on link 0.
+# need_open_links: requires that the links allow the join, as far as earlier steps cannot change their result.
 need_open_links() {
-    if [ "$(get_own_link_address 0)" != "$own_address" ]; then return 0; fi
+    if [ "$join_method" = ssh ] && ! is_first_link_ready; then return 0; fi
     test_links
-    if [ "$link_verdict" = blocked ] && ! judge_links; then need_failed --fault "$link_fault" "$wrong" "$wrong_do"; fi
+    # The test may need a name that /etc/hosts still lacks.
+    if [ "$join_method" = ssh ] && [ "$link_verdict" = untested ]; then return 0; fi
+    judge_links || need_failed --fault "$link_fault" "$wrong" "$wrong_do"
+}
+
+# is_first_link_ready: returns whether link 0 has the main address, which has reached the member, or another address of
+# a network that this run leaves unchanged.
+is_first_link_ready() {
+    first_link_address=$(get_own_link_address 0)
+    if [ "$first_link_address" = "$own_address" ]; then return 0; fi
+    if will_provide network; then return 1; fi
+    ip -o address show | grep -q -F -e " $first_link_address/"
 }
 
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
@@ -97,20 +107,25 @@ stop_for_unsafe_links() {
 
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
 judge_links() {
-    pause_advice={{ m("join.pause_ha_do", member=v("$join_member")) }}
     if [ "$link_verdict" = blocked ]; then
         set_link_fault {{ fault("join.links_blocked", links=v("$blocked_links"), not_in_id="links") }} {{ m("join.links_blocked_do") }}
         if has_member_active_ha; then
-            wrong_do="$wrong_do "{{ m("join.no_override_do", member=v("$join_member")) }}" $pause_advice"
+            wrong_do="$wrong_do "{{ m("join.no_override_do", member=v("$join_member")) }}" $(advise_join_with_paused_ha ' --overwrite')"
             return 1
         fi
         wrong_do="$wrong_do "{{ m("join.override_do") }}
         [ -n "$overwrite" ]
     elif [ "$link_verdict" = untested ] && does_quorum_need_this_node && has_member_active_ha; then
         set_link_fault {{ fault("join.untested_with_ha", member=v("$join_member"), why=v("$untested_reason"), not_in_id="why") }} \
-            "$pause_advice "{{ m("join.while_paused_do", member=v("$join_member"), again=v("$again")) }}
+            "$(advise_join_with_paused_ha "${fingerprint:+ --fingerprint $fingerprint}")"
         return 1
     fi
+}
+
+# advise_join_with_paused_ha OPTIONS: prints how to pause HA, join with these options, and resume HA.
+advise_join_with_paused_ha() {
+    printf '%s ' {{ m("join.pause_ha_do", member=v("$join_member")) }}
+    printf '%s\n' {{ m("join.while_paused_do", member=v("$join_member"), again=v("$again"), part=v("$1")) }}
 }
 
 # set_link_fault --fault ID TEXT ADVICE: sets the results of judge_links.

@@ -10,15 +10,26 @@ does_quorum_need_this_node() {
 # (work and shutdown_request in PVE::HA::LRM).
 has_member_active_ha() {
     ha_facts=$(read_member_ha) || return 0
+    case $ha_facts in *'/disarm/state disarmed'*) return 1 ;; esac
+    if is_member_ha_master; then return 0; fi
     case $ha_facts in
-        *'/disarm/state disarmed'* | *'/mode restart'*) return 1 ;;
+        *'/mode restart'*) return 1 ;;
         *'/resource '* | *'/state active'*) return 0 ;;
         *) return 1 ;;
     esac
 }
 
-# read_member_ha: prints "/resource ID" for each HA resource, "/disarm/state VALUE", and "/mode VALUE" and "/state
-# VALUE" of the member's resource manager. Fails if the member does not answer.
+# is_member_ha_master: returns whether the member runs the cluster's HA manager, which has a watchdog of its own (work
+# in PVE::HA::CRM). Its status is outdated after 30 s (timestamp_to_status in PVE::API2::HA::Status).
+is_member_ha_master() {
+    printf '%s\n' "$ha_facts" | awk -v member="$join_member" -v now="$(get_member_value time)" '
+        $1 == "/master_node" { is_master = ($2 "" == member) }
+        $1 == "/timestamp" { is_recent = (now - $2 < 30) }
+        END { exit !(is_master && is_recent) }'
+}
+
+# read_member_ha: prints "/resource ID" for each HA resource, and "/KEY VALUE" for the needed keys in the status of the
+# HA manager and of the member's resource manager. Fails if the member does not answer.
 read_member_ha() {
     if [ "$join_method" = api ]; then
         get_member_value ha
@@ -27,7 +38,7 @@ read_member_ha() {
     ha_files=$(ssh_to "$join_address" \
         'echo; cd /etc/pve || exit; grep -s ^ ha/resources.cfg ha/manager_status local/lrm_status; :' 2>/dev/null) || return 1
     select_ha_file ha/resources.cfg | awk "$awk_sections"'Key == "" { print "/resource", SectionId }'
-    select_ha_file ha/manager_status | flatten_json | sed -n '\|^/disarm/state |p'
+    select_ha_file ha/manager_status | flatten_json | sed -n -E '\#^/(disarm/state|master_node|timestamp) #p'
     select_ha_file local/lrm_status | flatten_json | sed -n -E '\#^/(mode|state) #p'
 }
 

@@ -65,7 +65,7 @@ def test_a_filtered_join_and_a_run_without_quorum_are_refused() -> None:
 
         # The advised pause also keeps pve1 from being fenced when pve2 is off.
         assert has_script_message(refused.stdout, "join.pause_ha_do", member="pve1")
-        member.run("systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm", timeout=SLOW).check()
+        member.run("systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm; sleep 30", timeout=SLOW).check()
         with drop_arriving_udp(member, "10.0.0.12"):
             force_join_and_follow_advice(nodes)
 

@@ -46,7 +46,7 @@ def test_a_join_through_the_api_waits_until_ha_is_paused() -> None:
         member = nodes["pve1"]
         member.run("mkdir -p /etc/pve/ha && echo 'vm: 100' >/etc/pve/ha/resources.cfg").check()
         member.run("cat >/etc/pve/ha/manager_status", stdin='{"node_status":{"pve1":"online"}}').check()
-        assert has_failure(join_api_support.join(nodes, "pve2").stdout, "join.untested_with_ha")
+        assert has_failure(join_api_support.join(nodes, "pve2").expect(78).stdout, "join.untested_with_ha")
         assert list_join_calls(nodes["pve2"]) == []
         member.run("cat >/etc/pve/local/lrm_status", stdin='{"mode":"restart","state":"active"}').check()
         assert has_script_message(join_api_support.join(nodes, "pve2").expect(0).stdout, "join.untested_api")

@@ -22,6 +22,7 @@ line_break='
 again=pve2.sh script_file=$T/script only='' overwrite='' take_back='' pve_version=9.2.1 own_address=10.0.0.2
 join_method=ssh join_member=pve1 join_address=10.0.0.1 join_options='--link0 10.0.0.2 --link1 fd00::2'
 member_said='votes 1
+time 1000
 link pve1 0 10.0.0.1
 link pve1 1 fd00::1'
 ssh_to() { shift; sh -c "$*"; }
@@ -35,6 +36,7 @@ stop() { printf '%s\n' "$@"; exit; }
 subtest join
 """
 RESOURCE = {"pve/ha/resources.cfg": "vm: 100\n\tstate started\n"}
+STOPPED_LRM = RESOURCE | {"pve/local/lrm_status": '{"mode":"restart","state":"active"}'}
 BLOCKED = {"results/pve1": "blocked 0\nblocked 1\n"}
 SECOND_MEMBER = 'member_said="votes 2${member_said#votes 1}\nlink pve3 0 10.0.0.3"'
 
@@ -106,6 +108,29 @@ def test_the_links_are_tested_just_before_pvecm(joiner: Joiner) -> None:
     assert has_failure(joiner.run(f"{mocks}answer=in; join_cluster", BLOCKED), "join.links_blocked")
 
 
+OWN_NETWORK = "own_address=10.9.0.2; ip() { echo 'inet 10.0.0.2/24'; }"
+
+
+@pytest.mark.parametrize(
+    ("setup", "is_refused"),
+    [
+        ("provide network bridge", True),
+        (OWN_NETWORK, True),
+        (f"{OWN_NETWORK}; provide network bridge", False),
+        (f"{OWN_NETWORK}; ip() {{ :; }}", False),
+    ],
+)
+def test_a_blocked_link_is_refused_early_unless_this_run_may_repair_it(
+    joiner: Joiner, setup: str, is_refused: bool
+) -> None:
+    assert has_failure(joiner.run(f"phase=need; {setup}; need_open_links", BLOCKED), "join.links_blocked") == is_refused
+
+
+def test_the_advice_to_pause_ha_also_resumes_it(joiner: Joiner) -> None:
+    output = joiner.run("stop_for_unsafe_links", BLOCKED | RESOURCE)
+    assert has_script_message(output, "join.while_paused_do", member="pve1", part=" --overwrite")
+
+
 def test_each_link_has_its_own_addresses_and_port(joiner: Joiner) -> None:
     assert joiner.run("list_link_ends pve1", {}).endswith("\n0 10.0.0.1 10.0.0.2 5405\n1 fd00::1 fd00::2 5406\n")
 
@@ -115,7 +140,10 @@ def test_each_link_has_its_own_addresses_and_port(joiner: Joiner) -> None:
     [
         ({"pve/local/lrm_status": '{"mode":"active","state":"wait_for_agent_lock"}'}, False),
         ({"pve/local/lrm_status": '{"mode":"active","state":"active"}'}, True),
-        (RESOURCE | {"pve/local/lrm_status": '{"mode":"restart","state":"active"}'}, False),
+        (STOPPED_LRM, False),
+        (STOPPED_LRM | {"pve/ha/manager_status": '{"master_node":"pve1","timestamp":990}'}, True),
+        (STOPPED_LRM | {"pve/ha/manager_status": '{"master_node":"pve1","timestamp":970}'}, False),
+        (STOPPED_LRM | {"pve/ha/manager_status": '{"master_node":"pve10","timestamp":990}'}, False),
         (RESOURCE | {"pve/ha/manager_status": '{"disarm":{"state":"disarming"}}'}, True),
         (RESOURCE | {"pve/ha/manager_status": '{"disarm":{"state":"disarmed"}}'}, False),
     ],
