@@ -185,7 +185,7 @@ function print_section(section,    i, heading, last_heading) {
 
 function print_counts(names,    sections, count, i, line) {
     if (ChangeCount) line = translate("total") ": " ChangeCount "."
-    else line = translate("nothing") ": " substr(AllNodes, 3) "."
+    else line = substr(AllNodes, 3) ": " translate("nothing")
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."

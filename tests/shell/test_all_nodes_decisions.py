@@ -20,7 +20,7 @@ def test_an_empty_plan_does_not_speak_for_the_nodes_that_wait(tmp_path: Path) ->
     files = {"pve1.plan": "node pve1", "pve2.plan": "node pve2\nchange bridge network interfaces"}
     commands = "yes='' reviewed_report=''; store_approved_plans() { true; }; find_console_node; approve_plans"
     summary, notice, *_ = run(tmp_path, commands, files).stdout.strip().splitlines()
-    assert summary == f"{Messages().format_plain_message('console.nothing')}: pve1." and notice.endswith(": pve2.")
+    assert summary == f"pve1: {Messages().format_plain_message('console.nothing')}" and notice.endswith(": pve2.")
 
 
 @pytest.mark.parametrize(

@@ -1,3 +1,6 @@
+{% if undoes_deletions and chrony_config and not other_servers and not server_text %}
+    want_no_time_serving {{ chrony_unit }} {{ chrony_config }} # ends an earlier serving, with "systemctl restart"
+{% endif %}
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
 {% if masked %}
@@ -15,8 +18,5 @@
 {% elif server_text %}
     want_time_service {{ masked | string }} {{ services }} {{ (server_text ~ serving_text) | heredoc }}
 {% else %}
-{% if undoes_deletions and chrony_config %}
-    want_no_time_serving {{ chrony_unit }} {{ chrony_config }} # a change runs "systemctl restart"
-{% endif %}
     want_time_service {{ masked | string }} {{ services }} </dev/null
 {% endif %}
