@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import random
+import re
 
 import pytest
 from helpers.update_support import LOCK, Result, ScriptedNode
@@ -28,6 +29,8 @@ def node(node: ScriptedNode) -> ScriptedNode:
         esac""",
     )
     node.mock("systemd-run", ":")
+    for name in ("pve2", "pve3"):
+        node.set_api(f"/nodes/{name}/tasks", [])
     return node
 
 
@@ -187,3 +190,87 @@ def test_start_finishes_without_a_lost_node_only_on_request(node: ScriptedNode) 
     assert node.call("main", "start").returncode == 1 and node.list_calls("unset|disable") == []
     assert node.call("main", "start", "--force").returncode == 0 and not notes.exists()
     assert node.list_calls("(unset|disable).*") == ["disable pve3", "unset-group noout 2"]
+
+
+def run_after_sleep(node: ScriptedNode, command: str) -> None:
+    with (node.bin / "sleep").open("a") as sleep:
+        sleep.write(f"{command}\n")
+
+
+def test_start_waits_for_a_shutdown_on_another_node(node: ScriptedNode) -> None:
+    node.add_guest(100, node="pve2")
+    node.write(CLUSTER_NOTES, f"{STOPPED}qm 100\n")
+    node.set_api("/nodes/pve2/tasks", [{"type": "qmshutdown", "status": "RUNNING"}])
+    state = node.write("state", "status: running\n")
+    run_after_sleep(node, f"echo status: stopped >{state}; echo [] >{node.root}/api/nodes/pve2/tasks.json")
+    answers = f"*'qm status'*) cat {state} ;; *'qm start'*) echo status: running >{state} ;; *) echo running ;;"
+    node.mock("ssh", f"case $* in {answers} esac")
+    assert node.call("start_cluster").returncode == 0
+    assert node.list_calls("qm start.*") == ["qm start 100"]
+
+
+def test_start_waits_for_a_shutdown_that_ha_has_queued(node: ScriptedNode) -> None:
+    node.write(CLUSTER_NOTES, STOPPED)
+    node.set_ha("vm: 100\n")
+    queue = node.write("etc/pve/ha/crm_commands", "stop vm:100 180\n")
+    run_after_sleep(node, f": >{queue}")
+    assert node.run(f"start_in_order() {{ wc -l <{queue}; exit; }}; start_cluster").stdout == "0\n"
+
+
+@pytest.mark.parametrize("path", [CLUSTER_NOTES, NODE_NOTES])
+def test_start_does_not_finish_during_a_shutdown(node: ScriptedNode, path: str) -> None:
+    notes = node.write(path, STOPPED)
+    node.set_api("/nodes/pve1/tasks", [{"type": "vzshutdown", "status": "RUNNING"}])
+    done = node.run('wait_for() { shift 2; "$@"; }; run_start')
+    assert done.returncode == 1 and "vzshutdown" in done.stdout and notes.exists()
+
+
+@pytest.mark.parametrize("function", ["start_cluster", "return_guests"])
+def test_a_stopped_vm_is_started_during_its_backup(node: ScriptedNode, function: str) -> None:
+    node.add_guest(100, status="prelaunch", config="lock: backup\n")
+    node.add_guest(101, status="prelaunch", config="freeze: 1\n")
+    node.add_guest(102, config="lock: backup\n")
+    node.write(CLUSTER_NOTES if function == "start_cluster" else LOCK, "format 2\nqm 100\nqm 101\nqm 102\n")
+    assert node.call(function).returncode == 0
+    assert node.list_calls("qm start.*") == ["qm start 100"]
+
+
+@pytest.mark.parametrize(
+    ("stop", "state", "started"),
+    [
+        ("stop_ha_services", "enabled", ["lrm"]),
+        ("stop_ha_services", "disabled", ["lrm"]),
+        ("stop_ha_services", "masked", []),
+        # The notes of pvegen 0.10.0.
+        ("add_notes changed ha-services", "enabled", ["crm", "lrm"]),
+        ("add_notes changed ha-services", "disabled", []),
+    ],
+)
+def test_only_ha_services_that_ran_are_started(node: ScriptedNode, stop: str, state: str, started: list[str]) -> None:
+    node.write(LOCK, "format 2\n")
+    node.mock("systemctl", f"case $1 in is-active) [ $3 = pve-ha-lrm ] ;; is-enabled) echo {state} ;; esac")
+    assert node.run(f"{stop}; resume_ha").returncode == 0
+    assert node.list_calls("(?<=^systemctl start pve-ha-).*") == started
+
+
+@pytest.mark.parametrize("function", ["suspend_ha", "shut_down_cluster"])
+def test_ha_is_stopped_if_a_node_without_an_lrm_keeps_it_from_disarming(node: ScriptedNode, function: str) -> None:
+    node.set_ha("vm: 100\n")
+    node.write(CLUSTER_NOTES, STOPPED)
+    disarming = '"disarm": {"mode": "MODE", "state": "disarming"}'
+    node.mock("ha-manager", f"sed -i -e 's/^{{/&{disarming}, /' -e s/MODE/$3/ {node.root}/etc/pve/ha/manager_status")
+    assert node.run(f'output_contains() {{ :; }}; : >"$stop_unfinished"; {function}').returncode == 0
+    assert node.list_calls("disarm-ha|(?<=^systemctl stop ).*") == ["disarm-ha", "pve-ha-lrm", "pve-ha-crm"]
+
+
+@pytest.mark.parametrize(("can_disarm", "named"), [("true", ["VM 100", "CT 101"]), ("false", [])])
+def test_the_question_names_the_stopped_ha_guests_that_will_boot(
+    node: ScriptedNode, can_disarm: str, named: list[str]
+) -> None:
+    node.add_guest(100, config="onboot: 1\n")
+    node.add_guest(101, tool="pct", node="pve2", config="onboot: 1\n")
+    node.add_guest(102, config="onboot: 0\n[old]\nonboot: 1\n")
+    node.add_guest(1001, config="onboot: 1\n")
+    node.set_ha("vm: 100\n\tstate stopped\n\nct: 101\n\tstate disabled\n\nvm: 102\n\tstate stopped\n\nvm: 1001\n")
+    done = node.run(f"can_disarm_ha() {{ {can_disarm}; }}; confirm_cluster_stop ''")
+    assert re.findall(r"(?:VM|CT) \d+", done.stdout) == named

@@ -38,31 +38,66 @@ restore_failback() {
 suspend_ha() {
     if [ -n "$(get_disarm_mode)" ] || { has_ha && can_disarm_ha; }; then
         disarm_ha freeze
-    else
-        stop_ha_services
     fi
+    is_ha_disarmed || stop_ha_services
 }
 
-# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode.
+# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode. If an online node has no running LRM, the mode
+# takes effect, but the manager keeps its watchdog (handle_disarm in PVE::HA::Manager). The caller must then stop HA.
 disarm_ha() {
     if [ -z "$(get_disarm_mode)" ]; then
         add_notes changed disarm
         run ha-manager crm-command disarm-ha "$1" || exit 1
     fi
-    wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+    if is_ha_disarmed || [ "$(list_lrm_nodes)" = "$(list_nodes online)" ]; then
+        wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+    elif [ -n "$(list_lrm_nodes)" ]; then
+        wait_for 300 'HA to read its commands' has_disarm_mode || fail_on_silent_ha
+        # An LRM reads the mode when its next round begins (work in PVE::HA::LRM).
+        wait_for 300 'HA' has_new_ha_status "$(get_ha_status /timestamp)" || fail_on_silent_ha
+    fi
 }
 
 stop_ha_services() {
-    add_notes changed ha-services
+    # Without quorum this is a repeated stop, whose notes are complete and read-only.
+    if is_quorate; then
+        note_running_ha_services || return 1
+    fi
     # The LRMs need a running CRM to freeze their guests.
     run_on_all_nodes systemctl stop pve-ha-lrm && run_on_all_nodes systemctl stop pve-ha-crm
 }
 
-start_ha_services() {
-    if has_note 'changed ha-services' || { has_ha && has_changed ha-services; }; then
-        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm
-    fi
+# note_running_ha_services: fails if a node does not answer by SSH.
+note_running_ha_services() (
+    for ha_node in $(list_nodes online); do
+        for ha_unit in pve-ha-crm pve-ha-lrm; do
+            on_node "$ha_node" systemctl is-active -q "$ha_unit" </dev/null
+            case $? in
+                0) note_ha_service "$ha_node" "$ha_unit" ;;
+                255) exit 1 ;;
+                *) ;;
+            esac
+        done
+    done
+)
+
+# note_ha_service NODE UNIT
+note_ha_service() {
+    add_notes service "$1 $2"
+    add_notes changed ha-services
 }
+
+# start_ha_services: starts those that this script has stopped.
+start_ha_services() (
+    has_note 'changed ha-services' || { has_ha && has_changed ha-services; } || exit 0
+    for ha_node in $(list_nodes online); do
+        for ha_unit in pve-ha-crm pve-ha-lrm; do
+            if should_start_ha_service "$ha_node" "$ha_unit"; then
+                run on_node "$ha_node" systemctl start "$ha_unit" || exit 1
+            fi
+        done
+    done
+)
 
 # resume_ha: reverts suspend_ha.
 resume_ha() {

@@ -19,6 +19,7 @@ run_exclusively() {
 #   evacuated         "guests" has been run; a small update does without it
 #   qm ID, pct ID     this guest was running here
 #   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
+#   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
 #   confirmed TEXT    the administrator has accepted this warning

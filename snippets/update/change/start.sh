@@ -35,6 +35,11 @@ start_cluster() {
         run_on_all_nodes systemctl start pvestatd
     fi
     start_ha_services
+    # After a cancelled stop, HA may still have shutdown requests. Its services are stopped only after the guests.
+    if [ -z "$force" ] && ! has_note 'changed ha-services'; then
+        wait_for_ha
+    fi
+    wait_for_guest_tasks "$(list_nodes online)"
     # HA is still disarmed. It would start all of its guests at once, and fence a node that is late.
     start_in_order "$(list_noted_guests)"
     report_noted_guests query_guest_state
@@ -60,7 +65,7 @@ start_node() {
     require_noted_nodes
     if [ "$1" = "$here" ]; then
         resume_ha
-        wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended
+        wait_for_guest_tasks "$here"
         start_local_guests
         restore_failback
         leave_maintenance

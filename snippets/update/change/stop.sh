@@ -109,7 +109,7 @@ prevent_fencing() {
         wait_for_watchdogs
     elif is_ha_active && ! is_in_maintenance; then
         # HA would recover even the stopped guests, unless they are frozen (shutdown_request in PVE::HA::LRM).
-        add_notes changed ha-services
+        note_ha_service "$here" pve-ha-lrm
         run systemctl stop pve-ha-lrm || fail_to_stop 'Could not stop pve-ha-lrm.'
     fi
 }

@@ -64,18 +64,27 @@ output_contains() {
     case $(shift && "$@" </dev/null 2>/dev/null) in *"$1"*) true ;; *) false ;; esac
 }
 
-# list_running_tasks: prints the types of this node's running tasks, except for open consoles.
+# list_running_tasks [NODE]: prints the types of the running tasks, by default of this node, except for open consoles.
 list_running_tasks() {
-    tasks=$(query_api "/nodes/$here/tasks" --source active) || return 1
+    tasks=$(query_api "/nodes/${1:-$here}/tasks" --source active) || return 1
     say "$tasks" | awk -F '[/ ]' '
         $3 == "type" { type[$2] = $4 }
         $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
-# have_guest_tasks_ended: a migration or a shutdown outlives the run of this script that started it.
+# have_guest_tasks_ended [NODE]: a migration or a shutdown outlives the run of this script that started it.
 have_guest_tasks_ended() {
-    ! list_running_tasks | grep -q -e migrate -e shutdown
+    ! list_running_tasks "${1:-$here}" | grep -q -e migrate -e shutdown
+}
+
+# wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
+wait_for_guest_tasks() {
+    for busy_node in $1; do
+        wait_for 3600 "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" && continue
+        say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
+        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start'
+    done
 }
 
 # require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.

@@ -26,9 +26,15 @@ get_guest_status() {
     on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
 }
 
-# is_guest_running NODE TOOL ID: a paused guest counts as running.
+# is_guest_running NODE TOOL ID: a paused guest counts as running. A stopped VM whose QEMU runs only for a backup does
+# not (check_running in PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
 is_guest_running() {
-    is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
+    is_node_online "$1" || return 1
+    case $(get_guest_status "$@") in
+        '' | stopped) false ;;
+        prelaunch) [ "$(get_guest_option "$(format_config_path "$2" "$3" "$1")" lock)" != backup ] ;;
+        *) true ;;
+    esac
 }
 
 # is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.

@@ -37,6 +37,30 @@ can_disarm_ha() {
     for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done
+    # If HA runs nowhere, the command would stay in its queue.
+    [ -n "$(list_lrm_nodes)" ]
+}
+
+has_disarm_mode() {
+    [ -n "$(get_disarm_mode)" ]
+}
+
+# list_lrm_nodes: prints the online nodes whose local resource manager is running.
+list_lrm_nodes() {
+    for lrm_node in $(list_nodes online); do
+        if on_node "$lrm_node" systemctl is-active -q pve-ha-lrm </dev/null; then
+            say "$lrm_node"
+        fi
+    done
+}
+
+# should_start_ha_service NODE UNIT: the notes of pvegen 0.10.0 name no services, and then stand for all enabled ones.
+should_start_ha_service() {
+    case $(on_node "$1" systemctl is-enabled "$2" </dev/null) in
+        masked*) false ;;
+        disabled) has_note "service $1 $2" ;;
+        *) has_note "service $1 $2" || [ -z "$(list_notes service)" ] ;;
+    esac
 }
 
 # require_working_ha: refuses if HA has guests on this node, and would neither migrate nor stop them.

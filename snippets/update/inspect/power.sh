@@ -145,13 +145,37 @@ confirm_cluster_stop() {
     print_stop_warnings "$1"
     ! has_ceph || say 'Ceph gets the flag noout. Stop any Ceph clients outside this cluster first.'
     print_start_command
-    if has_ha && can_disarm_ha; then
+    if will_ha_ignore_guests; then
         say 'HA is disarmed, and HA guests stay off until then, unless they have the option onboot.'
+        list_stopped_ha_guests | filter_guests has_onboot | format_guests |
+            sed 's/^/Warning: HA keeps these guests off, but they will boot at power-on unless you unset onboot: /'
     elif has_ha; then
         say 'HA guests stay off until then.'
         say "$1" | select_value guest | warn_of_forced_stop
     fi
     confirm "These nodes will be powered off, even if this login is lost: $(list_nodes online | join_lines ', ')."
+}
+
+# will_ha_ignore_guests: whether "stop --all" leaves HA disarmed in the mode "ignore". The option onboot then applies to
+# HA guests too (get_filtered_vmlist in PVE::API2::Nodes).
+will_ha_ignore_guests() {
+    has_ha || return 1
+    case $(get_disarm_mode) in
+        ignore) true ;;
+        '') can_disarm_ha && ! has_note 'changed ha-services' ;;
+        *) false ;;
+    esac
+}
+
+# list_stopped_ha_guests: prints "TOOL ID" for the guests that HA is configured to keep off.
+list_stopped_ha_guests() {
+    read_ha_resources | awk '$2 == "stopped" || $2 == "disabled" { print $1 }' | sed 's/^vm:/qm /; s/^ct:/pct /'
+}
+
+# has_onboot TOOL ID
+has_onboot() {
+    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" onboot |
+        grep -q -i -x -E '1|on|yes|true'
 }
 
 # are_watchdogs_released: watchdog-mux keeps this directory while it has a client (WD_ACTIVE_MARKER in watchdog-mux.c).
