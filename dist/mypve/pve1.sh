@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4157badc0be4fab356ac724d2ed6b2004e25cfb5a602d103f31e542874ba3824'
+digest='e7894c1f457464596772c1a1df01a9b451dd4df32ec45e0d8e5b2c1ac67f193e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4072,7 +4072,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 etcnet 972b607b8b294180e448a921c286fec4292330e1fbba5ef881e5fe4766f890df
+# RUNTIME 0.11.0 etcnet 9d6be6bba8a982ec0e3ebddbab6741c077b9af52261a5d9d34a867647b925adc
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -8724,7 +8724,7 @@ function print_section(section,    i, heading, last_heading) {
 
 function print_counts(names,    sections, count, i, line) {
     if (ChangeCount) line = translate("total") ": " ChangeCount "."
-    else line = translate("nothing") ": " substr(AllNodes, 3) "."
+    else line = substr(AllNodes, 3) ": " translate("nothing")
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
@@ -8807,7 +8807,7 @@ format_plans() {
             text_removal='Removals' \
             text_warning='Warnings' \
             text_total='All changes' \
-            text_nothing='No planned changes on' \
+            text_nothing='No changes are planned.' \
             text_conditional='if needed' \
             text_may_run='if needed': \
             text_needs_secret='with its secret' \

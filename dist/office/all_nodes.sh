@@ -1462,7 +1462,7 @@ function print_section(section,    i, heading, last_heading) {
 
 function print_counts(names,    sections, count, i, line) {
     if (ChangeCount) line = translate("total") ": " ChangeCount "."
-    else line = translate("nothing") ": " substr(AllNodes, 3) "."
+    else line = substr(AllNodes, 3) ": " translate("nothing")
     count = split(names, sections, " ")
     for (i = 1; i <= count; i++)
         if (sections[i] in SectionSize) line = line " " translate(sections[i]) ": " SectionSize[sections[i]] "."
@@ -1545,7 +1545,7 @@ format_plans() {
             text_removal='Removals' \
             text_warning='Warnings' \
             text_total='All changes' \
-            text_nothing='No planned changes on' \
+            text_nothing='No changes are planned.' \
             text_conditional='if needed' \
             text_may_run='if needed': \
             text_needs_secret='with its secret' \

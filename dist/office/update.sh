@@ -221,6 +221,7 @@ run_exclusively() {
 #   evacuated         "guests" has been run; a small update does without it
 #   qm ID, pct ID     this guest was running here
 #   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
+#   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
 #   confirmed TEXT    the administrator has accepted this warning
@@ -605,7 +606,7 @@ prevent_fencing() {
         wait_for_watchdogs
     elif is_ha_active && ! is_in_maintenance; then
         # HA would recover even the stopped guests, unless they are frozen (shutdown_request in PVE::HA::LRM).
-        add_notes changed ha-services
+        note_ha_service "$here" pve-ha-lrm
         run systemctl stop pve-ha-lrm || fail_to_stop 'Could not stop pve-ha-lrm.'
     fi
 }
@@ -740,6 +741,11 @@ start_cluster() {
         run_on_all_nodes systemctl start pvestatd
     fi
     start_ha_services
+    # After a cancelled stop, HA may still have shutdown requests. Its services are stopped only after the guests.
+    if [ -z "$force" ] && ! has_note 'changed ha-services'; then
+        wait_for_ha
+    fi
+    wait_for_guest_tasks "$(list_nodes online)"
     # HA is still disarmed. It would start all of its guests at once, and fence a node that is late.
     start_in_order "$(list_noted_guests)"
     report_noted_guests query_guest_state
@@ -765,7 +771,7 @@ start_node() {
     require_noted_nodes
     if [ "$1" = "$here" ]; then
         resume_ha
-        wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended
+        wait_for_guest_tasks "$here"
         start_local_guests
         restore_failback
         leave_maintenance
@@ -875,31 +881,66 @@ restore_failback() {
 suspend_ha() {
     if [ -n "$(get_disarm_mode)" ] || { has_ha && can_disarm_ha; }; then
         disarm_ha freeze
-    else
-        stop_ha_services
     fi
+    is_ha_disarmed || stop_ha_services
 }
 
-# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode.
+# disarm_ha freeze|ignore: if HA is already disarmed, it keeps its mode. If an online node has no running LRM, the mode
+# takes effect, but the manager keeps its watchdog (handle_disarm in PVE::HA::Manager). The caller must then stop HA.
 disarm_ha() {
     if [ -z "$(get_disarm_mode)" ]; then
         add_notes changed disarm
         run ha-manager crm-command disarm-ha "$1" || exit 1
     fi
-    wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+    if is_ha_disarmed || [ "$(list_lrm_nodes)" = "$(list_nodes online)" ]; then
+        wait_for 300 'HA to release its watchdogs' is_ha_disarmed || fail_on_silent_ha
+    elif [ -n "$(list_lrm_nodes)" ]; then
+        wait_for 300 'HA to read its commands' has_disarm_mode || fail_on_silent_ha
+        # An LRM reads the mode when its next round begins (work in PVE::HA::LRM).
+        wait_for 300 'HA' has_new_ha_status "$(get_ha_status /timestamp)" || fail_on_silent_ha
+    fi
 }
 
 stop_ha_services() {
-    add_notes changed ha-services
+    # Without quorum this is a repeated stop, whose notes are complete and read-only.
+    if is_quorate; then
+        note_running_ha_services || return 1
+    fi
     # The LRMs need a running CRM to freeze their guests.
     run_on_all_nodes systemctl stop pve-ha-lrm && run_on_all_nodes systemctl stop pve-ha-crm
 }
 
-start_ha_services() {
-    if has_note 'changed ha-services' || { has_ha && has_changed ha-services; }; then
-        run_on_all_nodes systemctl start pve-ha-crm pve-ha-lrm
-    fi
+# note_running_ha_services: fails if a node does not answer by SSH.
+note_running_ha_services() (
+    for ha_node in $(list_nodes online); do
+        for ha_unit in pve-ha-crm pve-ha-lrm; do
+            on_node "$ha_node" systemctl is-active -q "$ha_unit" </dev/null
+            case $? in
+                0) note_ha_service "$ha_node" "$ha_unit" ;;
+                255) exit 1 ;;
+                *) ;;
+            esac
+        done
+    done
+)
+
+# note_ha_service NODE UNIT
+note_ha_service() {
+    add_notes service "$1 $2"
+    add_notes changed ha-services
 }
+
+# start_ha_services: starts those that this script has stopped.
+start_ha_services() (
+    has_note 'changed ha-services' || { has_ha && has_changed ha-services; } || exit 0
+    for ha_node in $(list_nodes online); do
+        for ha_unit in pve-ha-crm pve-ha-lrm; do
+            if should_start_ha_service "$ha_node" "$ha_unit"; then
+                run on_node "$ha_node" systemctl start "$ha_unit" || exit 1
+            fi
+        done
+    done
+)
 
 # resume_ha: reverts suspend_ha.
 resume_ha() {
@@ -1278,18 +1319,27 @@ output_contains() {
     case $(shift && "$@" </dev/null 2>/dev/null) in *"$1"*) true ;; *) false ;; esac
 }
 
-# list_running_tasks: prints the types of this node's running tasks, except for open consoles.
+# list_running_tasks [NODE]: prints the types of the running tasks, by default of this node, except for open consoles.
 list_running_tasks() {
-    tasks=$(query_api "/nodes/$here/tasks" --source active) || return 1
+    tasks=$(query_api "/nodes/${1:-$here}/tasks" --source active) || return 1
     say "$tasks" | awk -F '[/ ]' '
         $3 == "type" { type[$2] = $4 }
         $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
-# have_guest_tasks_ended: a migration or a shutdown outlives the run of this script that started it.
+# have_guest_tasks_ended [NODE]: a migration or a shutdown outlives the run of this script that started it.
 have_guest_tasks_ended() {
-    ! list_running_tasks | grep -q -e migrate -e shutdown
+    ! list_running_tasks "${1:-$here}" | grep -q -e migrate -e shutdown
+}
+
+# wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
+wait_for_guest_tasks() {
+    for busy_node in $1; do
+        wait_for 3600 "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" && continue
+        say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
+        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start'
+    done
 }
 
 # require_quiet_cluster: refuses while a node is offline, or a reboot or a corosync restart would interrupt a task.
@@ -1417,9 +1467,15 @@ get_guest_status() {
     on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
 }
 
-# is_guest_running NODE TOOL ID: a paused guest counts as running.
+# is_guest_running NODE TOOL ID: a paused guest counts as running. A stopped VM whose QEMU runs only for a backup does
+# not (check_running in PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
 is_guest_running() {
-    is_node_online "$1" && case $(get_guest_status "$@") in '' | stopped) false ;; *) true ;; esac
+    is_node_online "$1" || return 1
+    case $(get_guest_status "$@") in
+        '' | stopped) false ;;
+        prelaunch) [ "$(get_guest_option "$(format_config_path "$2" "$3" "$1")" lock)" != backup ] ;;
+        *) true ;;
+    esac
 }
 
 # is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.
@@ -1735,13 +1791,37 @@ confirm_cluster_stop() {
     print_stop_warnings "$1"
     ! has_ceph || say 'Ceph gets the flag noout. Stop any Ceph clients outside this cluster first.'
     print_start_command
-    if has_ha && can_disarm_ha; then
+    if will_ha_ignore_guests; then
         say 'HA is disarmed, and HA guests stay off until then, unless they have the option onboot.'
+        list_stopped_ha_guests | filter_guests has_onboot | format_guests |
+            sed 's/^/Warning: HA keeps these guests off, but they will boot at power-on unless you unset onboot: /'
     elif has_ha; then
         say 'HA guests stay off until then.'
         say "$1" | select_value guest | warn_of_forced_stop
     fi
     confirm "These nodes will be powered off, even if this login is lost: $(list_nodes online | join_lines ', ')."
+}
+
+# will_ha_ignore_guests: whether "stop --all" leaves HA disarmed in the mode "ignore". The option onboot then applies to
+# HA guests too (get_filtered_vmlist in PVE::API2::Nodes).
+will_ha_ignore_guests() {
+    has_ha || return 1
+    case $(get_disarm_mode) in
+        ignore) true ;;
+        '') can_disarm_ha && ! has_note 'changed ha-services' ;;
+        *) false ;;
+    esac
+}
+
+# list_stopped_ha_guests: prints "TOOL ID" for the guests that HA is configured to keep off.
+list_stopped_ha_guests() {
+    read_ha_resources | awk '$2 == "stopped" || $2 == "disabled" { print $1 }' | sed 's/^vm:/qm /; s/^ct:/pct /'
+}
+
+# has_onboot TOOL ID
+has_onboot() {
+    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" onboot |
+        grep -q -i -x -E '1|on|yes|true'
 }
 
 # are_watchdogs_released: watchdog-mux keeps this directory while it has a client (WD_ACTIVE_MARKER in watchdog-mux.c).
@@ -2032,6 +2112,30 @@ can_disarm_ha() {
     for member in $(list_nodes online); do
         output_contains disarm-ha on_node "$member" ha-manager help || return 1
     done
+    # If HA runs nowhere, the command would stay in its queue.
+    [ -n "$(list_lrm_nodes)" ]
+}
+
+has_disarm_mode() {
+    [ -n "$(get_disarm_mode)" ]
+}
+
+# list_lrm_nodes: prints the online nodes whose local resource manager is running.
+list_lrm_nodes() {
+    for lrm_node in $(list_nodes online); do
+        if on_node "$lrm_node" systemctl is-active -q pve-ha-lrm </dev/null; then
+            say "$lrm_node"
+        fi
+    done
+}
+
+# should_start_ha_service NODE UNIT: the notes of pvegen 0.10.0 name no services, and then stand for all enabled ones.
+should_start_ha_service() {
+    case $(on_node "$1" systemctl is-enabled "$2" </dev/null) in
+        masked*) false ;;
+        disabled) has_note "service $1 $2" ;;
+        *) has_note "service $1 $2" || [ -z "$(list_notes service)" ] ;;
+    esac
 }
 
 # require_working_ha: refuses if HA has guests on this node, and would neither migrate nor stop them.

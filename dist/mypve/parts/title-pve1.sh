@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4157badc0be4fab356ac724d2ed6b2004e25cfb5a602d103f31e542874ba3824'
+digest='e7894c1f457464596772c1a1df01a9b451dd4df32ec45e0d8e5b2c1ac67f193e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c563c994e28670ffbf0e261e92feed095189ee967252616d452c1d6959cf6f89'
+digest='df130dca831b2ff41648eda0835aa804da584bea78b08ef6ca9936b8e32cc9ac'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

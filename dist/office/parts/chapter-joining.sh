@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 52c4408d04c7f3038899167a05847fd1dc472f562df8b976cba5193dc9f9b52e
+# CHAPTER joining 3a904fa4604a8313218c211947e656427929b9d8af4f13e63836bf9350d19e31
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -335,12 +335,22 @@ perl_link_test='
     $role eq "send" ? send_questions() : answer_questions();
 '
 
-# need_open_links: requires that the links are not known to be blocked. Earlier steps may still repair any other
-# network, so the test runs this early only if the node's main address, which has reached the member, is on link 0.
+# need_open_links: requires that the links allow the join, as far as earlier steps cannot change their result.
 need_open_links() {
-    if [ "$(get_own_link_address 0)" != "$own_address" ]; then return 0; fi
+    if [ "$join_method" = ssh ] && ! is_first_link_ready; then return 0; fi
     test_links
-    if [ "$link_verdict" = blocked ] && ! judge_links; then need_failed --fault "$link_fault" "$wrong" "$wrong_do"; fi
+    # The test may need a name that /etc/hosts still lacks.
+    if [ "$join_method" = ssh ] && [ "$link_verdict" = untested ]; then return 0; fi
+    judge_links || need_failed --fault "$link_fault" "$wrong" "$wrong_do"
+}
+
+# is_first_link_ready: returns whether link 0 has the main address, which has reached the member, or another address of
+# a network that this run leaves unchanged.
+is_first_link_ready() {
+    first_link_address=$(get_own_link_address 0)
+    if [ "$first_link_address" = "$own_address" ]; then return 0; fi
+    if will_provide network; then return 1; fi
+    ip -o address show | grep -q -F -e " $first_link_address/"
 }
 
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
@@ -356,20 +366,25 @@ stop_for_unsafe_links() {
 
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
 judge_links() {
-    pause_advice="Guests keep running while HA is paused. To pause it, run on $join_member: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm."
     if [ "$link_verdict" = blocked ]; then
         set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. The node has not joined.'
         if has_member_active_ha; then
-            wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $pause_advice"
+            wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $(advise_join_with_paused_ha ' --overwrite')"
             return 1
         fi
         wrong_do="$wrong_do "'If you know that corosync'\''s own packets will pass, add --overwrite.'
         [ -n "$overwrite" ]
     elif [ "$link_verdict" = untested ] && does_quorum_need_this_node && has_member_active_ha; then
         set_link_fault --fault "join.untested_with_ha|member=$join_member" "HA would fence $join_member if the join failed, and the corosync links are not fully tested: $untested_reason" \
-            "$pause_advice ""Then run only the join, because the script of $join_member would resume HA: sh $again apply --only join. Afterwards, run on $join_member: systemctl start pve-ha-crm pve-ha-lrm; then run apply again."
+            "$(advise_join_with_paused_ha "${fingerprint:+ --fingerprint $fingerprint}")"
         return 1
     fi
+}
+
+# advise_join_with_paused_ha OPTIONS: prints how to pause HA, join with these options, and resume HA.
+advise_join_with_paused_ha() {
+    printf '%s ' "Guests keep running while HA is paused. To pause it, run on $join_member: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm; sleep 30."
+    printf '%s\n' "Then apply only this node, because the script of $join_member would resume HA: sh $again apply$1; afterwards run on $join_member: systemctl start pve-ha-crm pve-ha-lrm"
 }
 
 # set_link_fault --fault ID TEXT ADVICE: sets the results of judge_links.
@@ -509,15 +524,26 @@ does_quorum_need_this_node() {
 # (work and shutdown_request in PVE::HA::LRM).
 has_member_active_ha() {
     ha_facts=$(read_member_ha) || return 0
+    case $ha_facts in *'/disarm/state disarmed'*) return 1 ;; esac
+    if is_member_ha_master; then return 0; fi
     case $ha_facts in
-        *'/disarm/state disarmed'* | *'/mode restart'*) return 1 ;;
+        *'/mode restart'*) return 1 ;;
         *'/resource '* | *'/state active'*) return 0 ;;
         *) return 1 ;;
     esac
 }
 
-# read_member_ha: prints "/resource ID" for each HA resource, "/disarm/state VALUE", and "/mode VALUE" and "/state
-# VALUE" of the member's resource manager. Fails if the member does not answer.
+# is_member_ha_master: returns whether the member runs the cluster's HA manager, which has a watchdog of its own (work
+# in PVE::HA::CRM). Its status is outdated after 30 s (timestamp_to_status in PVE::API2::HA::Status).
+is_member_ha_master() {
+    printf '%s\n' "$ha_facts" | awk -v member="$join_member" -v now="$(get_member_value time)" '
+        $1 == "/master_node" { is_master = ($2 "" == member) }
+        $1 == "/timestamp" { is_recent = (now - $2 < 30) }
+        END { exit !(is_master && is_recent) }'
+}
+
+# read_member_ha: prints "/resource ID" for each HA resource, and "/KEY VALUE" for the needed keys in the status of the
+# HA manager and of the member's resource manager. Fails if the member does not answer.
 read_member_ha() {
     if [ "$join_method" = api ]; then
         get_member_value ha
@@ -526,7 +552,7 @@ read_member_ha() {
     ha_files=$(ssh_to "$join_address" \
         'echo; cd /etc/pve || exit; grep -s ^ ha/resources.cfg ha/manager_status local/lrm_status; :' 2>/dev/null) || return 1
     select_ha_file ha/resources.cfg | awk "$awk_sections"'Key == "" { print "/resource", SectionId }'
-    select_ha_file ha/manager_status | flatten_json | sed -n '\|^/disarm/state |p'
+    select_ha_file ha/manager_status | flatten_json | sed -n -E '\#^/(disarm/state|master_node|timestamp) #p'
     select_ha_file local/lrm_status | flatten_json | sed -n -E '\#^/(mode|state) #p'
 }
 

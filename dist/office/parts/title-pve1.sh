@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='193340ba2d4caeaf44dbb99953d3cb92f0c2546544d1100351cdf7e274d47abb'
+digest='a53caedad143927522f7d6d242ec6e10a9662c00ec9fa2a54b201082fd36ea59'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -60,11 +60,10 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1459468800 # requires a system time after 2016-04-01
+    want_no_time_serving chronyd /etc/chrony.conf # ends an earlier serving, with "systemctl restart"
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
     # Also runs "systemctl mask" for systemd-timesyncd, unless it is chosen.
-    want_no_time_serving chronyd /etc/chrony.conf # a change runs "systemctl restart"
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service 'systemd-timesyncd' ntpd openntpd chronyd systemd-timesyncd </dev/null
 }
 

@@ -57,10 +57,9 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1625529600 # requires a system time after 2021-07-06
+    want_no_time_serving chrony /etc/chrony/chrony.conf # ends an earlier serving, with "systemctl restart"
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
-    want_no_time_serving chrony /etc/chrony/chrony.conf # a change runs "systemctl restart"
-    # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd </dev/null
 }
 
