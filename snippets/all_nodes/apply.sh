@@ -182,15 +182,15 @@ expose_node() {
     exposed_nodes=$(keep_words "$selected_nodes" "$exposed_nodes $1")
 }
 
-# pause_for_login NODE REPAIR: lets the administrator test the first node that a round of plans, or a secret, has
-# exposed, while the others lack that change.
+# pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
+# has exposed, while the others lack that change.
 pause_for_login() {
     if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
     if [ -n "$yes" ] || ! has_terminal; then return 0; fi
     has_paused=yes
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. $2" 'To continue, run:' "  $(format_same_command)"
+        finish 4 "Stopped after $1. $2" ${3:+"  $3"} 'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {

@@ -45,7 +45,7 @@ set_secret() {
         fi
         can_secret_lock_out "$1" || continue
         secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
-        pause_for_login "$receiving_node" "If a login fails, set another value at its console: $secret_command"
+        pause_for_login "$receiving_node" 'If a login fails, set another value at its console:' "$secret_command"
     done
 }
 
