@@ -10,6 +10,7 @@ from pathlib import Path
 
 from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
+from helpers.formats import set_format
 from helpers.runtime_support import read_chapters
 from pvegen.pve.removal import list_exclusive_tables
 from pvegen.shell.awk import quote_awk_program
@@ -65,7 +66,8 @@ class Cluster:
         """
         text = workstation.describe_small_cluster(target=target, nodes=("pve1", "pve2")) + described
         text += f"\n[exclusive]\ntables = {list(tables)}\nexcept = {list(excepted)}\n"
-        values = plan_exclusive_step(workstation.load_view_from_text(text, self.root.parent))
+        # Format 2 has only the rules that these tables need, which is the stricter test.
+        values = plan_exclusive_step(workstation.load_view_from_text(set_format(text, 2), self.root.parent))
         variables = {
             "exclusive_rules": "\n".join([*values["definitions"], *values["exceptions"], *values["described"]]),
             "exclusive_sources": " ".join(values["sources"]),

@@ -39,6 +39,7 @@ def test_an_undo_is_forgotten_only_if_the_state_is_known(answers: int, expected:
     commands = """
 phase=want line_break='\n'
 list_gone_entries() { echo 'cron enabled active'; }
+record_node_removal() { :; }
 forget_entry() { echo "forgotten: $1"; }
 undo_units
 """

@@ -28,5 +28,6 @@ def test_every_path_in_the_development_guide_exists() -> None:
         ROOT / "pvegen" / "tables" / "ceph",
         ROOT / "pvegen" / "tables" / "files",
         ROOT / "snippets" / "units",
+        ROOT / "tests" / "sites",
     ]
     assert [path for path in paths if not any(any(place.glob(path.rstrip("/"))) for place in places)] == []
