@@ -54,13 +54,22 @@ class ScriptRun:
         self._answers = b""
         self._input: IO[bytes] | None = None
 
-    def run(self, arguments: Sequence[str], receipt: str = "", stdin: bytes = b"", *, answers: bool = False) -> int:
+    def run(
+        self,
+        arguments: Sequence[str],
+        receipt: str = "",
+        stdin: bytes = b"",
+        *,
+        answers: bool = False,
+        no_members: bool = False,
+    ) -> int:
         """Run a script on the node and return its exit status. Raises RunLostError if contact with the run is lost.
 
         - `arguments`: those of sh, usually the script's path and its arguments.
         - `receipt`: the path to which the script writes its result. An older file there is removed first.
         - `stdin`: complete lines for the script's standard input.
         - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.
+        - `no_members`: tells the script that no described node is in a cluster.
         """
         if self._stopped:
             self._ended = True
@@ -77,6 +86,7 @@ class ScriptRun:
             offset=0,
             input_lines=stdin.count(b"\n"),
             answers="yes" if answers else "",
+            no_members="yes" if no_members else "",
         )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status

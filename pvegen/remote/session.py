@@ -244,6 +244,11 @@ class Session:
             selection = " ".join(f"--node {node.name}" for node in members if node.name not in offline)
             raise run_error("join_offline", nodes=", ".join(joining), offline=", ".join(offline), selection=selection)
 
+    def _are_all_outside_cluster(self) -> bool:
+        """Return whether the logins have shown for every described node that it is in no cluster."""
+        outside = {name for name, login in self._logins.items() if login.state in _OUTSIDE_CLUSTER}
+        return outside == self._nodes_by_name.keys()
+
     def _list_script_options(self, node: Node) -> list[str]:
         """Return the options for a node's script. That of a joining node rejects --new-cluster."""
         return [option for option in self._options if option != _NEW_CLUSTER or not node.joins]
@@ -403,7 +408,13 @@ class Session:
             arguments = [node.script_path, self._action, *options, "--receipt", node.receipt_path]
             stdin = self._password if self._is_joining_through_api(node) else b""
             with self._mark_as_running(node):
-                self.statuses[node.name] = run.run(arguments, node.receipt_path, stdin, answers=self._action == "apply")
+                self.statuses[node.name] = run.run(
+                    arguments,
+                    node.receipt_path,
+                    stdin,
+                    answers=self._action == "apply",
+                    no_members=not node.joins and self._are_all_outside_cluster(),
+                )
         trials = self._login_trials[node.name]
         # Another rejected login could get the workstation banned.
         self.receipts[node.name] = b"" if trials.is_locked_out else run.finish(node.receipt_path)

@@ -2,7 +2,7 @@
 # is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
-    if [ -z "$new_cluster" ]; then
+    if must_ask_others; then
         # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi

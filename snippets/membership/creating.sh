@@ -4,8 +4,10 @@
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
-    if [ "$phase" = need ]; then return 0; fi
-    if is_member; then
+    if [ "$phase" = need ]; then
+        # shellcheck disable=SC2086 # split into words
+        if [ "$call" = apply ] && must_ask_others; then ask_others $other_nodes; fi
+    elif is_member; then
         same {{ m("cluster.member", cluster=v("$cluster")) }}
     else
         differs {{ fault("cluster.not_member", cluster=v("$cluster")) }} \
@@ -22,8 +24,14 @@ expect_token_coefficient() {
         {{ m("cluster.has_coefficient_do") }} test "$actual" = "$1"
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
-# unknown.
+# must_ask_others: returns whether another node may already have the cluster. pvegen sets PVEGEN_NO_MEMBERS if it has
+# logged in to all nodes and found no member. A guess from their certificates must not overrule that.
+must_ask_others() {
+    [ -z "$new_cluster${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
+}
+
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster. It runs with the requirements, and
+# again on the new network, where it also lists those whose state is unknown.
 ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
@@ -37,7 +45,7 @@ ask_others() {
     if [ -n "$others_in" ]; then
         stop {{ m("create.exists", names=v("$others_in")) }} {{ m("create.exists_do", names=v("$others_in"), node=v("$node"), again=v("$again")) }}
     # pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$others_silent" ] && [ -z "${PVEGEN_RUN:-}" ]; then
+    elif [ -n "$others_silent" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
         announce {{ m("create.silent", names=v("$others_silent"), cluster=v("$cluster"), node=v("$node")) }}
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi

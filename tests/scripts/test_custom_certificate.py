@@ -260,7 +260,7 @@ def test_a_reinstalled_first_node_recognizes_a_member_by_its_custom_certificate(
         nodes["pve2"].run("pvecm updatecerts").check()
         place(nodes["pve2"], authority.issue("pve2.example.org"))
         nodes["pve2"].run("systemctl restart pvedaemon pveproxy").check()
-        assert "already in a cluster: pve2" in get_bail_reason(nodes.apply("pve1").expect(1))
+        assert "already in a cluster: pve2" in get_bail_reason(nodes.apply("pve1").expect(78))
 
 
 @pytest.mark.weekly

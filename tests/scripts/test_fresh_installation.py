@@ -186,7 +186,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         reinstalled.put("/root/.ssh/id_rsa", private, 0o600)
         reinstalled.put("/root/.ssh/id_rsa.pub", public)
         done = nodes.apply("pve1")
-        assert done.status == 1 and "already in a cluster: pve2" in get_bail_reason(done), done
+        assert done.status == 78 and "already in a cluster: pve2" in get_bail_reason(done), done
         assert "move the [[node]] table of a member (pve2) to the top" in str(done.tap.failures()[0].yaml["help"])
         assert reinstalled.calls("pvecm") == [] and not reinstalled.exists("/etc/pve/corosync.conf")
         assert nodes.call("pve2", "apply", "--new-cluster", tap=False).status == 64

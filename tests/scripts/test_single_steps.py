@@ -87,7 +87,7 @@ def test_a_reinstalled_first_node_does_not_create_a_second_cluster() -> None:
         # Root's key here is the one that the cluster knows, as if it had been restored from a backup.
         assert public.split()[1] in nodes["pve2"].read("/etc/pve/priv/authorized_keys")
         fresh.run("ssh-keyscan 10.0.0.252 2>/dev/null >/root/.ssh/known_hosts").check()
-        stopped = nodes.apply("pve1").expect(1)
+        stopped = nodes.apply("pve1").expect(78)
         assert "already in a cluster: pve2" in get_bail_reason(stopped)
         assert "(pve2) to the top" in stopped.tap.failures()[-1].yaml["help"]
         assert list_create_and_add_calls(fresh) == []

@@ -450,7 +450,10 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
     [
         (("greet",), ()),
         (("runs", "put"), ("file", "sum")),
-        (("runs", "uploads", "start", "follow"), ("id", "receipt", "checksums", "offset", "input_lines", "answers")),
+        (
+            ("runs", "uploads", "start", "follow"),
+            ("id", "receipt", "checksums", "offset", "input_lines", "answers", "no_members"),
+        ),
         (("follow",), ("id", "offset")),
         (("stop",), ("id",)),
         (("receipt",), ("id", "file")),

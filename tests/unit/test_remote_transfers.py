@@ -161,7 +161,14 @@ def test_a_script_gets_its_input_and_all_its_output_is_printed() -> None:
     started, finished = ssh.calls
     assert (started.programs, started.arguments) == (["runs", "uploads", "start", "follow"], ["pve1.sh", "check"])
     run_id = {"id": started.variables["id"]}
-    expected = {"receipt": "receipt", "checksums": "checksums", "offset": "0", "input_lines": "2", "answers": ""}
+    expected = {
+        "receipt": "receipt",
+        "checksums": "checksums",
+        "offset": "0",
+        "input_lines": "2",
+        "answers": "",
+        "no_members": "",
+    }
     assert started.variables == run_id | expected and finished.variables == run_id | {"file": ""}
 
 

@@ -16,6 +16,7 @@ echo "${1%/*}" >"$id.folder"
 [ -z "$answers" ] || true >"$id.answers"
 # The script then leaves line wrapping and the access for a join to pvegen.
 export PVEGEN_RUN=yes
+[ -z "$no_members" ] || export PVEGEN_NO_MEMBERS=yes
 # The script gets only the first $input_lines lines of standard input; the rest is for follow.sh. A background job has
 # /dev/null as standard input unless it is redirected.
 head -n "$input_lines" | {
