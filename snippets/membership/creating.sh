@@ -63,8 +63,12 @@ END
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
-    # A member runs pveproxy. A node that is not set up yet may not.
-    case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
+    # A closed port is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
+    look_at_unit pveproxy
+    case $unit_active:$web_answer in
+        active:*) ;;
+        *'Connection refused'*) echo down && return 0 ;;
+    esac
     by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)

@@ -202,7 +202,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong={{ m("join.versions", member=v("$join_member"), theirs=v("$version_there"), ours=v("$pve_version")) }} wrong_do={{ m("join.versions_do") }}
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong={{ m("join.clock", seconds=v("${seconds#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do") }}
+        wrong={{ m("join.clock", seconds=v("${seconds#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do", again=v("$again")) }}
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong={{ m("join.copy", member=v("$join_member")) }} wrong_do={{ m("join.copy_do", dir=v("$ssh_dir"), unit=v("$sshd_unit")) }}
     fi
