@@ -125,3 +125,8 @@ is_ha_disarmed() {
 get_lrm_mode() {
     read_json "/etc/pve/nodes/$1/lrm_status" | select_value /mode
 }
+
+# get_lrm_state NODE: prints the state of the node's resource manager, which is "active" while it manages guests.
+get_lrm_state() {
+    read_json "/etc/pve/nodes/$1/lrm_status" | select_value /state
+}

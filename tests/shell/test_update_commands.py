@@ -360,7 +360,7 @@ def test_a_job_that_has_failed_during_the_update_is_only_a_warning(node: Scripte
 @pytest.mark.not_quick
 def test_faults_that_stopped_guests_would_not_fix_are_only_warnings(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
-    keys = ["health.ha_disarmed", "health.time", "backup.stalled|id=a"]
+    keys = ["health.ha_disarmed", "health.time", "path.web|name=pve2", "backup.stalled|id=a"]
     keys += [f"health.{name}|name=a" for name in ("ha_disk", "ha_maintenance", "mtu", "inactive", "reserved")]
     report = "# Subtest: manager\n" + "".join(f"    # id: {key}\n    not ok 1 - fault\n" for key in keys)
     (node.folder / "pve1.sh").write_text(f"echo '{report}'\nexit 1\n")

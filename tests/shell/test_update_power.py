@@ -209,7 +209,11 @@ def test_start_waits_for_a_shutdown_on_another_node(node: ScriptedNode) -> None:
     assert node.list_calls("qm start.*") == ["qm start 100"]
 
 
-def test_start_waits_for_a_shutdown_that_ha_has_queued(node: ScriptedNode) -> None:
+@pytest.mark.parametrize("has_local_lrm", [True, False])
+def test_start_waits_for_a_shutdown_that_ha_has_queued(node: ScriptedNode, has_local_lrm: bool) -> None:
+    if not has_local_lrm:
+        break_command(node, "systemctl", "is-active*")
+        node.mock("ssh", "case $* in *is-system-running) echo running ;; esac")
     node.write(CLUSTER_NOTES, STOPPED)
     node.set_ha("vm: 100\n")
     queue = node.write("etc/pve/ha/crm_commands", "stop vm:100 180\n")
@@ -261,6 +265,13 @@ def test_ha_is_stopped_if_a_node_without_an_lrm_keeps_it_from_disarming(node: Sc
     node.mock("ha-manager", f"sed -i -e 's/^{{/&{disarming}, /' -e s/MODE/$3/ {node.root}/etc/pve/ha/manager_status")
     assert node.run(f'output_contains() {{ :; }}; : >"$stop_unfinished"; {function}').returncode == 0
     assert node.list_calls("disarm-ha|(?<=^systemctl stop ).*") == ["disarm-ha", "pve-ha-lrm", "pve-ha-crm"]
+
+
+def test_a_partial_disarm_waits_until_the_running_lrms_are_idle(node: ScriptedNode) -> None:
+    status = node.write("etc/pve/nodes/pve1/lrm_status", '{"mode":"disarm","state":"active"}')
+    run_after_sleep(node, f"sed -i s/active/wait_for_agent_lock/ {status}")
+    done = node.run("get_disarm_mode() { echo ignore; }; has_new_ha_status() { :; }; disarm_ha ignore")
+    assert done.returncode == 0 and "wait_for_agent_lock" in status.read_text()
 
 
 @pytest.mark.parametrize(("can_disarm", "named"), [("true", ["VM 100", "CT 101"]), ("false", [])])

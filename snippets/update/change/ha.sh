@@ -55,6 +55,7 @@ disarm_ha() {
         wait_for 300 'HA to read its commands' has_disarm_mode || fail_on_silent_ha
         # An LRM reads the mode when its next round begins (work in PVE::HA::LRM).
         wait_for 300 'HA' has_new_ha_status "$(get_ha_status /timestamp)" || fail_on_silent_ha
+        wait_for 300 'HA to finish its tasks' are_lrms_idle "$(list_lrm_nodes)" || fail_on_silent_ha
     fi
 }
 

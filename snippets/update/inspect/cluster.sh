@@ -80,10 +80,14 @@ have_guest_tasks_ended() {
 
 # wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
 wait_for_guest_tasks() {
+    task_timeout=3600
+    [ -z "$force" ] || task_timeout=60
     for busy_node in $1; do
-        wait_for 3600 "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" && continue
+        wait_for "$task_timeout" "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" &&
+            continue
         say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
-        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start'
+        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start' \
+            'To start the other guests now: sh update.sh start --force'
     done
 }
 

@@ -15,12 +15,18 @@ is_online_for_ha() {
 
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
 is_ha_active() {
-    has_ha && systemctl is-active -q pve-ha-lrm || return 1
+    has_ha && has_running_lrm || return 1
     case $(get_disarm_mode) in
         '') true ;;
         freeze) has_note 'changed disarm' ;;
         *) false ;;
     esac
+}
+
+# has_running_lrm: on this node. A stop of the whole cluster concerns the guests of all nodes, so there any node counts.
+has_running_lrm() {
+    if systemctl is-active -q pve-ha-lrm; then return 0; fi
+    [ "${lock:-}" = "$lock_dir/all_nodes.stop" ] && [ -n "$(list_lrm_nodes)" ]
 }
 
 # can_use_maintenance: the mode exists from Proxmox VE 7.4 on. Without it, HA guests are migrated one by one.
@@ -51,6 +57,13 @@ list_lrm_nodes() {
         if on_node "$lrm_node" systemctl is-active -q pve-ha-lrm </dev/null; then
             say "$lrm_node"
         fi
+    done
+}
+
+# are_lrms_idle NODES: an LRM goes on managing its guests until its last worker has ended (work in PVE::HA::LRM).
+are_lrms_idle() {
+    for idle_node in $1; do
+        if [ "$(get_lrm_state "$idle_node")" = active ]; then return 1; fi
     done
 }
 
