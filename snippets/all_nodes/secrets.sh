@@ -45,6 +45,10 @@ set_secret() {
         fi
         can_secret_lock_out "$1" || continue
         secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
+        case $secret_form in
+            file) secret_command="$secret_command --data-file FILE" ;;
+            certificate) secret_command="$secret_command --cert-file FILE --key-file FILE" ;;
+        esac
         pause_for_login "$receiving_node" 'If a login fails, set another value at its console:' "$secret_command"
     done
 }

@@ -54,7 +54,7 @@ describe_older_build() {
     with_results output "$selected_nodes" grep -q -F -e {{ m("older.end", state=v("$store")) }} || return 0
     echo 'This build is older than the last one applied. Verify with the newest bundle. If this is the newest,' \
         'because you have withdrawn a change, run:'
-    echo "  $own_command apply --take-back"
+    echo "  $(format_command 'apply --take-back')"
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any

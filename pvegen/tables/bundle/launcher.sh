@@ -8,7 +8,8 @@ usage='Usage: pvegen-bundle FILE.tar [apply|check|plan|verify|help] [OPTION...]'
 
 refuse() {
     printf '%s\n' "pvegen-bundle: $1 Nothing was run." | fold -s >&2
-    # An earlier result must not pass for that of this run.
+    # An earlier result must not pass for that of this run. A mistyped name is no run.
+    [ -f "$bundle" ] || exit 1
     report=${bundle%/*}/$cluster.report
     case $call in apply | plan | verify)
         if [ -f "$report" ] && grep -q -s -x -e 'call verify' "$report"; then mv -v -T "$report" "$report.old" >&2; fi
