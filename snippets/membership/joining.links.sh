@@ -204,6 +204,10 @@ resolve_link_end() {
         *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
         *) resolved_end=$1 ;;
     esac
+    # Among the requirements, /etc/hosts may still lack the names of the other nodes.
+    if [ -z "$resolved_end" ]; then
+        resolved_end=$(printf '%s\n' "$other_nodes" | tr ' ' '\n' | awk -F = -v name="$1" '$1 "" == name { print $2 }')
+    fi
     printf '%s\n' "${resolved_end:--}"
 }
 

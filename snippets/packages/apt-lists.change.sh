@@ -95,7 +95,16 @@ download_with_apt() {
 # repositories instead, such as Debian's Ceph in place of Proxmox's.
 update_apt_lists() {
     announce_progress {{ m("packages.reading") }}
-    query_apt update || return 1
+    if is_dns_silent; then
+        # With its usual retries, APT would wait two minutes for each repository that has a host name.
+        export RES_OPTIONS='timeout:1 attempts:1'
+        query_apt -o Acquire::Retries=0 update
+        update_status=$?
+        unset RES_OPTIONS
+        [ "$update_status" = 0 ] || return 1
+    else
+        query_apt update || return 1
+    fi
     # Before Debian 11, apt-get exits with 0 if a server is unreachable.
     ! printf '%s\n' "$apt_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
 }

@@ -34,6 +34,12 @@ read_apt_errors() {
         tail -n 12)
 }
 
+# is_dns_silent: returns whether the DNS servers do not even deny a name. A second server is asked after five seconds.
+is_dns_silent() {
+    timeout 8 getent ahosts pvegen.invalid. >/dev/null 2>&1
+    [ "$?" = 124 ]
+}
+
 # print_apt_advice ERRORS GENERAL-ADVICE: prints the advice for the errors of a download.
 print_apt_advice() {
     node_time=$(date -u '+%Y-%m-%d %H:%M UTC')

@@ -131,6 +131,11 @@ def test_the_advice_to_pause_ha_also_resumes_it(joiner: Joiner) -> None:
     assert has_script_message(output, "join.while_paused_do", member="pve1", part=" --overwrite")
 
 
+def test_a_member_that_is_listed_by_name_is_tested_before_that_name_resolves(joiner: Joiner) -> None:
+    output = joiner.run("getent() { false; }; member_said='link pve1 0 pve1'; list_link_ends pve1", {})
+    assert output.endswith("\n0 10.0.0.1 10.0.0.2 5405\n")
+
+
 def test_each_link_has_its_own_addresses_and_port(joiner: Joiner) -> None:
     assert joiner.run("list_link_ends pve1", {}).endswith("\n0 10.0.0.1 10.0.0.2 5405\n1 fd00::1 fd00::2 5406\n")
 
