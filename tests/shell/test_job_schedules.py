@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from helpers import pve_values
+from helpers.formats import set_format
 from helpers.storages_support import HEAD
 
 pytestmark = pytest.mark.not_quick
@@ -15,7 +16,8 @@ JOB = '[[backup]]\nid = "job"\nstorage = "local"\nkeep_last = 0\n'
 
 def find_differences(folder: Path, keys: str, file: str, content: str) -> list[str]:
     """Return the wanted values that a script would set, given one file in /etc/pve."""
-    text = HEAD.format(target="pve-9") + keys + "\n"
+    # Format 1 has the further case that a job without `days` keeps its days.
+    text = set_format(HEAD.format(target="pve-9"), 1) + keys + "\n"
     steps = pve_values.plan_step_values(text)
     (folder / file).write_text(content, "utf-8")
     if file == "jobs.cfg":
