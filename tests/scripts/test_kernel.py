@@ -212,7 +212,8 @@ def test_alt_linux_has_its_own_files(alt_box: Sandbox) -> None:
     run_steps(box, "kernel", "apply").expect(0)
     assert read_grub_entry(box) == ["root=/dev/sda", "quiet", "iommu=pt"]
     assert box.read("/boot/initrd") == "-k 6.1\n"
-    found = run_steps(box, "sysctl", "verify").expect(1).failure_ids
+    # The later steps need pve-cluster, which does not run on a new ALT node.
+    found = support.run(box, "verify", "--only", "sysctl").expect(1).failure_ids
     assert found == ["sysctl.overridden|key=vm.swappiness|path=/etc/net/sysctl.conf"]
     run_steps(box, "kernel", "rollback").expect(0)
     assert (box.read("/etc/sysconfig/grub2"), box.read(SWAPPINESS)) == (before, "60\n")

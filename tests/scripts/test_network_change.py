@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from faults.trials import read_end_state
+from helpers.formats import set_format
 from helpers.messages import has_script_message
 from sandbox import Sandbox, Tree, diff_trees
 
@@ -537,7 +538,7 @@ def test_a_network_change_left_unfinished_by_a_released_script_is_cleaned_up(tmp
     """The script and its detached units were killed during the change. Its saved copy restores the old network."""
     with boot_node_for_change("reload", silent=True) as nodes:
         box = nodes["pve1"]
-        box.put("/root/released.sh", build_legacy_script(nodes.text, tmp_path))
+        box.put("/root/released.sh", build_legacy_script(set_format(nodes.text, 1), tmp_path))
         box.run("setsid dash /root/released.sh apply --only bridge --confirm-within 600 >/run/said 2>&1 & true").check()
         wait(box, f"[ -s {support.STATE}/mypve/network/seen ]", 60)
         box.run(

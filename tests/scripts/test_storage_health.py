@@ -51,7 +51,8 @@ def test_a_read_only_storage_passes_if_nothing_writes_to_it(make: Make) -> None:
         support.apply(box).expect(0)
         support.verify(box).expect(0)
     # A described job needs its storage, whether that is described or not.
-    for tables in (f"{NFS}{options}{JOB}", JOB):
+    keep_storage = '[exclusive]\nexcept = ["storage/nas"]\n'
+    for tables in (f"{NFS}{options}{JOB}", JOB + keep_storage):
         install_script(box, tables)
         support.apply(box).expect(0)
         assert support.verify(box).expect(1).failures == [READ_ONLY]
