@@ -576,15 +576,15 @@ expose_node() {
     exposed_nodes=$(keep_words "$selected_nodes" "$exposed_nodes $1")
 }
 
-# pause_for_login NODE REPAIR: lets the administrator test the first node that a round of plans, or a secret, has
-# exposed, while the others lack that change.
+# pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
+# has exposed, while the others lack that change.
 pause_for_login() {
     if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
     if [ -n "$yes" ] || ! has_terminal; then return 0; fi
     has_paused=yes
     print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. $2" 'To continue, run:' "  $(format_same_command)"
+        finish 4 "Stopped after $1. $2" ${3:+"  $3"} 'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {
@@ -638,7 +638,11 @@ set_secret() {
         fi
         can_secret_lock_out "$1" || continue
         secret_command=$(quote_words sh "/root/$receiving_node.sh" secret "$1")
-        pause_for_login "$receiving_node" "If a login fails, set another value at its console: $secret_command"
+        case $secret_form in
+            file) secret_command="$secret_command --data-file FILE" ;;
+            certificate) secret_command="$secret_command --cert-file FILE --key-file FILE" ;;
+        esac
+        pause_for_login "$receiving_node" 'If a login fails, set another value at its console:' "$secret_command"
     done
 }
 
@@ -727,7 +731,7 @@ describe_older_build() {
     with_results output "$selected_nodes" grep -q -F -e "This script is older than the last one applied. To verify with that one: sh $store/newest.sh verify" || return 0
     echo 'This build is older than the last one applied. Verify with the newest bundle. If this is the newest,' \
         'because you have withdrawn a change, run:'
-    echo "  $own_command apply --take-back"
+    echo "  $(format_command 'apply --take-back')"
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e7894c1f457464596772c1a1df01a9b451dd4df32ec45e0d8e5b2c1ac67f193e'
+digest='5a19f2b30d3ab1b31361b09cdc4a89b2c4bab00f247937b7a289bf3193b5e91e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -51,6 +51,7 @@ case $- in
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
+                ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
                 ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
@@ -1082,12 +1083,14 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating 37653cca065fa9f2ff16698dd97559e67bf76be1af093ac0b6082969f441f3b7
+# CHAPTER creating d1fcacb0091d5958034b9f4a4a28f4c294880cc2fb46db02bff50b4b4ba14e1c
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
-    if [ "$phase" = need ]; then return 0; fi
-    if is_member; then
+    if [ "$phase" = need ]; then
+        # shellcheck disable=SC2086 # split into words
+        if [ "$call" = apply ] && must_ask_others; then ask_others $other_nodes; fi
+    elif is_member; then
         same "this node is in cluster $cluster"
     else
         differs --fault "cluster.not_member|cluster=$cluster" "this node is not in cluster $cluster" \
@@ -1105,8 +1108,14 @@ expect_token_coefficient() {
         'pvecm sets token_coefficient only when it creates a cluster. Edit /etc/pve/corosync.conf as the Proxmox VE manual describes (and increase config_version), or put the current value in the description and build again.' test "$actual" = "$1"
 }
 
-# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster, and lists those whose state is
-# unknown.
+# must_ask_others: returns whether another node may already have the cluster. pvegen sets PVEGEN_NO_MEMBERS if it has
+# logged in to all nodes and found no member. A guess from their certificates must not overrule that.
+must_ask_others() {
+    [ -z "$new_cluster${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
+}
+
+# ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster. It runs with the requirements, and
+# again on the new network, where it also lists those whose state is unknown.
 ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     others_say=$(
@@ -1118,9 +1127,9 @@ ask_others() {
     others_in=$(printf '%s\n' "$others_say" | sed -n 's/^in //p' | paste -s -d ' ' -)
     others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
     if [ -n "$others_in" ]; then
-        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (a renewed certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
+        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     # pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$others_silent" ] && [ -z "${PVEGEN_RUN:-}" ]; then
+    elif [ -n "$others_silent" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
         announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
@@ -1138,8 +1147,12 @@ END
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
-    # A member runs pveproxy. A node that is not set up yet may not.
-    case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
+    # A closed port is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
+    look_at_unit pveproxy
+    case $unit_active:$web_answer in
+        active:*) ;;
+        *'Connection refused'*) echo down && return 0 ;;
+    esac
     by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
@@ -1164,7 +1177,7 @@ describe_create_cluster() {
 # is unreliable.
 create_cluster() {
     before_pvecm stop 'names root-login'
-    if [ -z "$new_cluster" ]; then
+    if must_ask_others; then
         # shellcheck disable=SC2086 # split into words on purpose
         ask_others $other_nodes
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='df130dca831b2ff41648eda0835aa804da584bea78b08ef6ca9936b8e32cc9ac'
+digest='4ebe34dbaafb582bdfb42000a197b530be40610be82283fa430ad8f4acc91965'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -49,6 +49,7 @@ case $- in
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
+                ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
                 ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
@@ -1589,7 +1590,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 3a904fa4604a8313218c211947e656427929b9d8af4f13e63836bf9350d19e31
+# CHAPTER joining 19db9d7f8f16cf43e6da9996a362838d0ca088f14fe341ba33bfbe6f15d00ca5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -1793,7 +1794,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s "YYYY-MM-DD hh:mm:ss" && hwclock --systohc'
+        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
@@ -2052,6 +2053,10 @@ resolve_link_end() {
         *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
         *) resolved_end=$1 ;;
     esac
+    # Among the requirements, /etc/hosts may still lack the names of the other nodes.
+    if [ -z "$resolved_end" ]; then
+        resolved_end=$(printf '%s\n' "$other_nodes" | tr ' ' '\n' | awk -F = -v name="$1" '$1 "" == name { print $2 }')
+    fi
     printf '%s\n' "${resolved_end:--}"
 }
 

@@ -898,6 +898,7 @@ disarm_ha() {
         wait_for 300 'HA to read its commands' has_disarm_mode || fail_on_silent_ha
         # An LRM reads the mode when its next round begins (work in PVE::HA::LRM).
         wait_for 300 'HA' has_new_ha_status "$(get_ha_status /timestamp)" || fail_on_silent_ha
+        wait_for 300 'HA to finish its tasks' are_lrms_idle "$(list_lrm_nodes)" || fail_on_silent_ha
     fi
 }
 
@@ -1335,10 +1336,14 @@ have_guest_tasks_ended() {
 
 # wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
 wait_for_guest_tasks() {
+    task_timeout=3600
+    [ -z "$force" ] || task_timeout=60
     for busy_node in $1; do
-        wait_for 3600 "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" && continue
+        wait_for "$task_timeout" "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" &&
+            continue
         say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
-        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start'
+        [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start' \
+            'To start the other guests now: sh update.sh start --force'
     done
 }
 
@@ -2090,12 +2095,18 @@ is_online_for_ha() {
 
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
 is_ha_active() {
-    has_ha && systemctl is-active -q pve-ha-lrm || return 1
+    has_ha && has_running_lrm || return 1
     case $(get_disarm_mode) in
         '') true ;;
         freeze) has_note 'changed disarm' ;;
         *) false ;;
     esac
+}
+
+# has_running_lrm: on this node. A stop of the whole cluster concerns the guests of all nodes, so there any node counts.
+has_running_lrm() {
+    if systemctl is-active -q pve-ha-lrm; then return 0; fi
+    [ "${lock:-}" = "$lock_dir/all_nodes.stop" ] && [ -n "$(list_lrm_nodes)" ]
 }
 
 # can_use_maintenance: the mode exists from Proxmox VE 7.4 on. Without it, HA guests are migrated one by one.
@@ -2126,6 +2137,13 @@ list_lrm_nodes() {
         if on_node "$lrm_node" systemctl is-active -q pve-ha-lrm </dev/null; then
             say "$lrm_node"
         fi
+    done
+}
+
+# are_lrms_idle NODES: an LRM goes on managing its guests until its last worker has ended (work in PVE::HA::LRM).
+are_lrms_idle() {
+    for idle_node in $1; do
+        if [ "$(get_lrm_state "$idle_node")" = active ]; then return 1; fi
     done
 }
 
@@ -2468,7 +2486,7 @@ require_no_new_failures() {
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
     # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
-    health_fault='[[:blank:]][a-z]+: health[.](ha_[a-z]+|mtu|inactive|reserved|time)([|]|$)'
+    health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
     tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
@@ -4146,6 +4164,11 @@ get_disarm_mode() {
 # is_ha_disarmed: returns whether all nodes have released their watchdogs (handle_disarm in PVE::HA::Manager).
 is_ha_disarmed() {
     [ "$(get_ha_status /disarm/state)" = disarmed ]
+}
+
+# get_lrm_state NODE: prints the state of the node's resource manager, which is "active" while it manages guests.
+get_lrm_state() {
+    read_json "/etc/pve/nodes/$1/lrm_status" | select_value /state
 }
 
 # flatten_json: converts the JSON on standard input to one "PATH VALUE" line for each scalar value.

@@ -41,6 +41,7 @@ case $- in
         if [ "${pvegen:-}" != clean ]; then
             exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
                 ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
+                ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
                 ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} /bin/sh "$0" "$@"
         fi
         if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi

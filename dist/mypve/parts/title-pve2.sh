@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='df130dca831b2ff41648eda0835aa804da584bea78b08ef6ca9936b8e32cc9ac'
+digest='4ebe34dbaafb582bdfb42000a197b530be40610be82283fa430ad8f4acc91965'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

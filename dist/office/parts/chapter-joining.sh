@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 3a904fa4604a8313218c211947e656427929b9d8af4f13e63836bf9350d19e31
+# CHAPTER joining 19db9d7f8f16cf43e6da9996a362838d0ca088f14fe341ba33bfbe6f15d00ca5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -204,7 +204,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do='Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s "YYYY-MM-DD hh:mm:ss" && hwclock --systohc'
+        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi
@@ -463,6 +463,10 @@ resolve_link_end() {
         *[!0-9.]*) resolved_end=$(timeout 5 getent ahosts "$1" | sed -n '1s/ .*//p') ;;
         *) resolved_end=$1 ;;
     esac
+    # Among the requirements, /etc/hosts may still lack the names of the other nodes.
+    if [ -z "$resolved_end" ]; then
+        resolved_end=$(printf '%s\n' "$other_nodes" | tr ' ' '\n' | awk -F = -v name="$1" '$1 "" == name { print $2 }')
+    fi
     printf '%s\n' "${resolved_end:--}"
 }
 

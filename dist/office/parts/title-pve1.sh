@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a53caedad143927522f7d6d242ec6e10a9662c00ec9fa2a54b201082fd36ea59'
+digest='8b7c8792b5ba36322e8b563da5902c193366b8a522edb69b6a93494f0e129871'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
