@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from helpers.formats import set_format
 from sandbox import Sandbox
 
 from pvegen.shell.legacy import run_legacy_version
@@ -26,4 +27,4 @@ def install_with_site_copy(box: Sandbox, text: str, site: Path, name: str) -> No
     """Installs the script that is built from TEXT with a site's own copy of a released runtime file."""
     (site / "runtime").mkdir(parents=True)
     (site / "runtime" / name).write_bytes((RELEASED / name).read_bytes())
-    box.put(support.PLACE, build_legacy_script(text, site))
+    box.put(support.PLACE, build_legacy_script(set_format(text, 1), site))

@@ -7,6 +7,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import PurePosixPath
 
 import pytest
+from helpers.formats import set_format
 from sandbox import Result, Sandbox
 
 from scripts.firewall_support import CLUSTER_FW, GUARD, ON_TRIAL, TRIAL
@@ -58,7 +59,9 @@ def start_early_login(pool: ThreadPoolExecutor, box: Sandbox, shell: str, comman
 
 
 def test_the_firewall_is_confirmed_by_a_new_login_and_its_rules_are_maintained(make: Make) -> None:
-    box = make_node(make)
+    """In format 1, the ports stay open when `allow` is deleted."""
+    text = set_format(FIREWALL, 1)
+    box = make_node(make, text)
     # Without a terminal there is no prompt, and everything else is applied.
     assert "run sh /root/pve1.sh apply --only firewall" in support.apply(box).expect(0).stdout
     assert read_enable_option(box) == "" and "-dport 9100" in box.read(CLUSTER_FW)
@@ -90,13 +93,13 @@ def test_the_firewall_is_confirmed_by_a_new_login_and_its_rules_are_maintained(m
     # Settings that the description omits are left unchanged, but verify fails if they leave the node unfiltered.
     box.run(f"{more}; pvesh set /cluster/firewall/options --enable 0 --policy_in ACCEPT").check()
     box.put("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\n\nenable: 0\n")
-    box.put("/root/pve1.sh", support.build(FIREWALL[: FIREWALL.index("allow")])["pve1"], 0o755)
+    box.put("/root/pve1.sh", support.build(text[: text.index("allow")])["pve1"], 0o755)
     assert "the firewall was disabled manually" in support.apply(box, *STEP).expect(0).stdout
     assert read_enable_option(box) == "0" and "-dport 23" in box.read(CLUSTER_FW)
     faults = list_fault_ids(support.run(box, "verify", *STEP).expect(1))
     assert faults == ["firewall.disabled", "firewall.accepts", "firewall.host_off|node=pve1"]
     box.run("pvesh set /cluster/firewall/options --enable 1").check()
-    described = FIREWALL[: FIREWALL.index("allow")] + 'policy_in = "ACCEPT"\n[node.firewall]\nenable = false\n'
+    described = text[: text.index("allow")] + 'policy_in = "ACCEPT"\n[node.firewall]\nenable = false\n'
     box.put("/root/pve1.sh", support.build(described)["pve1"], 0o755)
     support.run(box, "verify", *STEP).expect(0)
 

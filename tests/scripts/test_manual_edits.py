@@ -212,7 +212,7 @@ def test_the_from_option_runs_the_later_steps_and_requires_the_earlier_ones(make
         support.apply(box, "--only", step).expect(0)
     run = support.run(box, "check", "--from", "services").expect(2)
     names = [point.description.partition(":")[0] for point in run.tap.points]
-    assert names == ["requirements", "services", "trust", "create", "manager", "health"]
+    assert names == ["requirements", "services", "trust", "create", "manager", "datacenter", "health", "exclusive"]
 
 
 def test_the_host_name_is_checked_whichever_steps_are_selected(make: Make) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.formats import set_format
 
 from . import support
 from .applied_nodes import make_applied_node
@@ -81,8 +82,9 @@ def test_the_take_back_option_lets_an_older_script_revert_a_change(make: Make) -
 
 
 def test_the_plan_of_a_reverted_build_names_the_user_that_stays(make: Make) -> None:
-    box = make_applied_node(make, ONE + PETR)
-    box.put(OLD, support.build(ONE)["pve1"])
+    text = set_format(ONE, 1)
+    box = make_applied_node(make, text + PETR)
+    box.put(OLD, support.build(text)["pve1"])
     [note] = [line for line in make_plan(box, path=OLD).splitlines() if line.startswith("warning undescribed: ")]
     assert "user/petr@pve" in note
     assert "Access remains on pve1 for: user/petr@pve." in support.apply(box, "--take-back", path=OLD).expect(2).stdout

@@ -23,8 +23,8 @@ pytestmark = pytest.mark.sandbox
 
 USAGE_ERRORS = [["aply"], ["check", "apply"], ["--only"], ["--only", "nosuch"], ["--from", "BRIDGE"], ["--force"], [""]]
 STEPS = {
-    "alt-p8": "host time bridge mirror names ssh root-login rrdcached stub services trust create manager health",
-    "alt-p11": "host time bridge names ssh root-login services trust create manager health",
+    "alt-p8": "host time bridge mirror names ssh root-login rrdcached stub services trust create manager datacenter health exclusive",
+    "alt-p11": "host time bridge names ssh root-login services trust create manager datacenter health exclusive",
 }
 Compare = Callable[[str, Run], None]
 
