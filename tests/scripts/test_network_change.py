@@ -183,7 +183,9 @@ def test_a_power_cut_during_the_network_test_restores_the_old_network(manner: st
         }
 
 
-BLOCKING_PING = '#!/bin/sh\nuntil [ -e /run/go ]; do sleep 0.05; done\nexec /usr/bin/ping "$@"\n'
+BLOCKING_PING = (
+    f'#!/bin/sh\nuntil [ ! -e {DIRECTORY}/is-trying ] || [ -e /run/go ]; do sleep 0.05; done\nexec /usr/bin/ping "$@"\n'
+)
 """A mock ping that keeps the network test from passing until /run/go exists."""
 
 
@@ -385,7 +387,7 @@ def test_the_network_test_includes_the_administrators_ssh_client_address() -> No
     with boot_node_for_change("etcnet") as nodes:
         box = nodes["pve1"]
         before = read_network_state(box)
-        box.put("/usr/sbin/ping", BLOCKING_PING.replace("until", f"until [ ! -e {DIRECTORY}/is-trying ] ||"), 0o755)
+        box.put("/usr/sbin/ping", BLOCKING_PING, 0o755)
         login = {"SSH_CONNECTION": "10.0.0.5 50022 10.0.0.251 22"}
         # Under sudo the variable is gone, but not from the login's own shell.
         for sudo in ("", "env -u SSH_CONNECTION "):

@@ -199,7 +199,7 @@ def test_a_plan_shows_the_changed_lines_of_the_firewall(make: Make) -> None:
     box = make(ONE + firewall.format(9100), system="pve-9:iso")
     support.apply(box, "--only", "firewall").expect(0)
     box.put(support.PLACE, support.build(ONE + firewall.format(9200))["pve1"])
-    assert "\n-[group pvegen] IN ACCEPT -p tcp -dport 9100\n" in make_plan(box, "--only", "firewall")
+    assert "\n-[group pvegen-allow] IN ACCEPT -p tcp -dport 9100\n" in make_plan(box, "--only", "firewall")
     apply_exactly(box, "--only", "firewall")
     assert re.findall(r"-dport (\d+)", box.read("/etc/pve/firewall/cluster.fw")) == ["9200"]
 

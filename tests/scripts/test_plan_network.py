@@ -54,12 +54,13 @@ def test_etcnet_runs_the_planned_commands_and_names_the_other_interfaces(make: M
     assert [line for line in lines if line.startswith("down ")] == ["down eth1"]
 
 
-def test_the_summary_of_the_wikis_first_node_is_short_and_ends_with_the_restart(make: Make) -> None:
+def test_the_summary_of_the_wikis_first_node_is_short_and_ends_with_its_effects(make: Make) -> None:
     summary = summarize_plans([parse_plan("plan", make_plan(make(support.WIKI)).encode())], None)
     lines = format_plans_as_text(summary, has_table=False).splitlines()
     assert len(lines) <= 120
     assert {"pve1: bridge (Ethernet bridge vmbr0 over eth0)", "  systemctl stop network"} <= set(lines)
-    assert "pvecm create mypve" in lines[-3] and "corosync.conf" in lines[-2] and "the network" in lines[-1]
+    assert "pvecm create mypve" in lines[-4] and "corosync.conf" in lines[-3] and "the network" in lines[-2]
+    assert "root-login" in lines[-1]
 
 
 def test_ifupdown2_runs_the_planned_commands(make: Make) -> None:
