@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5a19f2b30d3ab1b31361b09cdc4a89b2c4bab00f247937b7a289bf3193b5e91e'
+digest='78350fe85adbf76eac67645575b58f12cc19b326e786c5e6a8aedb9df093c262'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4085,7 +4085,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 etcnet 9d6be6bba8a982ec0e3ebddbab6741c077b9af52261a5d9d34a867647b925adc
+# RUNTIME 0.11.0 etcnet ef41098091aa4794c1de810acb9a2439aa4c38ed7ef963649bef45347284c03e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6467,6 +6467,11 @@ show() {
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
+# skip_earlier_output: lets a background job show its own lines, without those that its parent has yet to show.
+skip_earlier_output() {
+    tap="# Subtest: $subtest$line_break" shown=1
+}
+
 # remark TEXT: outputs a comment on the whole run.
 remark() {
     out "# $1"
@@ -6863,7 +6868,7 @@ log_command() {
 announce_if_slow() {
     sleep 2
     if [ ! -e "$2" ] || [ "$2" = /dev/null ]; then return 0; fi
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     announce "$1"
 }
 
@@ -12926,7 +12931,9 @@ note_possible_users() {
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # In /etc/hosts, the script moves only the node's own names to the new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit } }
+            $1 == old {
+                for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
+            }
         ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi

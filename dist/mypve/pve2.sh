@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4ebe34dbaafb582bdfb42000a197b530be40610be82283fa430ad8f4acc91965'
+digest='cf24390859f1c5d0470ef526cd2288dbd736f75c7315f598f399b5fdb550ac45'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1590,7 +1590,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 19db9d7f8f16cf43e6da9996a362838d0ca088f14fe341ba33bfbe6f15d00ca5
+# CHAPTER joining 0fc190303b8cb67ce36c9d8379b0e98c64714cecfbdde525e4be02ccbdc0b8eb
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2345,7 +2345,7 @@ with_join_pid() {
 # watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
 # so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
 watch_join() {
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     stalled_since='' is_announced=''
     while does_join_continue; do
         forget_answers
@@ -4786,7 +4786,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 etcnet 9d6be6bba8a982ec0e3ebddbab6741c077b9af52261a5d9d34a867647b925adc
+# RUNTIME 0.11.0 etcnet ef41098091aa4794c1de810acb9a2439aa4c38ed7ef963649bef45347284c03e
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7168,6 +7168,11 @@ show() {
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
+# skip_earlier_output: lets a background job show its own lines, without those that its parent has yet to show.
+skip_earlier_output() {
+    tap="# Subtest: $subtest$line_break" shown=1
+}
+
 # remark TEXT: outputs a comment on the whole run.
 remark() {
     out "# $1"
@@ -7564,7 +7569,7 @@ log_command() {
 announce_if_slow() {
     sleep 2
     if [ ! -e "$2" ] || [ "$2" = /dev/null ]; then return 0; fi
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     announce "$1"
 }
 
@@ -13627,7 +13632,9 @@ note_possible_users() {
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # In /etc/hosts, the script moves only the node's own names to the new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit } }
+            $1 == old {
+                for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
+            }
         ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi

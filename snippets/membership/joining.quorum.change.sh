@@ -26,7 +26,7 @@ with_join_pid() {
 # watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
 # so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
 watch_join() {
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     stalled_since='' is_announced=''
     while does_join_continue; do
         forget_answers

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 19db9d7f8f16cf43e6da9996a362838d0ca088f14fe341ba33bfbe6f15d00ca5
+# CHAPTER joining 0fc190303b8cb67ce36c9d8379b0e98c64714cecfbdde525e4be02ccbdc0b8eb
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -755,7 +755,7 @@ with_join_pid() {
 # watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
 # so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
 watch_join() {
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     stalled_since='' is_announced=''
     while does_join_continue; do
         forget_answers

@@ -19,6 +19,11 @@ show() {
     shown=$(printf '%s' "$tap" | wc -l)
 }
 
+# skip_earlier_output: lets a background job show its own lines, without those that its parent has yet to show.
+skip_earlier_output() {
+    tap="# Subtest: $subtest$line_break" shown=1
+}
+
 # remark TEXT: outputs a comment on the whole run.
 remark() {
     out "# $1"

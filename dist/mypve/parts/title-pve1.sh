@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5a19f2b30d3ab1b31361b09cdc4a89b2c4bab00f247937b7a289bf3193b5e91e'
+digest='78350fe85adbf76eac67645575b58f12cc19b326e786c5e6a8aedb9df093c262'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

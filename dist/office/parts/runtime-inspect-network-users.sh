@@ -245,7 +245,9 @@ note_possible_users() {
             /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
         # In /etc/hosts, the script moves only the node's own names to the new address.
         awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old { for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit } }
+            $1 == old {
+                for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
+            }
         ' "$(existing /etc/hosts)"
     } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi

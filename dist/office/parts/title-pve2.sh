@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='58730e4989ab78d0bb43ec5220fa311e624b18c191440a2b9f9a05c5cd28b489'
+digest='f4e199a7a35981fc4ecced0759f6c2597a0ba88d4c48a8abf1e38751ba02269a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

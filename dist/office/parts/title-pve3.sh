@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6f2f375e426bb016b4318169701da0f7865bb710c38f15c49f426c9bde3104b1'
+digest='e035850bb433d92cc24c411ec351065f0792b5b027c755061b6bb8d0a6783124'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -63,7 +63,7 @@ log_command() {
 announce_if_slow() {
     sleep 2
     if [ ! -e "$2" ] || [ "$2" = /dev/null ]; then return 0; fi
-    tap="# Subtest: $subtest$line_break" shown=1 # show nothing else
+    skip_earlier_output
     announce "$1"
 }
 
