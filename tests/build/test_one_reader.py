@@ -112,7 +112,7 @@ SOURCES = {
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
             "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh
-                engine/output/tap.runtime.sh engine/output/waits.runtime.sh membership/joining.quorum.change.sh""",
+                engine/output/tap.runtime.sh""",
         },
     ),
 }

@@ -65,7 +65,9 @@ def test_check_apply_verify_and_rollback_print_readable_text_on_a_terminal() -> 
         assert "\n  ok      requirements, host, time, bridge, names, " in done.stdout
         done = run_on_console(box, "apply")
         assert (
-            done.status == 0 and ", create, manager, health\n" in done.stdout and "\nDone. Changes: 0. " in done.stdout
+            done.status == 0
+            and ", create, manager, datacenter, health, exclusive\n" in done.stdout
+            and "\nDone. Changes: 0. " in done.stdout
         ), done.stdout
         done = run_on_console(box, "verify")
         assert done.status == 0 and "\nThe node is as described and healthy.\n" in done.stdout

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.formats import set_format
 
 from scripts import support
 from scripts.conftest import Make
@@ -39,7 +40,8 @@ pvesh set /cluster/backup/nightly --schedule 'mon..fri 21:05' --vmid 100 --mode 
 
 @pytest.mark.core
 def test_unspecified_storage_job_and_datacenter_settings_are_left_unchanged(make: Make) -> None:
-    box = make(support.ONE.format(target="alt-p11") + TABLES)
+    """In format 3, a job without `days` or guests would run daily, for all guests."""
+    box = make(set_format(support.ONE.format(target="alt-p11"), 1) + TABLES)
     support.apply(box).expect(0)
     for command in MANUAL_CHANGES.split("\n"):
         box.run(command).check()
