@@ -157,7 +157,8 @@ def test_a_verbose_dry_run_prints_the_commands_that_a_real_run_executes(admin_ho
     admin_host.run("apply", "--verbose")
 
     def strip_id(text: str) -> str:
-        return re.sub(r"^id=\w+$", "id=", text, flags=re.MULTILINE)
+        # Without logins, a dry run cannot rule out that a node is a member.
+        return re.sub(r"^(id|no_members)=.*", r"\1=", text, flags=re.MULTILINE)
 
     ran = strip_id((admin_host.folder / "log").read_text())
     assert len(texts) > 15 and [text for text in texts if strip_id(text) not in ran] == []
