@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='78350fe85adbf76eac67645575b58f12cc19b326e786c5e6a8aedb9df093c262'
+digest='4f8d469fe58e3ad9d95f5a31975461998610faa7ec64f55de7bb5336a9b158e1'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -4085,7 +4085,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 etcnet ef41098091aa4794c1de810acb9a2439aa4c38ed7ef963649bef45347284c03e
+# RUNTIME 0.11.0 etcnet 75ad3ee4676b39d8581b08d228946d2cb833aa07405914c56b7bda28b584e67f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -12396,7 +12396,8 @@ is_silent_gateway() {
     gateway_interface=${gateway_interface%% *}
     if answers "$1" "$gateway_interface"; then return 1; fi
     within 10 is_neighbour_probe_over "$1" "$gateway_interface"
-    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
+    # A stale entry has expired only since the ping, which would otherwise have started a probe.
+    ! has_neighbour_state 'REACHABLE|STALE' "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='cf24390859f1c5d0470ef526cd2288dbd736f75c7315f598f399b5fdb550ac45'
+digest='77bdcc44bb7fcbfff136292711681a906d737640fcf143bbdb5b44ae0c03d9f8'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4786,7 +4786,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 etcnet ef41098091aa4794c1de810acb9a2439aa4c38ed7ef963649bef45347284c03e
+# RUNTIME 0.11.0 etcnet 75ad3ee4676b39d8581b08d228946d2cb833aa07405914c56b7bda28b584e67f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13097,7 +13097,8 @@ is_silent_gateway() {
     gateway_interface=${gateway_interface%% *}
     if answers "$1" "$gateway_interface"; then return 1; fi
     within 10 is_neighbour_probe_over "$1" "$gateway_interface"
-    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
+    # A stale entry has expired only since the ping, which would otherwise have started a probe.
+    ! has_neighbour_state 'REACHABLE|STALE' "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some

@@ -35,6 +35,7 @@ note_warning() { echo "$1"; }
         ("apply", "fe80::1", "FAILED", False),
         ("verify", "10.0.0.1", "FAILED", True),
         ("apply", "10.0.0.1", "REACHABLE", True),  # it answers only ARP
+        ("apply", "10.0.0.1", "STALE", True),  # its last answer has just expired
         ("apply", "10.0.0.10", "FAILED", True),  # a new gateway
     ],
 )

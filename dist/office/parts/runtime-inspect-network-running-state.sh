@@ -533,7 +533,8 @@ is_silent_gateway() {
     gateway_interface=${gateway_interface%% *}
     if answers "$1" "$gateway_interface"; then return 1; fi
     within 10 is_neighbour_probe_over "$1" "$gateway_interface"
-    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
+    # A stale entry has expired only since the ping, which would otherwise have started a probe.
+    ! has_neighbour_state 'REACHABLE|STALE' "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
