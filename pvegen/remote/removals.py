@@ -6,7 +6,6 @@ import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from pvegen.messages import errors
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.node_output.plans.reports import format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
@@ -15,6 +14,7 @@ from pvegen.node_output.receipts.tasks import ROOT_KEY
 from pvegen.remote import run_message
 from pvegen.remote.advice import Advice
 from pvegen.remote.nodes import Cluster
+from pvegen.remote.questions import ask_yes
 from pvegen.remote.session import Session
 
 
@@ -56,11 +56,4 @@ def remove_after_confirmation(
         return None
     summary = summarize_plans(list(plans.values()), None)
     print("", format_plans_as_text(summary, advice.convert, verbose="--quiet" not in options), "", sep="\n")
-    return run("apply", plans) if _confirm(count) else None
-
-
-def _confirm(count: int) -> bool:
-    try:
-        return input(run_message("removals_confirm", count=count)).strip() == "yes"
-    except (KeyboardInterrupt, EOFError):
-        raise errors.abort_prompt() from None
+    return run("apply", plans) if ask_yes(run_message("removals_confirm", count=count)) else None

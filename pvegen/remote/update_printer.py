@@ -6,10 +6,10 @@ import sys
 from collections.abc import Sequence
 from typing import TextIO
 
-from pvegen.messages import errors
 from pvegen.messages.catalogue import escape_unprintable
 from pvegen.remote import run_message
 from pvegen.remote.node_printer import print_node_line
+from pvegen.remote.questions import ask_yes
 from pvegen.remote.update_protocol import Step, get_visible_text
 from pvegen.support.wrapping import print_wrapped
 
@@ -35,10 +35,7 @@ class UpdatePrinter:
         if not sys.stdin.isatty():
             print_node_line(node, run_message("update_no_terminal"))
             return False
-        try:
-            return input(run_message("update_yes", node=node)).strip() == "yes"
-        except (KeyboardInterrupt, EOFError):
-            raise errors.abort_prompt() from None
+        return ask_yes(run_message("update_yes", node=node))
 
     def begin_reboot(self, node: str) -> None:
         """Report that pvegen waits for the node to reboot."""

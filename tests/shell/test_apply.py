@@ -46,7 +46,7 @@ def test_saved_empty_plans_are_checked_before_any_node_records_its_script(user: 
 
 
 def test_only_the_answer_yes_changes_the_nodes(user: User) -> None:
-    result = user.type("apply", "y")
+    result = user.type("apply", "y", "no")
     assert result.status == 4 and result.lines[-1].startswith("Nothing was changed")
     assert not any(map(user.list_applies, NODES))
 

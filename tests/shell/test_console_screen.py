@@ -78,15 +78,16 @@ def test_only_routine_changes_can_be_skipped(tmp_path: Path) -> None:
         terminal.answer("cancel -- ", "s\n")
         terminal.answer("cancel -- ", "s\n")
         terminal.answer("Type yes: ", "\n")
+        terminal.answer("Type yes: ", "y\n")
         terminal.answer("Type yes: ", "yes\n")
         assert terminal.finish() == 0
     assert [row for row, line in enumerate(terminal.lines, 1) if line.startswith("-- More")] == [25, 38]
     assert sum("Administrator" in line for line in terminal.lines) == 30
-    assert terminal.lines[-4:-2] == ["All changes: 31. Access changes: 30.", "Notice"]
+    assert terminal.lines[-6:-4] == ["All changes: 31. Access changes: 30.", "Notice"]
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize(("change", "keys"), [(JOIN, "y\n"), (JOIN, "\x04"), (LONG_FILE, "q\n")], ids=["y", "end", "q"])
+@pytest.mark.parametrize(("change", "keys"), [(JOIN, "n\n"), (JOIN, "\x04"), (LONG_FILE, "q\n")], ids=["n", "end", "q"])
 def test_nothing_but_yes_approves(change: str, keys: str, tmp_path: Path) -> None:
     with open_console(tmp_path, "confirm_plans '' plan", change) as terminal:
         terminal.answer("yes: |cancel -- ", keys)
@@ -137,3 +138,10 @@ def test_removals_are_ranked_and_one_except_line_keeps_those_of_all_nodes(awk: s
     removals, advice, _ = show_plans(tmp_path, first, second, awk=awk).strip().split("\n\n")
     assert removals.splitlines()[2:4] == ["    remove job/all: the only backup job", "    remove user/bob@pve"]
     assert tomllib.loads(advice.removeprefix("To keep them:")) == {"except": ["job/all", *names]}
+
+
+def test_a_plan_pins_the_launcher_without_showing_its_source() -> None:
+    describe = "step=bundle; describe_content /usr/local/sbin/pvegen-bundle"
+    first, second = (run_runtime(f"{describe} 'echo {word}' 755").splitlines() for word in ("one", "two"))
+    assert [line.split()[0] for line in first] == ["file", "before", "after", "mode", "info"]
+    assert [line.split()[0] for line in first if line not in second] == ["after"]

@@ -75,7 +75,7 @@ def test_confirmed_plan_is_applied(admin_host: MockSshWorkstation) -> None:
 
 
 def test_any_other_answer_removes_nothing(admin_host: MockSshWorkstation) -> None:
-    status, output = apply_on_terminal(admin_host, "y")
+    status, output = apply_on_terminal(admin_host, "no")
     assert (status, list_actions(admin_host)["pve1"]) == (4, ["apply", "plan"]), output
 
 

@@ -135,7 +135,7 @@ def test_without_a_terminal_the_confirmation_prompt_stops_the_run(admin_host: Mo
 
 
 @pytest.mark.parametrize(
-    ("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "y", 4), (" ", "\x04", 130)]
+    ("end", "answer", "status"), [(" ", "yes", 0), (r"\n", "yes", 0), (" ", "no", 4), (" ", "\x04", 130)]
 )
 def test_the_confirmation_prompt_is_answered_without_restarting_the_script(
     admin_host: MockSshWorkstation, end: str, answer: str, status: int

@@ -9,6 +9,7 @@ import signal
 from pathlib import Path
 
 import pytest
+from helpers.terminal import Terminal
 from helpers.update_support import LOCK, ScriptedNode
 
 KERNEL = "Inst proxmox-kernel-6.14 [6.14.8-1] (6.14.8-2 stable [all])"
@@ -471,3 +472,13 @@ def test_a_second_run_names_the_first_or_shows_its_installation(node: ScriptedNo
     node.mock("systemctl", "exit 0")
     assert node.call("run_exclusively", "true").stdout == "Setting up x ...\n"
     os.close(directory)
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(("keys", "status"), [("yes\n", 0), ("no\n", 78), ("\x04", 78)])
+def test_an_unclear_answer_asks_again_only_on_a_terminal(node: ScriptedNode, keys: str, status: int) -> None:
+    assert node.call("confirm", "Sure?", answer="y\nyes\n").returncode == 78
+    with Terminal(["sh", "update.sh"], node.folder, dict(os.environ)) as terminal:
+        terminal.answer("go on: ", "y\n")
+        terminal.answer("go on: ", keys)
+        assert terminal.finish() == status

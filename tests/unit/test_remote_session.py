@@ -464,7 +464,7 @@ def test_the_last_line_names_five_deleted_users_and_counts_the_others() -> None:
     assert add_deleted_access(Outcome("", 0), "abcdefg") == (more, 4)
 
 
-@pytest.mark.parametrize(("answer", "runs"), [(" yes ", 3), ("y", 1)])
+@pytest.mark.parametrize(("answer", "runs"), [(" yes ", 3), ("no", 1)])
 def test_removals_are_applied_by_their_plan_and_only_after_a_yes(
     monkeypatch: pytest.MonkeyPatch, capsys: Capture, tmp_path: Path, answer: str, runs: int
 ) -> None:

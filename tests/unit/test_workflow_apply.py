@@ -93,13 +93,13 @@ def test_plans_are_checked_again_only_after_a_review(
 
 
 @pytest.mark.parametrize(
-    ("answer", "outcome"), [("y", (message("declined"), 4)), (EOFError(), (message("interrupted_early"), 130))]
+    ("answer", "outcome"), [("no", (message("declined"), 4)), (EOFError(), (message("interrupted_early"), 130))]
 )
 def test_nothing_is_applied_without_a_yes(
     site: Site, monkeypatch: pytest.MonkeyPatch, answer: Any, outcome: Any
 ) -> None:
     site.set_plans(JOIN)
-    type_answers(monkeypatch, answer)
+    type_answers(monkeypatch, "y", answer)
     assert apply(site, Approval()) == (outcome, False) and site.list_actions() == "plan"
 
 

@@ -314,7 +314,7 @@ def test_pull_shows_the_diff_and_writes_it_after_a_yes(
     assert output.endswith(join_lines('-comment = "old"', '+comment = "new"', "", question, "", written))
 
 
-@pytest.mark.parametrize(("answers", "key"), [([], "no_terminal"), (["y"], "declined")])
+@pytest.mark.parametrize(("answers", "key"), [([], "no_terminal"), (["y", "no"], "declined")])
 def test_pull_writes_nothing_without_a_yes(site: Site, monkeypatch: pytest.MonkeyPatch, answers: Any, key: str) -> None:
     site.set_cluster(make_record(OLD), NEW)
     assert pull(monkeypatch, OLD, *answers) == (f"\n{message(key)}", 4) and FILE.read_text() == HEAD + OLD

@@ -177,7 +177,7 @@ def test_the_wait_for_a_node_ends_after_15_minutes(
 
 @pytest.mark.parametrize(
     ("typed", "reply", "advice"),
-    [(" yes ", b"yes\n", "next_repeat"), ("y", b"no\n", "next_confirm"), (None, b"no\n", "next_terminal")],
+    [(" yes ", b"yes\n", "next_repeat"), ("no", b"no\n", "next_confirm"), (None, b"no\n", "next_terminal")],
 )
 def test_only_a_typed_yes_confirms_the_scripts_question(
     site: UpdatedCluster, monkeypatch: pytest.MonkeyPatch, capsys: Capture, typed: str, reply: bytes, advice: str

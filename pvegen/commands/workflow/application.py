@@ -26,6 +26,7 @@ from pvegen.pull.report import join_names
 from pvegen.remote import run_message
 from pvegen.remote.applied_state import are_unchanged_since_apply
 from pvegen.remote.outcome import Outcome, add_remaining_access
+from pvegen.remote.questions import ask_yes
 from pvegen.remote.removals import can_ask
 from pvegen.remote.secret_transfer import ScriptOutput, group_secret_requests
 from pvegen.remote.session import REFUSED, InstallationNeeded, PlansRefused, Session
@@ -216,11 +217,7 @@ class Application:
     def _ask(self, removal_count: int = 0) -> None:
         """Raise _Stop unless the user approves the changes that were just shown."""
         key = "question_removals" if removal_count else "question"
-        try:
-            answer = input(workflow_message(key, count=removal_count))
-        except (KeyboardInterrupt, EOFError):
-            raise errors.abort_prompt() from None
-        if answer.strip().lower() != "yes":
+        if not ask_yes(workflow_message(key, count=removal_count)):
             key = "declined_further" if self.has_started else "declined"
             raise _Stop(Outcome(workflow_message(key, cluster=self._deployment.cluster.name), errors.EXIT_CHANGES))
 

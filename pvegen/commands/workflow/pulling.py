@@ -25,6 +25,7 @@ from pvegen.pull.snapshot import Snapshot, parse_complete_facts, take_snapshot
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.remote.login import log_in_to_nodes
 from pvegen.remote.outcome import Outcome
+from pvegen.remote.questions import ask_for_word, read_answer
 from pvegen.remote.removals import can_ask
 from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
@@ -70,7 +71,10 @@ class Pull:
             self._show(differences, proposal)
             if self._yes or not self._files.list_edited(proposal.texts):
                 return proposal
-            answer = _ask("question") if can_ask() else ""
+            if not can_ask():
+                return None
+            print()
+            answer = ask_for_word(pull_message("question"), ["yes", "each"])
             if answer != "each":
                 return proposal if answer == "yes" else None
             differences.changes = list(filter(_is_accepted, differences.changes))
@@ -149,13 +153,5 @@ def _load_facts(path: Path) -> Facts:
 
 
 def _is_accepted(change: Change) -> bool:
-    print("", format_offer(change), sep="\n", end="")
-    return _ask("offer_question") in ("y", "yes")
-
-
-def _ask(question: str) -> str:
-    print()
-    try:
-        return input(pull_message(question)).strip().lower()
-    except (KeyboardInterrupt, EOFError):
-        raise errors.abort_prompt() from None
+    print("", format_offer(change), sep="\n")
+    return read_answer(pull_message("offer_question")) in ("y", "yes")

@@ -52,13 +52,21 @@ print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
 
-# confirm REASON: asks the administrator.
+# confirm REASON: asks the administrator. On a terminal, an unclear answer such as "y" asks again.
 confirm() {
     if [ -n "${PVEGEN_MARKERS:-}" ]; then say "$1"; else printf '%s Type yes to go on: ' "$1"; fi
     print_marker question
     read -r answer
     [ -t 0 ] || say ''
-    [ "$answer" = yes ] || refuse 'not confirmed.'
+    case $answer in
+        [Yy][Ee][Ss]) ;;
+        '' | [Nn] | [Nn][Oo] | [Qq]) refuse 'not confirmed.' ;;
+        *)
+            [ -t 0 ] || refuse 'not confirmed.'
+            say 'Type the whole word, or no to cancel.'
+            confirm "$1"
+            ;;
+    esac
 }
 
 # wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. The limit includes the time that it takes.
