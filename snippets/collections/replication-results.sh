@@ -19,3 +19,13 @@ check_replication_results() {
     job_error=$(printf '%s\n' "$replication_state" | select_value "$replication_path/error")
     report_job_failure {{ fault("replication.last_runs", id=v("$1")) }} "$job_error" {{ m("replication.last_runs_do", id=v("$1"), name=v("$node")) }}
 }
+
+# read_job_options OBJECT: sets $job_options to the job's lines of cluster_values. Fails if this run does not judge it.
+read_job_options() {
+    [ "$phase" = want ] && in_its_cluster '' && job_options=$(cluster_values "$1") && [ -n "$job_options" ]
+}
+
+# get_job_option KEY: prints the value of an option in $job_options.
+get_job_option() {
+    printf '%s\n' "$job_options" | sed -n "s/^[^ ]* $1 //p"
+}

@@ -62,3 +62,8 @@ request_secret() {
     leave_to_people "$@"
     if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
 }
+
+# works COMMAND...: returns whether the command succeeds, and discards its output.
+works() {
+    "$@" >/dev/null 2>&1
+}

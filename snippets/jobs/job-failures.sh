@@ -6,13 +6,3 @@
 report_job_failure() {
     fail_or_warn jobs "$@"
 }
-
-# read_job_options OBJECT: sets $job_options to the job's lines of cluster_values. Fails if this run does not judge it.
-read_job_options() {
-    [ "$phase" = want ] && in_its_cluster '' && job_options=$(cluster_values "$1") && [ -n "$job_options" ]
-}
-
-# get_job_option KEY: prints the value of an option in $job_options.
-get_job_option() {
-    printf '%s\n' "$job_options" | sed -n "s/^[^ ]* $1 //p"
-}

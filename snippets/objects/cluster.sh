@@ -169,11 +169,6 @@ report_outcome() {
     fi
 }
 
-# works COMMAND...: returns whether the command succeeds, and discards its output.
-works() {
-    "$@" >/dev/null 2>&1
-}
-
 # list_failing_nodes COMMAND [STATUS]: prints the members on which the command fails. An exit with STATUS does not count
 # as a failure; ssh uses 255 for an unreachable node. A run that changes nothing tests only this node.
 list_failing_nodes() {

@@ -30,3 +30,12 @@ def test_the_template_sources_name_exactly_the_rendered_functions(manager: str) 
     runtime = workstation.get_renderer().get_runtime(manager)
     rendered = map_functions(runtime.text + "".join(chapter.text for chapter in runtime.chapters))
     assert {name for name in runtime.functions ^ rendered.keys() if not name.startswith("awk_")} == set()
+
+
+@pytest.mark.not_quick
+def test_a_joining_node_omits_the_code_for_cluster_objects() -> None:
+    view = workstation.load_view(workstation.ROOT / "examples/office.toml")
+    first, joining, *_ = workstation.render_scripts(view)
+    for marker in ("\n# CHAPTER objects ", "\n# CHAPTER cluster "):
+        assert marker in first.text
+        assert marker not in joining.text
