@@ -35,7 +35,6 @@ note_warning() { echo "$1"; }
         ("apply", "fe80::1", "FAILED", False),
         ("verify", "10.0.0.1", "FAILED", True),
         ("apply", "10.0.0.1", "REACHABLE", True),  # it answers only ARP
-        ("apply", "10.0.0.1", "STALE", True),  # its last answer has just expired
         ("apply", "10.0.0.10", "FAILED", True),  # a new gateway
     ],
 )
@@ -53,3 +52,21 @@ print_test_addresses ''
     else:
         [warning] = output.splitlines()
         assert has_script_message(warning, "net.gateway_silent", gateway=gateway)
+
+
+@pytest.mark.parametrize(("call", "test"), [("verify", "answers"), ("apply", "! is_silent_gateway")])
+@pytest.mark.parametrize(("state", "status"), [("REACHABLE", 0), ("FAILED", 1)])
+def test_an_entry_that_expires_during_the_ping_is_probed(call: str, test: str, state: str, status: int) -> None:
+    output = run_runtime(f"""{MOCKS}
+ping() {{
+    case $probed_state in
+        REACHABLE) probed_state=STALE ;;
+        STALE) probed_state=DELAY ;;
+    esac
+    false
+}}
+call={call} state={state} probed_state=REACHABLE
+{test} 10.0.0.1
+echo $?
+""")
+    assert output == f"{status}\n"
