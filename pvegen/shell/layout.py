@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Literal
 
-Kind = Literal["script", "step", "fragment", "runtime", "host", "chapter", "library"]
+Kind = Literal["script", "step", "fragment", "runtime", "host", "chapter", "library", "program"]
 
 LIBRARY_FOLDER = "shared"
 # The folders of the files that all_nodes.sh, update.sh, install_pve.sh and dead_cluster.sh include.
 _SCRIPT_FOLDERS = ("all_nodes", "update", "install", "recovery")
 # The kinds that a file states in its name, as in NAME.step.sh.
-_NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host")
+_NAMED_KINDS: tuple[Kind, ...] = ("step", "fragment", "runtime", "host", "program")
 _PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 _RELEASED_NAMES = "released-names.toml"
 

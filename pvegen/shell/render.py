@@ -22,7 +22,7 @@ from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
 from pvegen.script import NO_NETWORK, Script, Step, site_steps
-from pvegen.shell import awk, layout, quote, site_code, steps
+from pvegen.shell import awk, layout, programs, quote, site_code, steps
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
 from pvegen.shell.call_graph import find_reachable_functions
 from pvegen.shell.chapters import Chapter
@@ -166,6 +166,7 @@ class Renderer:
             "t": self.messages.format_plain_message,
             "v": quote.mark_for_variable_expansion,
             "awk": awk.quote_awk_program,
+            "print_program": programs.format_print_command,
             "safe_storage_options": " ".join(list_options_that_keep_volumes()),
             "harmless_options": "\n".join(format_harmless_options(load_declaration()["files"])),
             "format_removal_rules": removal_rules.format_all_rules,

@@ -27,6 +27,7 @@ SCRIPT_FILES = {
     "change": ["pvegen/runbook/change/shell/*.sh"],
     "dead_cluster": ["snippets/dead_cluster.sh", "snippets/recovery/*.sh"],
     "qdevice_host": ["snippets/qdevice_host.sh"],
+    "firewall_guard": ["snippets/firewall/guard.program.sh"],
     "probe": ["pvegen/probe/**/*.sh"],
 }
 

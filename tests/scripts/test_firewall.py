@@ -117,7 +117,7 @@ def test_an_unconfirmed_change_restores_the_previous_files(make: Make) -> None:
 def test_the_guard_reverts_a_change_whose_script_was_killed(make: Make) -> None:
     box = make_node(make, FIREWALL + DROP_SSH, is_enabled=True)
     before = box.read(CLUSTER_FW)
-    support.edit(box, ("within 60 is_firewall_trial_over", "kill -9 $$"), ("now + 65", "now + 1"))
+    support.edit(box, ("within 60 is_firewall_trial_over", "kill -9 $$"), ("to_confirm=65", "to_confirm=1"))
     box.run("sh /root/pve1.sh apply --only firewall", timeout=90)
     box.run(f"while [ -e {GUARD} ]; do sleep 0.2; done", timeout=60).check()
     assert box.read(CLUSTER_FW) == before and not box.exists(TRIAL)
@@ -136,7 +136,7 @@ def test_rules_that_do_not_load_are_restored_unless_the_firewall_was_already_bro
     assert "pve1: pending: update PVEFW-HOST-IN" in stopped.stdout and box.read(CLUSTER_FW) == before
 
     box.put(CLUSTER_FW, f"{before}[RULES]\nIN ACCEPT -p tcp -dport domain,ntp\n")
-    support.edit(box, ("now + 25", "now"), ("${now%%.*} + 25", "0"), ("within 25 has_loaded", "within 0 has_loaded"))
+    support.edit(box, ("seconds_to_settle=25", "seconds_to_settle=0"), ("within 25 has_loaded", "within 0 has_loaded"))
     assert "already broken" in support.apply(box, *STEP).expect(0).stdout and "-dport 9100" in box.read(CLUSTER_FW)
     assert list_fault_ids(support.run(box, "verify", *STEP).expect(1)) == ["firewall.in_effect"]
 

@@ -1,0 +1,71 @@
+"""Tests the program that reverts a firewall change, in a folder and with a simulated clock."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from pvegen.shell import lint, programs, quote
+from pvegen.shell.snippets import read_builtin_file
+
+pytestmark = pytest.mark.not_quick
+
+PROGRAM = read_builtin_file("firewall/guard.program.sh").decode()
+# Each sleep advances the clock, and runs the event of that second.
+SETUP = """
+folder=etc/pve/pvegen-firewall clock=0 quorum=yes
+mkdir -p proc $folder etc/pve/firewall
+ln -s nodes/pve1 etc/pve/local
+echo new >etc/pve/firewall/cluster.fw
+echo old >$folder/old.cluster
+touch $folder/pending $folder/probe.sh
+echo 0.5 >proc/uptime
+sleep() {
+    clock=$((clock + $1))
+    echo $clock.5 >proc/uptime
+    case $clock in EVENTS ;; 300) exit 1 ;; esac
+}
+find() { echo "$quorum"; }
+mv() {
+    case $2 in */reverting) echo "revert $clock" ;; esac
+    command mv "$@"
+}
+iptables() { if [ "$3" = INPUT ]; then echo "iptables $2 $clock"; fi; }
+ip6tables() { :; }
+"""
+
+
+@pytest.mark.parametrize(
+    ("events", "actions", "rules"),
+    [
+        pytest.param("5) :", ["revert 180"], "old", id="never written"),
+        pytest.param("5) touch $folder/written", ["revert 115"], "old", id="never ready"),
+        pytest.param("5) touch $folder/written ;; 10) touch $folder/ready", ["revert 75"], "old", id="unconfirmed"),
+        pytest.param("5) mv $folder/pending $folder/kept", [], "new", id="confirmed"),
+        pytest.param("5) mv etc/pve away ;; 200) mv away etc/pve", ["revert 200"], "old", id="pmxcfs stops"),
+        pytest.param(
+            "5) quorum= ;; 9) quorum=yes", ["iptables -I 5", "revert 9", "iptables -D 36"], "old", id="quorum lost"
+        ),
+    ],
+)
+def test_only_a_confirmed_change_stays(events: str, actions: list[str], rules: str, tmp_path: Path) -> None:
+    guard = tmp_path / "guard.sh"
+    guard.write_text(SETUP.replace("EVENTS", events) + re.sub(r"/(etc|proc)/", r"\1/", PROGRAM))
+    done = subprocess.run(["sh", guard], cwd=tmp_path, capture_output=True, text=True, check=True)
+    assert (done.stdout.splitlines(), done.stderr) == (actions, "")
+    assert (tmp_path / "etc/pve/firewall/cluster.fw").read_text() == f"{rules}\n"
+    assert not guard.exists()
+
+
+def test_a_script_prints_the_program_unchanged() -> None:
+    command = quote.remove_internal_markers(programs.format_print_command("firewall/guard"))
+    assert subprocess.check_output(["sh", "-c", command], text=True) == PROGRAM
+
+
+def test_the_program_passes_shellcheck() -> None:
+    done = subprocess.run(lint.build_shellcheck_command(), input=PROGRAM, capture_output=True, text=True, check=False)
+    assert json.loads(done.stdout)["comments"] == []
