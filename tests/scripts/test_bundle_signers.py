@@ -46,7 +46,9 @@ def carry_bundle(box: Sandbox, key: Path, cluster: str = "mypve") -> None:
 
 def expect_run(box: Sandbox, arguments: str, passed: str) -> None:
     done = box.run(f"cd '{MEDIUM}'; echo yes | {LAUNCHER} b.tar {arguments}; echo $?; ls /run | grep pvegen-bundle")
-    assert done.stdout.splitlines()[1:] == [f"ran {passed} from {MEDIUM}/b.tar in {MEDIUM}: yes", "4"], done.stderr
+    _signer, warning, *lines = done.stdout.splitlines()
+    assert "without signed dates" in warning
+    assert lines == [f"ran {passed} from {MEDIUM}/b.tar in {MEDIUM}: yes", "4"], done.stderr
 
 
 def expect_refusal(box: Sandbox, reason: str) -> None:
@@ -65,6 +67,7 @@ def test_the_launcher_runs_only_intact_bundles_of_the_described_signers(
         expect_refusal(box, "Is the medium mounted?")
         carry_bundle(box, tmp_path / "anna")
         expect_run(box, "", "apply")
+        box.put(f"{MEDIUM}/b.tar.sig", box.read(f"{MEDIUM}/b.tar.sig").replace("\n", " \r\n").encode("utf-16"))
         expect_run(box, "--node pve1", "apply --node pve1")
         box.run(f"sed -i 's/exit 4/exit 5/' '{MEDIUM}/b.tar'").check()
         box.put(f"{MEDIUM}/mypve.report", "call verify\n")
