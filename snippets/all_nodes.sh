@@ -34,6 +34,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/arguments.sh' %}
 
+{% include 'all_nodes/date.sh' %}
+
 {% include 'all_nodes/members.sh' %}
 
 {% include 'all_nodes/plans.sh' %}

@@ -29,21 +29,31 @@ _PUBLIC = (b"ssh-", b"ecdsa-", b"sk-")
 _TIMEOUT = 300
 
 
-def create_signature(data: bytes, key: Path) -> bytes:
-    """Signs data with an ssh key. Raises UserError with advice if that fails.
+def create_signatures(contents: Sequence[bytes], key: Path) -> list[bytes]:
+    """Signs each content with an ssh key. Raises UserError with advice if that fails.
 
     `key` is a private key, or a public key whose private key is in ssh-agent. ssh-keygen prompts for a passphrase
-    itself.
+    itself, and only once (sig_sign in ssh-keygen.c).
     """
     try:
         start = key.read_bytes()[:64]
     except OSError as error:
         raise make_bundle_error("key_unreadable", key=key, why=error) from error
-    done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE], data)
-    if done.returncode != 0:
-        raise _explain_signing_failure(key, start, done.stderr.decode(errors="replace"))
-    extract_signer_key(str(key), done.stdout)
-    return done.stdout
+    with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
+        paths = [Path(folder, str(number)) for number in range(len(contents))]
+        for path, content in zip(paths, contents, strict=True):
+            path.write_bytes(content)
+        done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE, *map(str, paths)], b"")
+        if done.returncode != 0:
+            raise _explain_signing_failure(key, start, done.stderr.decode(errors="replace"))
+        return [textfile.normalize_text_bytes(path.with_suffix(".sig").read_bytes()) for path in paths]
+
+
+def split_signature_file(content: bytes) -> tuple[bytes, bytes]:
+    """Returns the first signature of FILE.sig and the text after it, however an editor has saved the file."""
+    lines = [line.strip(b" \t") for line in textfile.normalize_text_bytes(content).split(b"\n")]
+    first, end, rest = b"".join(line + b"\n" for line in lines if line).partition(_END)
+    return first + end, rest
 
 
 def _explain_signing_failure(key: Path, start: bytes, output: str) -> Exception:

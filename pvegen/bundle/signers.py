@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
-from pvegen.bundle import make_bundle_error, signature
+from pvegen.bundle import date, make_bundle_error, signature
 from pvegen.bundle.contents import Bundle, read_manifest
 
 
@@ -14,12 +15,18 @@ def list_signers(bundle: Bundle) -> list[str]:
     return [" ".join(key.split()[:2]) for key in described.get("bundle", {}).get("signers", [])]
 
 
-def sign_bundle(bundle: Bundle, data: bytes, key: Path) -> bytes:
-    """Returns the signature of `data`, the packed bundle. Raises UserError if [bundle] lists only other keys."""
-    signed = signature.create_signature(data, key)
-    signer = signature.extract_signer_key(str(key), signed)
-    fingerprint = signature.verify_signature(str(key), data, signed, [signer])
-    listed = list_signers(bundle)
-    if listed and signer not in listed:
-        raise make_bundle_error("unlisted_key", key=key, fingerprint=fingerprint, cluster=bundle.cluster)
-    return signed
+def create_signature_files(packed: Sequence[tuple[Bundle, bytes]], key: Path) -> list[bytes]:
+    """Returns FILE.sig for each bundle and its packed bytes. Raises UserError if [bundle] lists only other keys."""
+    dates = {
+        data: date.format_date_line(data, date.find_commit(read_manifest(bundle.cluster, bundle.files)))
+        for bundle, data in packed
+    }
+    contents = [*dates, *dates.values()]
+    signatures = dict(zip(contents, signature.create_signatures(contents, key), strict=True))
+    for bundle, data in packed:
+        signer = signature.extract_signer_key(str(key), signatures[data])
+        fingerprint = signature.verify_signature(str(key), data, signatures[data], [signer])
+        listed = list_signers(bundle)
+        if listed and signer not in listed:
+            raise make_bundle_error("unlisted_key", key=key, fingerprint=fingerprint, cluster=bundle.cluster)
+    return [signatures[data] + dates[data] + signatures[dates[data]] for _, data in packed]

@@ -13,7 +13,7 @@ import click
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.bundle.iso import pack_iso
-from pvegen.bundle.signers import sign_bundle
+from pvegen.bundle.signers import create_signature_files
 from pvegen.commands import options
 from pvegen.commands.sign import write_signature
 from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
@@ -24,7 +24,7 @@ class _BundleFile(NamedTuple):
     bundle: Bundle
     path: Path
     data: bytes
-    signature: bytes | None
+    signature: bytes | None = None
 
 
 @click.command("bundle")
@@ -76,9 +76,7 @@ def write_bundles(
     for folder in folders:
         (warn_of_stale_build if old_build else require_current_build)(folder)
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
-    outputs: list[_BundleFile] = []
-    for bundle, path in zip(bundles, paths, strict=True):
-        outputs += _pack_bundle_files(bundle, path, key, iso=iso)
+    outputs = _pack_bundle_files(bundles, paths, key, iso=iso)
     for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
@@ -96,17 +94,20 @@ def _is_bundle_filename(place: str) -> bool:
     return path.suffix.lower() in (".tar", ".iso") and not place.endswith(("/", os.sep)) and not path.is_dir()
 
 
-def _pack_bundle_files(bundle: Bundle, path: Path, key: Path | None, *, iso: bool) -> list[_BundleFile]:
-    """Returns a bundle's tar archive and optional ISO image, each signed if there is a key."""
+def _pack_bundle_files(bundles: list[Bundle], paths: list[Path], key: Path | None, *, iso: bool) -> list[_BundleFile]:
+    """Returns the bundles' tar archives and optional ISO images, each signed if there is a key."""
 
-    def make_file(suffix: str, data: bytes) -> _BundleFile:
-        name = path if path.suffix.lower() == suffix else path.with_suffix(suffix)
-        return _BundleFile(bundle, name, data, sign_bundle(bundle, data, key) if key else None)
+    def make_files(suffix: str, contents: list[bytes]) -> list[_BundleFile]:
+        names = [path if path.suffix.lower() == suffix else path.with_suffix(suffix) for path in paths]
+        if not key:
+            return list(map(_BundleFile, bundles, names, contents))
+        signatures = create_signature_files(list(zip(bundles, contents, strict=True)), key)
+        return list(map(_BundleFile, bundles, names, contents, signatures))
 
-    tar = make_file(".tar", archive.pack_tar(bundle))
+    archives = make_files(".tar", [archive.pack_tar(bundle) for bundle in bundles])
     if not iso:
-        return [tar]
-    return [tar, make_file(".iso", pack_iso(bundle, tar.signature))]
+        return archives
+    return archives + make_files(".iso", [pack_iso(tar.bundle, tar.signature) for tar in archives])
 
 
 def find_only_built_folder(dist: Path) -> Path:

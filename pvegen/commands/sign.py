@@ -14,7 +14,7 @@ import click
 from pvegen.bundle import file, format_bundle_message, signature
 from pvegen.bundle.contents import Bundle
 from pvegen.bundle.iso import is_iso_image
-from pvegen.bundle.signers import list_signers, sign_bundle
+from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
 
 
@@ -36,9 +36,9 @@ def sign_bundles(files: Sequence[Path], key: Path) -> int:
     """Verifies that each file is an intact bundle, and writes its signature to FILE.sig."""
     contents = {path: file.read_bundle_bytes(path) for path in files}
     bundles = {path: file.unpack_and_verify(path, data) for path, data in contents.items()}
-    signatures = {path: sign_bundle(bundles[path], data, key) for path, data in contents.items()}
-    for path, data in contents.items():
-        write_signature(bundles[path], path, data, signatures[path])
+    signatures = create_signature_files([(bundles[path], data) for path, data in contents.items()], key)
+    for (path, data), signed in zip(contents.items(), signatures, strict=True):
+        write_signature(bundles[path], path, data, signed)
     return 0
 
 
@@ -46,7 +46,8 @@ def write_signature(bundle: Bundle, path: Path, data: bytes, signed: bytes) -> N
     """Writes the signature of the bundle file `path`, whose content is `data`, and prints how to verify it."""
     target = path.with_name(f"{path.name}.sig")
     file.write_atomically(target, signed)
-    _print_verification_commands(path, data, target, signature.extract_signer_key(str(target), signed))
+    archive_signature, _ = signature.split_signature_file(signed)
+    _print_verification_commands(path, data, target, signature.extract_signer_key(str(target), archive_signature))
     if list_signers(bundle) and not is_iso_image(data):
         print(format_bundle_message("with_launcher", name=shlex.quote(path.name)))
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from pvegen.bundle import file, format_bundle_message, make_bundle_error, signature
+from pvegen.bundle import date, file, format_bundle_message, make_bundle_error, signature
 from pvegen.bundle.contents import read_manifest
 from pvegen.commands import options
 
@@ -39,10 +39,11 @@ def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, dig
     authenticity = format_bundle_message("whole_unsigned")
     if key is not None:
         place = signed or path.with_name(f"{path.name}.sig")
-        fingerprint = signature.verify_signature(
-            str(place), data, file.read_bundle_bytes(place), signature.read_public_keys(key)
-        )
+        archive_signature, date_block = signature.split_signature_file(file.read_bundle_bytes(place))
+        fingerprint = signature.verify_signature(str(place), data, archive_signature, signature.read_public_keys(key))
+        signer = signature.extract_signer_key(str(place), archive_signature)
         authenticity = format_bundle_message("whole_signed", fingerprint=fingerprint)
+        authenticity += "\n" + date.verify_date(str(place), data, date_block, signer)
     elif digest is not None:
         _verify_checksum(path, data, digest)
         authenticity = format_bundle_message("whole_sum")

@@ -63,6 +63,11 @@ def _hash_file(path: Path, manifest: Manifest) -> str | None:
     return hash_description(view, ignore_line_order=manifest.version.startswith(_VERSIONS_WITH_SORTED_LINES))
 
 
+def find_built_description(manifest: Manifest) -> Path | None:
+    """Returns the description in the working directory that matches a build, if there is one."""
+    return next((path for path in sorted(Path().glob("*.toml")) if _hash_file(path, manifest) == manifest.digest), None)
+
+
 def _hash_recorded(manifest: Manifest) -> str | None:
     """Returns today's checksum of the recorded description. An earlier pvegen may have had other defaults."""
     converted = convert_to_description(Source(MANIFEST, ""), manifest.stated or {})

@@ -6,6 +6,7 @@ apply_and_verify() {
     need_all_plans
     find_console_node
     approve_plans
+    record_bundle_date
     apply_plans
     # A secret can release other changes, and a removal can wait for another one.
     for _ in 2 3; do
@@ -60,6 +61,8 @@ approve_plans() {
         store_approved_plans "$results"
     fi
     if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+        # The first lines of the run have left the screen by the time of the question.
+        plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
         with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"

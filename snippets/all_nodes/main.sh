@@ -8,6 +8,7 @@ main() {
     need_intact_scripts
     find_members
     begin_run
+    check_bundle_date
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
     case $call in

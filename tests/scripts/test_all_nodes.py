@@ -43,6 +43,8 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
     output = medium.run(0, f"{ALL_NODES} apply")
     assert output.count("+Hello") == 1 and "Access to pve1 from outside is untested" in output
     assert medium.fetch_report() == ["report", "pve1.receipt", "pve2.receipt", "pve1.facts"]
+    signed_time = nodes["pve1"].read("/etc/pve/pvegen-bundle").split()[0]
+    assert f" {signed_time} unknown\n" in (tmp_path / "mypve.tar.sig").read_text()
     [token] = re.findall(r"eve@pve!ci=(\S+)", output)
     for name, node in nodes.node.items():
         assert node.read("/etc/site-motd") == "Hello\n"

@@ -11,7 +11,7 @@ from sandbox import Sandbox
 
 from pvegen.bundle.archive import pack_tar
 from pvegen.bundle.contents import Bundle
-from pvegen.bundle.signature import compute_fingerprint, create_signature
+from pvegen.bundle.signature import compute_fingerprint, create_signatures
 from pvegen.main import run
 from pvegen.probe.script import build_probe_script
 
@@ -41,7 +41,7 @@ def describe(box: Sandbox, *signers: str) -> None:
 def carry_bundle(box: Sandbox, key: Path, cluster: str = "mypve") -> None:
     data = pack_tar(Bundle(cluster, {"all_nodes.sh": ALL_NODES}))
     box.put(f"{MEDIUM}/b.tar", data)
-    box.put(f"{MEDIUM}/b.tar.sig", create_signature(data, key))
+    box.put(f"{MEDIUM}/b.tar.sig", create_signatures([data], key)[0])
 
 
 def expect_run(box: Sandbox, arguments: str, passed: str) -> None:

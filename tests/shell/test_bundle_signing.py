@@ -14,6 +14,7 @@ from pvegen.bundle.contents import START
 from pvegen.bundle.file import unpack_and_verify
 from pvegen.main import run
 from pvegen.messages.errors import UserError
+from pvegen.support.git import run_git
 
 pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.not_quick]
 
@@ -50,6 +51,32 @@ def test_a_signed_image_carries_the_archive_and_its_signature() -> None:
         damaged[data.index(stream.getvalue()) + len(stream.getvalue()) // 2] ^= 1
         with pytest.raises(UserError):
             unpack_and_verify(Path("small.iso"), bytes(damaged))
+
+
+def test_the_date_names_a_commit_only_if_it_has_the_bundled_description(capsys: pytest.CaptureFixture[str]) -> None:
+    def sign() -> str:
+        assert run(["sign", "small.tar", "--key", "anna"]) == 0
+        return Path("small.tar.sig").read_text().partition("Z ")[2].split()[0]
+
+    def commit(*files: str) -> str:
+        run_git(Path(), "add", *files).check_returncode()
+        run_git(Path(), "-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-m", "a").check_returncode()
+        return run_git(Path(), "rev-parse", "HEAD").stdout.decode().strip()
+
+    Path("motd").write_text("Hello\n")
+    with Path("cluster.toml").open("a") as description:
+        description.write('[[file]]\npath = "/etc/site-motd"\nsource = "motd"\n')
+    assert run(["build", "--no-lint"]) == 0 and run(["bundle"]) == 0
+    assert sign() == "unknown"
+    run_git(Path(), "init")
+    commit("cluster.toml")
+    assert sign() == "uncommitted"
+    head = commit("motd")
+    assert sign() == head
+    assert run(["verify-bundle", "small.tar", "--key", "anna.pub"]) == 0 and head[:12] in capsys.readouterr().out
+    Path("motd").write_text("Later\n")
+    commit("motd")
+    assert sign() == "unknown"
 
 
 def test_an_unlisted_key_signs_nothing() -> None:

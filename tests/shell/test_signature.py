@@ -41,7 +41,7 @@ def signed_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / "small.tar").write_bytes(data)
     _create_key(folder / "key")
     _create_key(folder / "other")
-    (folder / "small.tar.sig").write_bytes(signature.create_signature(data, folder / "key"))
+    (folder / "small.tar.sig").write_bytes(signature.create_signatures([data], folder / "key")[0])
     return folder
 
 
@@ -113,7 +113,7 @@ def test_the_same_signature_in_another_encoding_is_refused(signed_folder: Path, 
     data = (signed_folder / "small.tar").read_bytes()
     refused = 0
     for key in (signed_folder / "key", tmp_path / "k"):
-        signed = signature.create_signature(data, key)
+        signed = signature.create_signatures([data], key)[0]
         keys = signature.read_public_keys(Path(f"{key}.pub"))
         first, second, rest = signed.split(b"\n", 2)
         others = [b"\n".join([first, second[:9], second[9:], rest])]
@@ -188,14 +188,15 @@ def test_signing_with_a_passphrase_and_no_terminal_fails_and_advises_ssh_add(
     assert not (tmp_path / "small.tar.sig").exists()
 
 
-def test_openssh_itself_prompts_for_the_passphrase(signed_folder: Path, tmp_path: Path) -> None:
+def test_openssh_itself_prompts_once_for_the_passphrase(signed_folder: Path, tmp_path: Path) -> None:
     key = _create_key(tmp_path / "k", passphrase="secret words")
     asks = tmp_path / "asks"
-    asks.write_text("#!/bin/sh\necho 'secret words'\n")
+    asks.write_text("#!/bin/sh\necho asked >>$0.log\necho 'secret words'\n")
     asks.chmod(0o755)
     tar = _copy_bundle(signed_folder, tmp_path)
     done = _sign(tar, key, SSH_ASKPASS=str(asks), SSH_ASKPASS_REQUIRE="force", DISPLAY=":0")
     assert done.returncode == 0, done.stderr
+    assert asks.with_suffix(".log").read_text() == "asked\n"
     assert run(["verify-bundle", str(tar), "--key", f"{key}.pub"]) == 0
 
 

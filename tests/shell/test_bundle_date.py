@@ -1,0 +1,110 @@
+"""all_nodes.sh and verify-bundle read a signed date alike, and an older bundle changes no node."""
+
+from __future__ import annotations
+
+import hashlib
+import random
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers.all_nodes_support import run_all_nodes
+
+from pvegen.bundle import date, signature
+from pvegen.bundle.archive import pack_tar
+from pvegen.bundle.contents import Bundle
+from pvegen.messages.errors import UserError
+from pvegen.output.manifest import compute_sha256sums
+
+pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.not_quick]
+
+ARCHIVE = pack_tar(Bundle("office", {"SHA256SUMS": compute_sha256sums({"pve1.sh": b"script"})}))
+EARLIER, SIGNED, LATER = "2025-12-31T23:59:59Z", "2026-01-01T00:00:00Z", "2026-01-01T00:00:01Z"
+OTHER_SIGNER = r"SHA256:abc $(exit) `id` %s \n Tom Z"
+CONSOLE = """
+PVEGEN_BUNDLE=/media/office.tar folder=$PWD/office date_record=$PWD/record
+ln -s -f nodes/pve2 local
+withdraw_earlier_results() { :; }
+format_same_command() { :; }
+"""
+
+
+class Console:
+    """Has the files that the launcher leaves for all_nodes.sh, and the cluster's record."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        for name in ("anna", "boris"):
+            subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / name], check=True)
+        [self.undated] = signature.create_signatures([ARCHIVE], folder / "anna")
+        self.dated = self.undated + self.sign_date("anna", ARCHIVE)
+        (folder / ".tar").write_bytes(ARCHIVE)
+
+    def sign_date(self, key: str, data: bytes) -> bytes:
+        line = f"pvegen-date 1 {hashlib.sha256(data).hexdigest()} {SIGNED} uncommitted\n".encode()
+        return line + signature.create_signatures([line], self.folder / key)[0]
+
+    def run(self, content: bytes, recorded: str = EARLIER, setup: str = "") -> tuple[int, str]:
+        """Returns the exit status, and the time that is recorded afterwards."""
+        (self.folder / ".sig").write_bytes(content)
+        files = {"record": f"{recorded} {OTHER_SIGNER}\n", "office/pve1.sh": "script"}
+        done = run_all_nodes(self.folder, f"{CONSOLE}{setup}\ncheck_bundle_date; record_bundle_date", files)
+        self.output = done.stdout + done.stderr
+        return done.returncode, (self.folder / "record").read_text().split()[0]
+
+    def verify_on_workstation(self, content: bytes) -> str:
+        first, date_block = signature.split_signature_file(content)
+        return date.verify_date("sig", ARCHIVE, date_block, signature.extract_signer_key("sig", first))
+
+
+@pytest.fixture
+def console(tmp_path: Path) -> Console:
+    return Console(tmp_path)
+
+
+def test_an_older_bundle_needs_take_back_which_resets_the_record(console: Console) -> None:
+    for call in ("apply", "update"):
+        assert console.run(console.dated, LATER, f"call={call}") == (1, LATER)
+        assert "00:00:00 UTC by SHA256:" in console.output and f"00:00:01 UTC by {OTHER_SIGNER}\n" in console.output
+        assert console.run(console.dated, LATER, f"call={call} overrides=' --take-back'") == (0, SIGNED)
+    assert console.run(console.dated, LATER, "call=verify") == (0, LATER) and OTHER_SIGNER in console.output
+
+
+def test_only_apply_advances_the_record(console: Console) -> None:
+    assert console.run(console.dated, EARLIER) == console.run(console.dated, SIGNED) == (0, SIGNED)
+    assert console.run(console.dated, EARLIER, "call=update") == (0, EARLIER)
+
+
+def test_a_missing_date_a_damaged_record_and_an_unmounted_pmxcfs_only_warn(console: Console) -> None:
+    assert console.run(console.undated, LATER) == (0, LATER) and "Warning" in console.output
+    assert console.run(console.dated, "nonsense") == (0, SIGNED) and "Warning" in console.output
+    assert console.run(console.dated, EARLIER, "rm local") == (0, EARLIER) and "Warning" in console.output
+
+
+def test_an_unpacked_bundle_has_only_the_date_of_its_own_archive(console: Console) -> None:
+    unpacked = "PVEGEN_BUNDLE=''; cp .tar office.tar; cp .sig office.tar.sig; is_safe_for_report() { :; }\n"
+    assert console.run(console.dated, EARLIER, unpacked) == (0, SIGNED)
+    for fault in ("echo other >office/pve1.sh", "rm office.tar", "is_safe_for_report() { false; }"):
+        assert console.run(console.dated, EARLIER, unpacked + fault) == (0, EARLIER)
+
+
+def test_a_signature_saved_by_an_editor_has_the_same_date(console: Console) -> None:
+    for line_end, encoding in (("\r\n", "utf-8-sig"), ("\r\n", "utf-16"), ("\r", "ascii"), (" \n\n\t", "ascii")):
+        saved = console.dated.decode().strip().replace("\n", line_end).encode(encoding)
+        assert console.run(saved) == (0, SIGNED)
+        assert console.output == console.verify_on_workstation(saved) + "\n"
+
+
+def test_a_damaged_or_foreign_date_is_refused(console: Console) -> None:
+    contents = [
+        console.undated + console.sign_date("boris", ARCHIVE),
+        console.undated + console.sign_date("anna", b"another archive"),
+        console.dated.replace(SIGNED.encode(), LATER.encode()),
+        console.dated.replace(b"\npvegen-date", b"pvegen-date"),
+    ]
+    for position in random.Random(1).sample(range(len(console.undated) + 1, len(console.dated) - 1), 6):
+        contents += [console.dated[:position], console.dated[:position] + b"!" + console.dated[position + 1 :]]
+    for content in contents:
+        assert console.run(content, setup="overrides=' --take-back'") == (1, EARLIER), content
+        with pytest.raises(UserError):
+            console.verify_on_workstation(content)
