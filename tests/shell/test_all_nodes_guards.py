@@ -54,6 +54,11 @@ def test_an_apply_ends_at_the_first_guard_that_fails(tmp_path: Path, name: str) 
     assert drive(tmp_path, f"{fault}\napply_and_verify") == expected
 
 
+def test_the_bundle_date_is_recorded_only_after_the_approval(tmp_path: Path) -> None:
+    declined = "record_bundle_date() { echo recorded; }; confirm_plans() { false; }"
+    assert drive(tmp_path, f"{declined}; apply_and_verify") == ["status 4"]
+
+
 def test_further_changes_need_their_own_approval(tmp_path: Path) -> None:
     assert drive(tmp_path, "confirm_plans() { false; }; apply_further_changes") == ["status 4"]
 
