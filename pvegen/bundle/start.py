@@ -12,6 +12,7 @@ from pvegen.compose.installation import INSTALL
 from pvegen.compose.update import UPDATE
 from pvegen.output.manifest import Manifest, Script
 from pvegen.pve.versions import parse_version
+from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.task import Task
 
 _WIDTH = 72
@@ -23,40 +24,57 @@ def render_start_here(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt. Commands break only before an option, so long names may exceed the width."""
     alone = len(manifest.order) == 1
     lines = _format_opening(_format("start_title", cluster=manifest.cluster), _format("start_first_day"))
+    lines += [_format("start_whole"), ""]
+    lines += _format_step("start_whole_do", MOUNT, *list_unpack_commands(manifest.cluster))
+    lines += _format_step("start_checksum") + _format_step("start_image")
     lines += [_format("start_local" if alone else "start_order"), ""]
     if INSTALL in manifest.runbook:
-        lines += [*_wrap_paragraph(_format("start_install"), 3), "", f"       sh {INSTALL}", ""]
+        lines += _format_step("start_install", f"sh {INSTALL}")
     if not alone:
-        lines += [*_wrap_paragraph(_format("start_order_do"), 3), ""]
+        lines += _format_step("start_order_do")
     if manifest.trust == "keys":
-        lines += [*_wrap_paragraph(_format("start_keys"), 3), ""]
-    scripts, acts = {script.file: script for script in manifest.scripts}, _list_node_setup_commands(manifest)
+        lines += _format_step("start_keys")
+    scripts, acts = {script.file: script for script in manifest.scripts}, list_node_setup_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
         lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
     if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
         odd = " --force" if len(manifest.order) % 2 else ""
-        lines += [*_wrap_paragraph(_format("start_device", address=address), 3), "", f"       sh {QDEVICE_HOST}", ""]
-        lines += [*_wrap_paragraph(_format("start_device_do"), 3), "", f"       pvecm qdevice setup {address}{odd}", ""]
-    if not alone:
+        lines += _format_step("start_device", f"sh {QDEVICE_HOST}", address=address)
+        lines += _format_step("start_device_do", f"pvecm qdevice setup {address}{odd}")
+    if ALL_NODES in manifest.runbook:
+        lines += _format_finish(manifest, scripts[manifest.order[-1]].node)
+    else:
         lines += _format_last_visits(manifest)
-    lines += _format_closing(manifest)
-    if UPDATE in manifest.runbook:
-        lines += [*_wrap_paragraph(_format("start_update")), "", f"       sh {UPDATE}", ""]
-    if DEAD_CLUSTER in manifest.runbook:
-        lines += [*_wrap_paragraph(_format("start_dead")), "", f"       sh {DEAD_CLUSTER}", ""]
+    lines += _format_failures() + _format_running_cluster(manifest) + _format_maintenance(manifest)
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
-    return "\n".join([*lines, *_format_running_cluster(manifest)])
+    return "\n".join(lines)
+
+
+def _format_step(message: str, *commands: str, **values: str) -> list[str]:
+    """Formats a message as an indented paragraph, with these commands below it."""
+    lines = [*_wrap_paragraph(_format(message, **values), 3), ""]
+    if commands:
+        lines += [*(f"       {command}" for command in commands), ""]
+    return lines
+
+
+def _format_finish(manifest: Manifest, last_node: str) -> list[str]:
+    """Formats the command that ends the setup, and what to do with its report."""
+    cluster = manifest.cluster
+    apply_all = format_all_nodes_command(cluster, has_launcher=manifest.has_signers)
+    lines = [_format("start_receipts"), "", *_format_step("start_finish", apply_all, node=last_node)]
+    return lines + _format_step("running_report", f"pvegen receipts {cluster}.report", cluster=cluster)
 
 
 def _format_last_visits(manifest: Manifest) -> list[str]:
-    """Formats the second visits. The last node needs one only if a QDevice was added after its first."""
+    """Formats the second visits for a build without all_nodes.sh. The last node needs one only for a QDevice."""
     files = manifest.order if QDEVICE_HOST in manifest.runbook else manifest.order[:-1]
-    call = "apply --ask" if _can_scripts_ask(manifest) else "verify"
-    heading = f"[ ] {len(manifest.order) + 1}. {_format('start_last_visits')}"
-    commands = [line for file in files for line in _format_long_command(f"sh {file} {call}")]
-    return [*_wrap_paragraph(heading, 3), "", *commands, ""]
+    lines = [_format("start_receipts"), ""]
+    if files:
+        lines += _format_step("start_last_visits", *(f"sh {file} verify" for file in files))
+    return lines + _format_step("start_receipts_do", f"/var/log/pvegen/{manifest.cluster}.verify.receipt")
 
 
 def _can_scripts_ask(manifest: Manifest) -> bool:
@@ -66,52 +84,51 @@ def _can_scripts_ask(manifest: Manifest) -> bool:
 
 def _format_running_cluster(manifest: Manifest) -> list[str]:
     """Formats the section that changes all members from one console."""
-    cluster = manifest.cluster
-
-    def format_step(message: str, *commands: str) -> list[str]:
-        lines = [*_wrap_paragraph(_format(message, cluster=cluster), 3), ""]
-        if commands:
-            lines += [*(f"       {command}" for command in commands), ""]
-        return lines
-
     lines = [_format("running_title"), ""]
     if ALL_NODES not in manifest.runbook:
         # The build is from before version 0.10.0.
-        return lines + format_step("running_each_node") + format_step("running_membership")
-    lines += format_step("running_mount", "mkdir -p /media/usb && mount /dev/sdX1 /media/usb")
-    if "bundle" in (manifest.stated or {}):
-        lines += format_step("running_launcher", f"pvegen-bundle /media/usb/{cluster}.tar")
-        lines += format_step("running_first_bundle")
-    lines += format_step("running_unpack", f"tar -xf {cluster}.tar", f"sh {cluster}/{ALL_NODES} apply")
-    lines += format_step("running_report", f"pvegen receipts {cluster}.report")
-    return lines + format_step("running_others") + format_step("running_membership")
+        return lines + _format_step("running_each_node") + _format_step("running_membership")
+    lines += _format_step("running_mount")
+    if manifest.has_signers:
+        lines += _format_step("running_launcher", format_all_nodes_command(manifest.cluster, has_launcher=True))
+        lines += _format_step("running_lost_key")
+    lines += _format_step("running_unpack", format_all_nodes_command(manifest.cluster, has_launcher=False))
+    return lines + _format_step("running_others") + _format_step("running_membership")
+
+
+def _format_maintenance(manifest: Manifest) -> list[str]:
+    """Formats the section about updates, power cuts and dead nodes, if the build has scripts for them."""
+    lines = []
+    if UPDATE in manifest.runbook and parse_version(manifest.version) >= (0, 11):
+        update = format_all_nodes_command(manifest.cluster, "update", has_launcher=manifest.has_signers)
+        lines += _format_step("start_update", update) + _format_step("start_update_medium")
+        lines += _format_step("start_stop", f"sh /root/{UPDATE} stop --all")
+        lines += _format_step("start_start", f"sh /root/{UPDATE} start")
+    elif UPDATE in manifest.runbook:
+        lines += _format_step("start_update", f"sh {UPDATE}")
+    if DEAD_CLUSTER in manifest.runbook:
+        lines += _format_step("start_dead", f"sh {DEAD_CLUSTER}")
+    return [_format("start_maintenance"), "", *lines] if lines else []
 
 
 def render_change_start(manifest: Manifest) -> str:
     """Returns the text of START-HERE.txt for a bundle that carries the runbook of a change."""
     lines = _format_opening(_format("change_title", cluster=manifest.cluster), _format("change_what"))
-    lines += [_format("change_follow"), "", *_wrap_paragraph(_format("change_copy"), 3), ""]
-    lines += ["       cp *.sh CHANGE.md /root/ && cd /root", ""]
-    lines += [*_wrap_paragraph(_format("change_read"), 3), "", "       more CHANGE.md", ""]
-    return "\n".join([*lines, *_format_closing(manifest)])
+    lines += [_format("change_follow"), "", *_format_step("change_read", "more CHANGE.md")]
+    return "\n".join(lines + _format_failures() + _format_maintenance(manifest))
 
 
 def _format_opening(title: str, purpose: str) -> list[str]:
-    """Formats the title, the bundle's purpose and the section that verifies its files."""
-    lines = [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", *_wrap_paragraph(purpose), ""]
-    lines += [_format("start_whole"), "", *_wrap_paragraph(_format("start_whole_do"), 3), ""]
-    return [*lines, "       sha256sum -c SHA256SUMS", ""]
+    """Formats the title and the bundle's purpose."""
+    return [title, "=" * len(title), "", *_wrap_paragraph(_format("start_what")), "", *_wrap_paragraph(purpose), ""]
 
 
-def _format_closing(manifest: Manifest) -> list[str]:
-    """Formats the sections about failures and receipts."""
+def _format_failures() -> list[str]:
+    """Formats the section about scripts that stop."""
     lines = [_format("start_stops"), ""]
     for name in ("start_refused", "start_part", "start_cut", "start_network"):
-        lines += [*_wrap_paragraph(_format(name), 3), ""]
-    lines += [*_wrap_paragraph(_format("start_back"), 3), "", "       sh NODE.sh rollback", ""]
-    lines += [_format("start_receipts"), "", *_wrap_paragraph(_format("start_receipts_do"), 3), ""]
-    lines += [f"       /var/log/pvegen/{manifest.cluster}.verify.receipt", ""]
-    return lines
+        lines += _format_step(name)
+    return lines + _format_step("start_back", "sh NODE.sh rollback")
 
 
 def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
@@ -159,7 +176,7 @@ def _list_remarks(act: Task) -> Iterator[str]:
         yield _format("start_offers_admit")
 
 
-def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
+def list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     """Returns the setup commands for each node of a build.
 
     They are the same as in the runbook. Builds of older versions get generic commands.
@@ -183,7 +200,7 @@ def _list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
             script.node: script
             for script in plan_node_scripts(view, get_builtin_targets().load(view.description.cluster.target))
         }
-        return {node: list_node_tasks(script, scripts)[1:] for node, script in scripts.items()}
+        return {node: list_node_tasks(script, scripts) for node, script in scripts.items()}
     return {script.node: list(_list_default_setup_commands(manifest, script)) for script in manifest.scripts}
 
 

@@ -13,6 +13,7 @@ import click
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.bundle.iso import pack_iso
+from pvegen.bundle.next_steps import format_next_steps
 from pvegen.bundle.signers import create_signature_files
 from pvegen.commands import options
 from pvegen.commands.sign import write_signature
@@ -83,6 +84,8 @@ def write_bundles(
         print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
         if signature:
             write_signature(bundle, path, data, signature)
+        else:
+            print(format_next_steps(bundle, path.name, data))
     if not key:
         print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))
     return 0

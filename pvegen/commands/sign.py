@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import shlex
 from collections.abc import Sequence
@@ -13,8 +12,8 @@ import click
 
 from pvegen.bundle import file, format_bundle_message, signature
 from pvegen.bundle.contents import Bundle
-from pvegen.bundle.iso import is_iso_image
-from pvegen.bundle.signers import create_signature_files, list_signers
+from pvegen.bundle.next_steps import format_next_steps
+from pvegen.bundle.signers import create_signature_files
 from pvegen.commands import options
 
 
@@ -47,23 +46,12 @@ def write_signature(bundle: Bundle, path: Path, data: bytes, signed: bytes) -> N
     target = path.with_name(f"{path.name}.sig")
     file.write_atomically(target, signed)
     archive_signature, _ = signature.split_signature_file(signed)
-    _print_verification_commands(path, data, target, signature.extract_signer_key(str(target), archive_signature))
-    if list_signers(bundle) and not is_iso_image(data):
-        print(format_bundle_message("with_launcher", name=shlex.quote(path.name)))
-
-
-def _print_verification_commands(path: Path, data: bytes, target: Path, signer: str) -> None:
-    name = shlex.quote(path.name)
-    digest = hashlib.sha256(data).hexdigest()
+    signer = signature.extract_signer_key(str(target), archive_signature)
     print(format_bundle_message("signed", path=target, fingerprint=signature.compute_fingerprint(signer)))
     print(format_bundle_message("verify_on_workstation", path=_quote_for_local_shell(path), key="KEY.pub"))
-    if is_iso_image(data):
-        print(format_bundle_message("from_a_drive"))
-        print(f"  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {digest} && echo OK")
     print(format_bundle_message("on_a_node", namespace=signature.NAMESPACE))
-    print(f"  {format_node_verify_command(name, signer)}")
-    print(format_bundle_message("on_an_old_node", name=name))
-    print(f"  echo '{digest}  {path.name}' | sha256sum -c")
+    print(f"  {format_node_verify_command(shlex.quote(path.name), signer)}")
+    print(format_next_steps(bundle, path.name, data))
 
 
 def _quote_for_local_shell(path: Path) -> str:

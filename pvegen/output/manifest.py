@@ -71,6 +71,11 @@ class Manifest(NamedTuple):
     snippets: tuple[str, ...] = ()
 
     @property
+    def has_signers(self) -> bool:
+        """Whether the description lists signers, so that its nodes get `pvegen-bundle`."""
+        return bool((self.stated or {}).get("bundle", {}).get("signers"))
+
+    @property
     def digests(self) -> dict[str, str]:
         """The SHA-256 of each built file, except the manifest and SHA256SUMS."""
         return {script.file: script.sha256 for script in self.scripts} | self.runbook

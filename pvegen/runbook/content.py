@@ -11,6 +11,7 @@ from pvegen.compose.auxiliary import has_recovery_script
 from pvegen.compose.update import has_update_script
 from pvegen.describe.derivation.views import NodeView, View, sort_nodes_in_run_order
 from pvegen.runbook import cluster_objects
+from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.diagram import draw_cluster_diagram
 from pvegen.runbook.messages import ScriptMessages
 from pvegen.runbook.ports import list_required_ports
@@ -44,9 +45,15 @@ def build_runbook_values(
     placeholders = _get_common_placeholders(view, target, renderer) | {"again": first_script}
     if confirm_timeout:
         placeholders["seconds"] = confirm_timeout
+    cluster = view.description.cluster.name
+    has_launcher = bool(view.description.bundle.signers)
     return {
         "what": "Runbook",
-        "cluster": view.description.cluster.name,
+        "cluster": cluster,
+        "has_launcher": has_launcher,
+        "unpack_commands": [MOUNT, *list_unpack_commands(cluster)],
+        "apply_all": format_all_nodes_command(cluster, has_launcher=has_launcher),
+        "update_all": format_all_nodes_command(cluster, "update", has_launcher=has_launcher),
         "title": target.title,
         "version": __version__,
         "is_cluster": view.is_cluster,
@@ -149,7 +156,7 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     apply = f"sh {name} apply --ask"
     if member is not None and script.values["by_api"] and not _get_member_fingerprint(script):
         apply += " --fingerprint AA:BB:..."
-    found = [Task("sum", node, f"sha256sum {name}"), Task("ask", node, apply, member.node if member else "", facts)]
+    found = [Task("ask", node, apply, member.node if member else "", facts)]
     if script.values["creates"] and any(step.name == "firewall" and step.values.get("enable") for step in script.steps):
         found.append(Task("confirm", node, f"sh {name} confirm"))
     if joiners := [one for one in by_node.values() if one.values["member"] == node and one.values["by_api"]]:

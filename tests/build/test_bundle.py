@@ -159,7 +159,7 @@ def test_a_bundle_does_not_depend_on_the_current_time(
 def test_the_start_page_names_only_the_scripts_that_the_build_has(tar: bytes) -> None:
     manifest = read_manifest("small.tar", _unpack(tar).files)
     text = render_start_here(manifest)
-    assert "sh small/all_nodes.sh apply" in text and "pvegen-bundle" not in text
+    assert "sh all_nodes.sh apply" in text and "pvegen-bundle" not in text
     assert "all_nodes.sh" not in render_start_here(manifest._replace(runbook={}))
 
 
@@ -348,14 +348,13 @@ def test_the_start_page_has_the_commands_of_the_runbook(tmp_path: Path) -> None:
     build.build_clusters([company], tmp_path, check=False, lint=False, snippets=None, stream=io.StringIO())
     files = create_bundle_from_folder(tmp_path / "company").files
     ticked = files["RUNBOOK.md"].decode().partition("## Procedure")[2].partition("## Checksums")[0]
-    wanted = [command for command in re.findall(r"^- \[ \] .*?`([^`]+)`", ticked, re.MULTILINE) if command[:3] == "sh "]
+    wanted = re.findall(r"^- \[ \] [^`\n]*`(sh pve[^`]+)`", ticked, re.MULTILINE)
     typed = re.findall(
         r"^ {7}(sh pve\S+(?: \S+)*)",
         files[START].decode(),
         re.MULTILINE,
     )
     assert typed == wanted and "sh pve1.sh confirm" in typed and b"storage/pbs" in files[START]
-    assert "       sh update.sh\n" in files[START].decode()
 
 
 @pytest.mark.core
@@ -378,6 +377,8 @@ def test_the_start_page_of_an_older_build_has_no_option_that_its_scripts_lack(bu
     manifest = read_manifest("", create_bundle_from_folder(build_folder).files)
     assert "--ask" in render_start_here(manifest)
     assert "--ask" not in render_start_here(manifest._replace(version="0.9.0"))
+    assert "sh all_nodes.sh update" in render_start_here(manifest)
+    assert "sh all_nodes.sh update" not in render_start_here(manifest._replace(version="0.10.0"))
 
 
 def test_the_cluster_must_be_named_if_several_are_built(

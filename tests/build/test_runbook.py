@@ -170,8 +170,8 @@ def parse_usage(script: str) -> tuple[set[str], set[str]]:
 def assert_valid_command(command: str, scripts: dict[str, str]) -> None:
     """Asserts that the command runs an existing script with an action and options from its usage text."""
     words = shlex.split(command)
-    if words[0] == "sha256sum":
-        assert words[1:] and all(word in scripts for word in words[1:]), command
+    # test_printed_instructions.py and the air-gapped guide cover the commands that open and apply a bundle.
+    if words[0] in ("mkdir", "cp", "sha256sum", "cd", "pvegen-bundle") or command == "sh all_nodes.sh apply":
         return
     assert words[0] == "sh" and words[1] in scripts, command
     calls, options = parse_usage(scripts[words[1]])
@@ -188,22 +188,21 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     for command in typed:
         assert_valid_command(command, scripts)
     for name in scripts:
-        assert {f"sh {name} apply --ask", f"sha256sum {name}"} <= {one.partition(" --fingerprint")[0] for one in typed}
+        assert f"sh {name} apply --ask" in {one.partition(" --fingerprint")[0] for one in typed}
     explained = re.findall(
         r"^\| `(.+?)` \|", extract_section(get_markdown(one), "Expected prompts and output"), re.MULTILINE
     )
-    ticked = list_commands(extract_section(get_markdown(one), "Procedure"))
+    # The last command has its expected output beside it.
+    ticked = list_commands(extract_section(get_markdown(one), "Procedure"))[:-1]
     assert set(explained) <= set(ticked)
     assert {tuple(call.split()[2:3]) for call in explained} == {tuple(command.split()[2:3]) for command in ticked}
 
 
-def test_no_node_is_visited_more_than_twice() -> None:
+def test_each_node_is_visited_once() -> None:
     typed = list_commands(
         extract_section(get_markdown(load_runbook(workstation.ROOT / "examples" / "trio.toml")), "Procedure")
     )
-    assert [command for command in typed if "sha256sum" not in command] == [
-        f"sh pve{number}.sh apply --ask" for number in (1, 2, 3, 1, 2)
-    ]
+    assert typed == [*(f"sh pve{number}.sh apply --ask" for number in (1, 2, 3)), "sh all_nodes.sh apply"]
 
 
 @pytest.mark.not_quick

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -76,16 +75,17 @@ def use_format_3(text: str) -> str:
 
 
 @pytest.mark.parametrize("target", ["alt-p8", "pve-9"])
-def test_two_visits_form_a_cluster_and_one_command_changes_its_users(lab: MakeLab, target: str, tmp_path: Path) -> None:
+def test_one_visit_to_each_node_forms_a_cluster_and_one_command_changes_its_users(
+    lab: MakeLab, target: str, tmp_path: Path
+) -> None:
     text = (workstation.ROOT / "examples/mypve.toml").read_text() if target == "alt-p8" else description(target, 3)
     nodes = lab(text, password_login=True)
     commands = re.findall(r"(?m)^ {7}(sh (pve\d)\.sh(?: \S+)*)", carry_bundle(nodes, text, tmp_path))
-    assert max(Counter(name for _, name in commands).values()) == 2
-    for node in nodes.node.values():
-        visit(node, "sha256sum -c SHA256SUMS")
+    assert [name for _, name in commands] == list(nodes.node)
     creation, join, *_ = [visit(nodes[name], command) for command, name in commands]
     assert re.findall(r"fingerprint is:? (SHA256:[\w+/]+)", join)[0] in "".join(creation.splitlines()[-24:])
     assert ("Allow that login" in creation) == (target == "alt-p8")
+    visit(nodes[commands[-1][1]], "sh all_nodes.sh apply")
     assert not nodes["pve1"].exists("/run/pvegen/sshd_config")
     assert_receipts_show_complete_cluster(nodes)
 

@@ -6,6 +6,7 @@ A change to any byte is detected.
 from __future__ import annotations
 
 import base64
+import hashlib
 import io
 import os
 import random
@@ -66,15 +67,19 @@ def test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands(
     saved = tmp_path / "signers.pub"
     saved.write_bytes(Path(f"{key}.pub").read_text().replace("\n", "\r\n").encode("utf-16"))  # as PowerShell's > does
     assert run(["verify-bundle", str(tar), "--key", str(saved)]) == 0
-    # Run the commands that it prints for nodes, unchanged.
-    lines = [line.strip() for line in done.stdout.splitlines() if line.startswith("  ")]
-    assert len(lines) == 2
-    for line, message in zip(lines, (f'Good "{signature.NAMESPACE}" signature', "small.tar: OK"), strict=True):
+    # Run the commands that it prints for nodes, with this folder as the medium.
+    printed = [line.strip() for line in done.stdout.splitlines() if line.startswith("  ")]
+    by_signature, _mount, copy, by_checksum, *_ = printed
+    lines = [by_signature, f"{copy.replace('/usb/', './')}; {by_checksum}"]
+    checksum = hashlib.sha256(tar.read_bytes()).hexdigest()
+    for line, message in zip(lines, (f'Good "{signature.NAMESPACE}" signature', checksum), strict=True):
         ran = subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, text=True, check=False)
         assert ran.returncode == 0 and message in ran.stdout, ran
+    shutil.rmtree(tmp_path / "small")
     tar.write_bytes(tar.read_bytes()[:-1] + b"x")
     for line in lines:
         assert subprocess.run(["sh", "-c", line], cwd=tmp_path, capture_output=True, check=False).returncode != 0
+    assert not (tmp_path / "small").exists()
 
 
 def test_the_printed_command_for_a_cd_drive_detects_a_changed_image(signed_folder: Path, tmp_path: Path) -> None:

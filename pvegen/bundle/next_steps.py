@@ -1,0 +1,35 @@
+"""The next steps that `pvegen bundle` and `pvegen sign` print. Only they have the checksum for a node's first check."""
+
+from __future__ import annotations
+
+import hashlib
+
+from pvegen.bundle import format_bundle_message as _format
+from pvegen.bundle.contents import Bundle, read_manifest
+from pvegen.bundle.iso import is_iso_image
+from pvegen.bundle.start import list_node_setup_commands
+from pvegen.compose.all_nodes import ALL_NODES
+from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
+from pvegen.runbook.change import MARKDOWN as CHANGE_RUNBOOK
+
+
+def format_next_steps(bundle: Bundle, name: str, data: bytes) -> str:
+    """Returns what to type on the nodes for the bundle file `name`, whose content is `data`."""
+    checksum = hashlib.sha256(data).hexdigest()
+    if is_iso_image(data):
+        return _format("from_a_drive") + f"\n  head -c {len(data)} /dev/sr0 | sha256sum | grep -q {checksum} && echo OK"
+    manifest = read_manifest(name, bundle.files)
+    commands = [MOUNT, *list_unpack_commands(bundle.cluster, name, checksum)]
+    lines = ["", _format("next_carry_signed" if manifest.has_signers else "next_carry", name=name)]
+    lines += [_format("next_unpack"), *(f"  {command}" for command in commands), _format("next_checksum")]
+    if CHANGE_RUNBOOK in bundle.files:
+        return "\n".join([*lines, _format("next_change")])
+    if ALL_NODES in bundle.files:
+        lines.append(_format("next_nodes"))
+        tasks = list_node_setup_commands(manifest)
+        for script in manifest.order:
+            # A waiting apply asks for "confirm" itself.
+            lines += [f"  {task.command}" for task in tasks[script.removesuffix(".sh")] if task.kind != "confirm"]
+        apply_all = format_all_nodes_command(bundle.cluster, has_launcher=manifest.has_signers, archive=name)
+        lines += [_format("next_launcher" if manifest.has_signers else "next_all_nodes"), f"  {apply_all}"]
+    return "\n".join([*lines, _format("next_details")])

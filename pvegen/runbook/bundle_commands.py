@@ -1,0 +1,38 @@
+"""The console commands that open and apply a bundle. All printed instructions take them from here."""
+
+from __future__ import annotations
+
+import shlex
+
+from pvegen.compose.all_nodes import ALL_NODES
+
+# A short path, because it is typed on every node. A medium on /mnt would hide the storages in /mnt/pve.
+MEDIUM = "/usb"
+MOUNT = f"mkdir -p {MEDIUM} && mount /dev/sdX1 {MEDIUM}"
+_CHECKED_DIGITS = 32  # 128 bits
+
+
+def list_unpack_commands(cluster: str, archive: str = "", checksum: str = "DIGITS") -> list[str]:
+    """Return the commands that copy a bundle from the medium, unpack it if its checksum matches, and enter its folder.
+
+    They check a copy, because a medium could answer a second read differently. The files inside a bundle cannot vouch
+    for it, so they have a placeholder for `checksum`.
+    """
+    return [
+        f"cp {_format_path(cluster, archive)} b",
+        f"sha256sum b|grep ^{checksum[:_CHECKED_DIGITS]}&&tar xf b",
+        f"cd {cluster}",
+    ]
+
+
+def format_all_nodes_command(cluster: str, action: str = "apply", *, has_launcher: bool, archive: str = "") -> str:
+    """Return the command that runs an action on all members. Without the launcher, it needs the unpacked bundle."""
+    if not has_launcher:
+        return f"sh {ALL_NODES} {action}"
+    command = f"pvegen-bundle {_format_path(cluster, archive)}"
+    return command if action == "apply" else f"{command} {action}"
+
+
+def _format_path(cluster: str, archive: str) -> str:
+    name = archive or f"{cluster}.tar"
+    return shlex.quote(f"{MEDIUM}/{name}")

@@ -1,0 +1,61 @@
+"""All printed instructions lead the same way, with few visits and keys."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import re
+from itertools import groupby
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.change_support import describe_cluster
+from helpers.runbook_support import extract_section
+
+from pvegen.build import build_clusters
+from pvegen.bundle.archive import unpack_tar
+from pvegen.bundle.contents import START
+from pvegen.main import run
+
+pytestmark = pytest.mark.not_quick
+
+SIGNERS = '[bundle]\nsigners = ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIN/3NPUKty6b20XE7nSS+MVoln74yNK8ZfPLLOKRgS5X a"]\n'
+
+
+def list_visits(runbook: str) -> list[tuple[str, list[str]]]:
+    """Returns the node and the commands of each uninterrupted stay at a console."""
+    tasks = re.findall(r"(?m)^- \[ \] \*\*(\w+)\*\*: (?:`([^`]+)`)?", runbook)
+    stays = groupby(tasks, key=lambda task: task[0])
+    return [(node, [command for _, command in stay if command]) for node, stay in stays]
+
+
+@pytest.mark.parametrize("tables", [SIGNERS, ""], ids=["signers", "no-signers"])
+def test_forming_three_nodes_takes_three_visits_and_400_keys(
+    tmp_path: Path, tables: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    view = workstation.load_view_from_text(describe_cluster(1, 2, 3, more=tables), tmp_path)
+    build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
+    assert run(["bundle", str(tmp_path / "dist/mypve"), "-o", str(tmp_path)]) == 0
+    printed = re.findall(r"(?m)^  (.+)", capsys.readouterr().out)
+    data = (tmp_path / "mypve.tar").read_bytes()
+    files = unpack_tar("mypve.tar", data).files
+    start_page, runbook = files[START].decode(), files["RUNBOOK.md"].decode()
+
+    _mount, copy, check, enter, *applies = printed
+    digits = hashlib.sha256(data).hexdigest()[:32]
+    assert f"^{digits}" in check and len(check) <= 70
+    assert applies[-1].startswith("pvegen-bundle") == bool(tables)
+    # Each apply asks once, and ssh asks about the host key on both joining nodes.
+    typed = [copy, check, enter] * 3 + applies + ["yes"] * (len(applies) + 2)
+    assert sum(len(f"{line}\n") for line in typed) <= 400
+
+    on_the_stick = [command.replace(digits, "DIGITS") for command in printed]
+    assert re.findall(r"(?m)^ {7}((?:mkdir|cp|sha256sum|cd|sh|pvegen-bundle)(?: \S+)+)", start_page)[:8] == on_the_stick
+    assert "\n".join(on_the_stick[:4]) in runbook
+    visits = list_visits(extract_section(runbook, "Procedure"))
+    assert visits == [("pve1", applies[:1]), ("pve2", applies[1:2]), ("pve3", applies[2:])]
+
+    update = applies[-1].removesuffix(" apply") + " update"
+    for command in (update, "sh /root/update.sh stop --all", "sh /root/update.sh start"):
+        assert command in start_page and command in runbook
