@@ -84,7 +84,7 @@ is_right_member() {
 # answers_large_request: returns whether the member's API responds to a request that needs large packets. The login can
 # work without them, but the response to a join would be lost after the member has added this node.
 answers_large_request() {
-    printf 'GET /api2/json/access/domains HTTP/1.0\r\nX-Padding: %04000d\r\n\r\n' 0 |
+    printf 'GET /api2/json/access/domains HTTP/1.0\r\nX-Padding: %04000d\r\n\r\n' 0 2>/dev/null |
         connect_to_pveproxy "$join_address" -quiet | grep -q '^HTTP/'
 }
 
