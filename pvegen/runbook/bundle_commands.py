@@ -25,10 +25,15 @@ def list_unpack_commands(cluster: str, archive: str = "", checksum: str = "DIGIT
     ]
 
 
-def format_all_nodes_command(cluster: str, action: str = "apply", *, has_launcher: bool, archive: str = "") -> str:
-    """Return the command that runs an action on all members. Without the launcher, it needs the unpacked bundle."""
+def format_all_nodes_command(
+    cluster: str, action: str = "apply", *, has_launcher: bool, archive: str = "", folder: str = ""
+) -> str:
+    """Return the command that runs an action on all members.
+
+    Without the launcher, it needs the unpacked bundle in the working directory, or in `folder`, which ends in a slash.
+    """
     if not has_launcher:
-        return f"sh {ALL_NODES} {action}"
+        return f"sh {folder}{ALL_NODES} {action}"
     command = f"pvegen-bundle {_format_path(cluster, archive)}"
     return command if action == "apply" else f"{command} {action}"
 

@@ -152,11 +152,11 @@ def test_the_change_runbook_has_the_commands_that_verify_depends_on(tmp_path: Pa
         for text in (describe("custom_certificate = true\n", ""), describe(BY_DNS))
     )
     text = render_change_runbook(old, new, load_builtin_target("pve-9"), ["pve1", "pve2"], [], {})["CHANGE.md"]
-    assert re.findall(r"(?:pvenode|sh pve\d.sh) [^`]*", text.partition("sh pve2.sh apply")[2])[:4] == [
+    assert re.findall(r"(?:pvenode|sh \S+[.]sh) [^`]*", text.partition("all_nodes.sh apply")[2])[:4] == [
         "sh pve1.sh secret acme/zone --data-file zone.env",
         "pvenode cert delete 1",
         "sh pve2.sh apply --only acme-certificate",
-        "sh pve1.sh verify",
+        "sh /root/small/all_nodes.sh verify",
     ]
 
 

@@ -57,7 +57,7 @@ def test_update_sh_is_used_only_for_an_upgrade_to_the_next_release(
     tmp_path: Path, old: str, new: str, by_update: bool
 ) -> None:
     _, files = build_change_runbook(tmp_path, describe_cluster(1, 2, target=old), describe_cluster(1, 2, target=new))
-    assert ("sh update.sh" in files[MARKDOWN]) == by_update
+    assert ("all_nodes.sh update" in files[MARKDOWN]) == by_update
     assert ("following the vendor's upgrade guide" in files[MARKDOWN]) != by_update
     assert ("does not read etcnet" in files[MARKDOWN]) == (new == "alt-p11")
     built = plan_update_script(
@@ -130,15 +130,14 @@ def test_renaming_the_cluster_is_refused_with_one_explanation(tmp_path: Path) ->
 
 
 @pytest.mark.not_quick
-def test_the_runbook_lists_all_scripts_to_copy_before_the_first_command(tmp_path: Path) -> None:
+def test_the_runbook_delivers_the_scripts_before_the_first_command(tmp_path: Path) -> None:
     (tmp_path / "old.toml").write_text(describe_cluster(1, 2, 3))
     (tmp_path / "new.toml").write_text(
         describe_cluster(1, 2, 3, more=SECOND_LINK).replace("10.0.0.3/24", "10.0.0.33/24")
     )
     workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     before, _, rest = (tmp_path / "change/CHANGE.md").read_text().partition("sh pve")
-    assert "with `pvegen build`, and copied each to its node: `pve1.sh`, `pve2.sh`, `pve3.sh`" in before
-    assert "Build the new scripts" not in rest
+    assert "`pvegen bundle --runbook DIR`" in before and "`sh /root/mypve/all_nodes.sh apply`" in before
     # A manual task without a command also gets a checkbox.
     assert "- [ ] **pve3**: reinstall the system with this host name and the address `10.0.0.33`" in rest
 
@@ -156,7 +155,7 @@ def test_a_member_admits_the_address_of_a_new_node_before_the_join(
     )
     files = build_change_runbook(tmp_path, old, new)[1]
     before_join = files[MARKDOWN].partition("sh pve3.sh apply")[0]
-    assert re.findall(r"sh pve1.sh apply --only (\w+)", before_join) == steps
+    assert re.findall(r"sh pve1.sh apply --ask --only (\w+)", before_join) == steps
     assert " ".join(["join pve3 pve1", *steps]) + "\n" in files[SCRIPT]
 
 
@@ -189,7 +188,7 @@ def test_a_bundle_carries_only_the_runbook_of_its_own_description(tmp_path: Path
     files = archive.unpack_tar("mypve.tar", (tmp_path / "mypve.tar").read_bytes()).files
     for name in (MARKDOWN, HTML, SCRIPT):
         assert files[name] == (tmp_path / "change" / name).read_bytes() and name.encode() in files["SHA256SUMS"]
-    assert b"sh pve2.sh verify" in files[MARKDOWN]
+    assert b"all_nodes.sh apply" in files[MARKDOWN].partition(b"sh pve2.sh apply --ask")[2]
     assert b"more CHANGE.md" in files["START-HERE.txt"] and b"creates the cluster" not in files["START-HERE.txt"]
 
 

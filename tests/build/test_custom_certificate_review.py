@@ -41,7 +41,7 @@ def test_the_change_runbook_installs_a_new_certificate_once_before_verify(tmp_pa
     without, custom = describe(tmp_path, False), describe(tmp_path, True)
     for old, replaced, count in ((without, [], 1), (without, ["pve2"], 1), (custom, ["pve2"], 1), (custom, [], 0)):
         text = render_change_runbook(old, custom, TARGET, ["pve2"], replaced, {})[MARKDOWN]
-        assert text.rpartition("sh pve2.sh verify")[0].count("sh pve2.sh secret certificate") == count, text
+        assert text.rpartition("all_nodes.sh")[0].count("sh pve2.sh secret certificate") == count, text
 
 
 @pytest.mark.not_quick

@@ -115,7 +115,7 @@ def test_change_script_removes_tokens_and_nested_pools_but_no_permissions() -> N
 
 def test_runbook_leaves_objects_of_exclusive_tables_to_a_plan() -> None:
     files = render_runbook(BEN + TOKEN, declare_exclusive("user"))
-    assert "change.sh" not in files and "sh pve1.sh apply --plan" in files["CHANGE.md"]
+    assert "change.sh" not in files and "all_nodes.sh apply" in files["CHANGE.md"].partition("ben@pve")[2]
 
 
 @pytest.mark.parametrize(

@@ -17,6 +17,8 @@ from pvegen.build import build_clusters
 from pvegen.bundle.archive import unpack_tar
 from pvegen.bundle.contents import START
 from pvegen.main import run
+from pvegen.runbook.change import MARKDOWN, render_change_runbook
+from pvegen.targets import load_builtin_target
 
 pytestmark = pytest.mark.not_quick
 
@@ -59,3 +61,19 @@ def test_forming_three_nodes_takes_three_visits_and_400_keys(
     update = applies[-1].removesuffix(" apply") + " update"
     for command in (update, "sh /root/update.sh stop --all", "sh /root/update.sh start"):
         assert command in start_page and command in runbook
+
+
+@pytest.mark.parametrize(
+    ("old_tables", "apply_all"),
+    [(SIGNERS, "pvegen-bundle /usb/mypve.tar"), ("", "sh /root/mypve/all_nodes.sh apply")],
+    ids=["known-signer", "new-signer"],
+)
+def test_adding_a_node_takes_three_visits(tmp_path: Path, old_tables: str, apply_all: str) -> None:
+    old = workstation.load_view_from_text(describe_cluster(1, 2, 3, more=old_tables), tmp_path)
+    new = workstation.load_view_from_text(describe_cluster(1, 2, 3, 4, more=SIGNERS), tmp_path)
+    names = [node.name for node in new.nodes]
+    runbook = render_change_runbook(old, new, load_builtin_target("pve-9"), names, [], {})[MARKDOWN]
+    (member, preparation), join, finish = list_visits(runbook)
+    assert member == "pve1" and preparation.index(apply_all) < preparation.index("sh pve1.sh admit")
+    assert join == ("pve4", ["sh pve4.sh apply --ask"])
+    assert finish == ("pve1", ["sh pve1.sh close", apply_all])

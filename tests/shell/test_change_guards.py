@@ -73,7 +73,7 @@ def test_the_script_refuses_to_run_with_the_date_of_a_bundle(tmp_path: Path) -> 
     pve = create_cluster_with_dead_node(tmp_path, 1, 3)
     os.utime(tmp_path / "change.sh", (MADE, MADE))
     status, output = pve.call("pve1")
-    assert status == 78 and "START-HERE.txt" in output
+    assert status == 78 and "Run its copy in /root" in output
 
 
 @pytest.mark.not_quick

@@ -8,14 +8,18 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Mapping, Sequence
+from functools import partial
+from typing import Any
 
 from pvegen import __version__
 from pvegen.comparison.dropped import list_dropped_objects
-from pvegen.compose import plan_node_scripts
+from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.output.manifest import hash_description
+from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.change.parts import has_removal_step, list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT, build_change_steps, render_change_script
+from pvegen.runbook.content import list_node_tasks
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
@@ -74,6 +78,8 @@ def render_change_runbook(
         ],
         "first": new.nodes[0].name,
         "network_steps": network_steps,
+        "creates_cluster": new.is_cluster and not old.is_cluster,
+        **_build_console_values(old, new, scripts),
     }
     joining = [part.facts["node"] for part in found if part.kind == "comes"]
     for table in TABLES:
@@ -84,3 +90,17 @@ def render_change_runbook(
     if all_steps := [step for one in steps_by_part.values() for step in one]:
         files[SCRIPT] = render_change_script(cluster, by_script, all_steps, digests)
     return files
+
+
+def _build_console_values(old: View, new: View, scripts: Sequence[Script]) -> dict[str, Any]:
+    """Return the template values for the commands that open and apply the bundle, and that join a node."""
+    cluster = new.description.cluster.name
+    by_node = {script.node: script for script in scripts}
+    # The members accept only the signers that they already know.
+    has_launcher = not set(old.description.bundle.signers).isdisjoint(new.description.bundle.signers)
+    return {
+        "has_launcher": has_launcher,
+        "unpack_commands": [MOUNT, *list_unpack_commands(cluster)],
+        "all_nodes": partial(format_all_nodes_command, cluster, has_launcher=has_launcher, folder=f"/root/{cluster}/"),
+        "first_applies": {node: list_node_tasks(script, by_node)[0] for node, script in by_node.items()},
+    }

@@ -210,7 +210,7 @@ esac
 [ "$(id -u)" = 0 ] || refuse 'This script must run as root.'
 # All files of a bundle are dated 1980, so has_left would take every member for a new machine.
 [ "$(date -u -r "$0" +%Y)" -gt 1980 ] ||
-    refuse 'This is the file of the bundle. Run its copy in /root, which START-HERE.txt tells you to make once.'
+    refuse 'This is the file of the bundle. Run its copy in /root, as CHANGE.md describes.'
 if [ -e /etc/corosync/authkey ] && [ -L /etc/pve/local ] && [ ! -e "$conf" ]; then
     refuse "The join of $host was interrupted. $(print_join_recovery "$host")"
 fi

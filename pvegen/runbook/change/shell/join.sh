@@ -5,7 +5,7 @@ is_done_join() {
 list_opening_commands() {
     opener=$2
     shift 2
-    for opening_step in "$@"; do echo "First, on $opener: sh $opener.sh apply --only $opening_step"; done
+    for opening_step in "$@"; do echo "First, on $opener: sh $opener.sh apply --ask --only $opening_step"; done
 }
 list_blockers_join() {
     others=$(list_offline_nodes "$1")
@@ -16,7 +16,8 @@ list_blockers_join() {
         print_join_recovery "$1"
     else
         list_opening_commands "$@"
-        echo "On $1: sh $1.sh apply"
+        echo "On $1: sh $1.sh apply --ask"
+        echo 'CHANGE.md shows how to admit that node, and how to unpack the bundle there.'
         warn_if_script_outdated "$1"
     fi
 }
