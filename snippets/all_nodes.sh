@@ -5,6 +5,8 @@
 #   plan              the same, and save the plans in the report
 #   apply             show the plans, ask, apply them in order, and verify
 #   verify            test that the nodes are as described and healthy
+#   update [DIR]      copy the scripts to /root, and show the next step of a
+#                     rolling update; DIR has the APT source files of a medium
 #   --node NAME       only this node; can be repeated
 #   --only STEP       only this step
 #   --yes             with apply: do not ask, and leave removals pending
@@ -43,6 +45,8 @@ results=/run/pvegen/all-nodes
 {% include 'all_nodes/apply.sh' %}
 
 {% include 'all_nodes/secrets.sh' %}
+
+{% include 'all_nodes/update.sh' %}
 
 {% include 'all_nodes/verdict.sh' %}
 

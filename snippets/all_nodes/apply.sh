@@ -138,7 +138,7 @@ apply_plans() {
 
 # apply_node NODE: runs its script, and ends the run if that or a new login fails.
 apply_node() {
-    install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
+    install_script "$1" # after a failure, the temporary copy runs
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
     if withholds_removals && has_planned_removals "$results/$1.plan"; then

@@ -1,7 +1,7 @@
 # --- The command line
 
 parse_arguments() {
-    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report=''
+    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''
     folder=$(cd "$(dirname "$0")" && pwd)
     # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
     if [ -n "${PVEGEN_BUNDLE:-}" ]; then
@@ -12,7 +12,7 @@ parse_arguments() {
     while [ "$#" -gt 0 ]; do
         case $1 in
             help | -h | --help) sed -n '2,/^[^#]/s/^# //p' "$0" && exit 0 ;;
-            check | plan | apply | verify)
+            check | plan | apply | verify | update)
                 [ -z "$call" ] || reject_usage "Give only one command, not $call and $1."
                 call=$1
                 ;;
@@ -23,12 +23,21 @@ parse_arguments() {
             --yes | -y) yes=yes ;;
             --allow-removals) allows_removals=yes ;;
             --take-back | --overwrite) overrides="$overrides $1" ;;
-            *) reject_usage "Unknown argument: $1" ;;
+            *) parse_package_folder "$1" ;;
         esac
         shift
     done
     call=${call:-check}
     need_matching_options
+}
+
+# parse_package_folder DIR: an absolute path need not exist here, because the medium may be at another node.
+parse_package_folder() {
+    if [ "$call" != update ] || [ -n "$package_folder" ]; then reject_usage "Unknown argument: $1"; fi
+    case $1 in
+        /*) package_folder=$1 ;;
+        *) package_folder=$(cd "./$1" 2>/dev/null && pwd) || reject_usage "$1 is neither an option nor a directory." ;;
+    esac
 }
 
 # parse_option_value OPTION VALUE
@@ -53,6 +62,8 @@ need_matching_options() {
         reject_usage '--yes, --allow-removals and --plan are only for apply.'
     elif [ "$call" = verify ] && [ -n "$overrides" ]; then
         reject_usage '--take-back and --overwrite are not for verify.'
+    elif [ "$call" = update ] && { [ -n "$only" ] || is_word --overwrite "$overrides"; }; then
+        reject_usage '--only and --overwrite are not for update.'
     elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
@@ -70,6 +81,7 @@ reject_usage() {
 # format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
 format_command() {
     printf '%s' "$own_command $1"
+    if [ -n "${package_folder:-}" ]; then printf ' %s' "$(quote_words "$package_folder")"; fi
     for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
     printf '%s\n' "${only:+ --only $only}$overrides"
 }

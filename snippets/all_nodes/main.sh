@@ -9,6 +9,7 @@ main() {
     find_members
     begin_run
     check_bundle_date
+    if [ "$call" = update ]; then prepare_update; fi
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
     case $call in
@@ -78,8 +79,8 @@ finish() {
     if [ -n "$exposed_nodes" ]; then
         print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
     fi
-    if [ "$call" != check ]; then write_report || exit_status=1; fi
+    if writes_report; then write_report || exit_status=1; fi
     for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
-    print_wrapped "$@" ${remaining_access:+"$remaining_access"}
+    if [ "$#" -gt 0 ]; then print_wrapped "$@" ${remaining_access:+"$remaining_access"}; fi
     exit "$exit_status"
 }

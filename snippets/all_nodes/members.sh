@@ -26,7 +26,9 @@ find_members() {
 }
 
 advise_own_script() {
-    if is_word "$here" "$described_nodes"; then
+    if [ "$call" = update ] && [ -z "$member_records" ] && is_update_script /root/update.sh; then
+        echo 'To continue an interrupted update, run: sh /root/update.sh'
+    elif is_word "$here" "$described_nodes"; then
         echo "To set this node up, unpack the bundle here, and run: sh $here.sh apply --ask"
     else
         echo "Run this on one of: $(join_words "$described_nodes")."
@@ -58,7 +60,7 @@ reach_selected_nodes() {
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
     if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
-    if [ "$call" != verify ]; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
+    if is_word "$call" 'check plan apply'; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }
 
@@ -111,4 +113,5 @@ deliver_runbook() {
     on_node "$1" touch -d "@$change_date" /root/change.sh </dev/null || return 1
     put_file "$1" /root/CHANGE.md "$folder/CHANGE.md" || return 1
     if is_word "$1" "$described_nodes"; then install_script "$1"; fi
+    return 0
 }

@@ -52,8 +52,18 @@ put_file() {
         mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
 }
 
+# install_script NODE: lets the node's script copy itself and update.sh to /root. Otherwise it prints why, and fails.
 install_script() {
-    put_file "$1" "/root/$1.sh" "$folder/$1.sh"
+    update_script=''
+    if is_bundled update.sh; then update_script=update.sh; fi
+    # shellcheck disable=SC2016
+    tar -c -h -f - -C "$folder" "$1.sh" $update_script | on_node "$1" sh -c '
+        unpacked=$(mktemp -d /run/pvegen-scripts.XXXXXX) || exit 1
+        trap "rm -rf $unpacked" EXIT
+        tar -x -m -o -f - -C "$unpacked" && sh "$unpacked/$1.sh" copy-scripts
+    ' sh "$1" >"$results/copying" 2>&1 && return 0
+    sed "s/^/$1: /" "$results/copying" | wrap_for_screen
+    return 1
 }
 
 # has_applied_script NODE: returns whether the node has last applied its script of this build.

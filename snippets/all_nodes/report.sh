@@ -1,5 +1,9 @@
 # --- The report: a tar archive with the nodes' receipts and plans, and the facts of one node. It never has a log
 
+writes_report() {
+    is_word "$call" 'plan apply verify'
+}
+
 # write_report: writes it beside the bundle, or else to /root, and prints where it is.
 write_report() {
     if [ -z "$is_interrupted" ]; then fetch_facts; fi
@@ -35,7 +39,7 @@ print_bundle_folder() {
 # withdraw_earlier_results: keeps an earlier report from passing for the result of this run, which may be refused or
 # killed, or find no room for its own. A bundle that was started at another site by mistake keeps its report.
 withdraw_earlier_results() {
-    if [ "$call" = check ] || [ -n "$is_other_site" ]; then return 0; fi
+    if ! writes_report || [ -n "$is_other_site" ]; then return 0; fi
     for report_folder in "$(print_bundle_folder)" /root; do
         earlier_report=$report_folder/$cluster.report
         has_verify_receipt "$earlier_report" || continue

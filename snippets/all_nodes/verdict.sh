@@ -18,7 +18,7 @@ verify_node() {
 
 # stop_at_console_node: the findings of verify are expected now, so they are only in the report.
 stop_at_console_node() {
-    install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
+    need_installed_scripts "$console_node"
     conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
         "On $console_node, run:" "  $(format_console_command)" "Then, here:" "  $(format_same_command)"
 }

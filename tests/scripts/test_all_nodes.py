@@ -48,7 +48,8 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
     [token] = re.findall(r"eve@pve!ci=(\S+)", output)
     for name, node in nodes.node.items():
         assert node.read("/etc/site-motd") == "Hello\n"
-        assert node.read(f"/root/{name}.sh") == (tmp_path / f"dist/mypve/{name}.sh").read_text()
+        for script in (f"{name}.sh", "update.sh"):
+            assert node.read(f"/root/{script}") == (tmp_path / "dist/mypve" / script).read_text()
         assert node.run("find /run/pvegen -type d -name 'all-nodes*'").stdout == ""
         assert node.run(f"grep -r -l -e {token} /root /run/pvegen /var/log/pvegen {MOUNT}").stdout == ""
 

@@ -12,6 +12,7 @@ MOCKS = """
     copy=$0 again=pve1.sh node=pve1 cluster=c step_names=access secret_names='subscription user/anna@pve'
     has_terminal() { true; }
     need_this_host() { true; }
+    copy_scripts() { : >copied; }
     make_ask_folder() { ask_folder=$PWD; }
     confirm_plans() { echo question >>calls; echo "$1" >notice; [ "$(grep -c question calls)" != "$declined" ]; }
     prompt_secret() { secret_form=line; [ -z "$skips" ]; }
@@ -58,6 +59,12 @@ def run_ask(folder: Path, setup: str, options: str = "") -> tuple[list[str], int
 def test_only_approved_plans_are_applied(setup: str, sequence: str, status: int, tmp_path: Path) -> None:
     calls, found_status = run_ask(tmp_path, setup)
     assert ([call.split()[0] for call in calls], found_status) == (sequence.split(), status)
+
+
+@pytest.mark.parametrize("obstacle", ["", "declined=1", "apply1='return 78'", "is_last_applied() { false; }"])
+def test_only_the_last_applied_script_is_copied(obstacle: str, tmp_path: Path) -> None:
+    run_ask(tmp_path, f"is_last_applied() {{ true; }}; {obstacle}")
+    assert (tmp_path / "copied").exists() == (not obstacle)
 
 
 def test_the_options_reach_each_command(tmp_path: Path) -> None:

@@ -1,0 +1,29 @@
+# --- The command update
+
+# prepare_update: gives the members their scripts without applying them, so these may be for the next release.
+prepare_update() {
+    is_bundled update.sh || finish 1 'Nothing was changed, because this build has no update.sh.'
+    if is_update_unfinished; then
+        print_wrapped 'No script was copied, because an update or a stop is unfinished.'
+        is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
+    else
+        reach_selected_nodes
+        need_installed_scripts "$selected_nodes"
+        record_bundle_date
+        print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
+        is_update_script /root/update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
+    fi
+    on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
+    case $? in
+        0) conclude 0 ;;
+        2) conclude 4 ;;
+        *) conclude 1 ;;
+    esac
+}
+
+# need_installed_scripts NODES: ends the run unless each of them has both scripts of this build in /root.
+need_installed_scripts() {
+    for updated_node in $1; do
+        install_script "$updated_node" || fail_on_node "$updated_node" 'its scripts in /root are not current.'
+    done
+}
