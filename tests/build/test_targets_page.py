@@ -1,4 +1,4 @@
-"""Tests that the table in docs/development/tested.md has every target, and that the tests it cites exist."""
+"""Tests that the table in docs/development/targets.md has every target, and that the tests it cites exist."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from helpers import workstation
 from pvegen import targets
 from pvegen.targets.facts import parse_facts
 
-PAGE = workstation.ROOT / "docs" / "development" / "tested.md"
+PAGE = workstation.ROOT / "docs" / "development" / "targets.md"
 CELL = re.compile(r"-i?|[GSR]L?i?")
 
 # ------------------------------------------------- the verification table
