@@ -10,48 +10,63 @@ digest={{ digest | string }}
 {{ usage_text | comment }}
 #
 {{ t("head.made", version=version) | comment }}
-{!# A full disk truncates a file at a block boundary, so everything up to the trap must fit into 4096 bytes. That is
-    why most comments in this part are template comments, which the script does not contain. "help" prints the
-    comments above. The code below checks the line endings and descriptors, and restarts in a clean /bin/sh. #!}
+{!# A full disk truncates a file at a block boundary, so everything up to the trap must fit into 4096 bytes.
+    "help" prints all comments up to the first line of code. #!}
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C TMPDIR=/run
-{!# Commands inherit the descriptor of the lock on purpose, which LVM reports as a leak; see lvm(8). #!}
-export LVM_SUPPRESS_FD_WARNINGS=1
+export LVM_SUPPRESS_FD_WARNINGS=1 # commands inherit our lock, which LVM would report as a leak
 damaged={{ m("head.damaged") }}
 damaged_do={{ m("head.damaged_do") }}
-{!# With Windows line endings this variable gets a carriage return. The "#" after "fi" hides the one on that line. #!}
+# Refuse Windows line endings, which put a carriage return into this variable. They would break a multi-line "if",
+# and the final "#" hides the one after "fi".
 line_end=
 if [ -n "$line_end" ]; then printf '%s\n' "$damaged" "$damaged_do" >&2; exit 78; fi #
 
-{!# If descriptor 0, 1 or 2 were closed, the next file opened would take its number and receive our messages. #!}
+# Refuse "sh <(cat FILE)": the script must read itself again.
+if [ -p "$0" ]; then
+    printf '%s\n' {{ m("head.piped") }} >&2
+    exit 78
+fi
+
+# Until the script is known to be complete, an exit means that the shell has run out of text.
+trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
+
+# Open any closed standard stream. Otherwise the next file opened would take its number and receive our messages.
 if [ ! -e /proc/self/fd/0 ]; then exec </dev/null; fi
 if [ ! -e /proc/self/fd/1 ]; then exec >/dev/null; fi
 if [ ! -e /proc/self/fd/2 ]; then exec 2>/dev/null; fi
-{!# A named pipe, as in "sh <(cat FILE)", can be read only once. #!}
-if [ -p "$0" ]; then printf '%s\n' {{ m("head.piped") }} >&2; exit 78; fi
-{!# If a pipe breaks, or a file ends before the test of its digest, the shell exits early. #!}
-trap {{ ('echo "' ~ t("head.cut_off") ~ '" >&2; exit 78') | string }} EXIT
-copy=$0
+
+# $copy is the path of this script's text. The shell has the option "s" if it reads that from standard input.
 case $- in
     *s*) copy=/proc/$$/fd/0 ;;
-    *)
-        {!# Restart with an empty environment: the caller's variables and functions could clash with ours. #!}
-        if [ "${pvegen:-}" != clean ]; then
-            exec env -i pvegen=clean ${PVEGEN_RUN:+PVEGEN_RUN=yes} SSH_CONNECTION="${SSH_CONNECTION:-}" \
-                ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
-                ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
-                ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} /bin/sh "$0" "$@"
-        fi
-        {!# The busybox shell prefers its built-in cp, sed and others, which lack options that we need. #!}
-        if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
-        ;;
+    *) copy=$0 ;;
 esac
-# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
-if { [ "$copy" = "$0" ] || [ -f "$copy" ]; } && [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
-    trap - EXIT
-    printf '%s\n' "$damaged" "$damaged_do" >&2
-    exit 78
+
+if [ "$copy" = "$0" ]; then
+    # Restart once in a clean environment, because the caller's variables and functions could clash with ours. Keep
+    # only the SSH connection, and what pvegen and its helper scripts pass to this script.
+    if [ "${pvegen:-}" != clean ]; then
+        exec env -i pvegen=clean \
+            SSH_CONNECTION="${SSH_CONNECTION:-}" \
+            ${PVEGEN_RUN:+PVEGEN_RUN=yes} \
+            ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
+            ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
+            ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
+            /bin/sh "$0" "$@"
+    fi
+    # Restart in bash if cp is built in. The built-in cp and sed of busybox lack options that we need.
+    if [ "$(command -v cp)" = cp ]; then exec /bin/bash --posix "$0" "$@"; fi
 fi
-{!# A file is now known to be complete. For standard input, main removes the trap. #!}
+
+# Line 2 has the SHA-256 of all other lines, so that a modified copy refuses to run. A pipe cannot be checked.
+if [ "$copy" = "$0" ] || [ -f "$copy" ]; then
+    if [ "$(sed 2d "$copy" 2>/dev/null | sha256sum)" != "$digest  -" ]; then
+        trap - EXIT
+        printf '%s\n' "$damaged" "$damaged_do" >&2
+        exit 78
+    fi
+fi
+
+# A file is now known to be complete. Standard input is complete once its last line calls main, which removes the trap.
 if [ "$copy" = "$0" ]; then trap - EXIT; fi
 set -u
 

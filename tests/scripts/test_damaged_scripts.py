@@ -37,6 +37,7 @@ print(json.dumps(results))
 """
 AFTER_INTEGRITY_CHECK = b"\n# Every step runs twice. "
 """The first text after the integrity check."""
+TRAP_END = b"' EXIT\n"
 Damage = tuple[int, int, list[int]]
 
 
@@ -86,15 +87,18 @@ def test_a_script_with_one_flipped_bit_is_refused(make: Make, shell: str) -> Non
 def test_a_truncated_script_is_refused(make: Make, shell: str) -> None:
     box = make(ALONE, held=HELD)
     text = box.read(PLACE).encode()
+    trap_end = text.index(TRAP_END) + len(TRAP_END)
+    header_end = text.index(AFTER_INTEGRITY_CHECK)
     # A full disk truncates files at a block boundary.
-    lengths = [4096, *(len(text) * part // 50 for part in range(2, 50)), len(text) - 1, len(text) - 2]
-    assert text.index(AFTER_INTEGRITY_CHECK) < 4000
+    lengths = [4096, *range(trap_end, header_end, 1 if EVERY else 50)]
+    lengths += [*(len(text) * part // 50 for part in range(2, 50)), len(text) - 1, len(text) - 2]
     for (length, _, _), status, err in run_damaged_copies(box, shell, [(length, len(text), []) for length in lengths]):
-        assert status == 78 and "Copy it again" in err, (length, status, err)
+        message = "Nothing was done." if length < header_end else "Copy it again"
+        assert status == 78 and message in err, (length, status, err)
 
 
 def test_the_first_disk_block_refuses_to_run_with_a_long_usage(make: Make) -> None:
-    """Optional commands and long names add lines to the usage, which move the integrity check out of that block."""
+    """Optional commands and long names add lines to the usage, which must not move the trap out of that block."""
     box = make(ALONE, held=HELD)
     text = box.read(PLACE)
     for added_lines in range(16):

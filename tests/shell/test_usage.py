@@ -39,9 +39,9 @@ def test_the_runbook_quotes_the_console_output() -> None:
         assert "`Pending changes: COUNT. To apply them: sh " in text and "`Apply these changes? " in text, path
 
 
-def test_the_checksum_test_fits_into_the_first_disk_block() -> None:
+def test_the_trap_for_truncation_fits_into_the_first_disk_block() -> None:
     """A full disk truncates a copy at a block boundary, and even the shortest such copy must refuse to run."""
-    ends = {path: path.read_bytes().index(b"\nset -u\n") for path in workstation.list_example_scripts()}
+    ends = {path: path.read_bytes().index(b"' EXIT\n") for path in workstation.list_example_scripts()}
     assert ends and {path: end for path, end in ends.items() if end >= 4000} == {}
 
 
