@@ -152,6 +152,12 @@ class Node(Machine):
                 raise self._make_error(f"still {state} {limit:g} s after it was switched on")
             time.sleep(0.1)
 
+    def until_usable(self) -> None:
+        """Waits until the boot has ended or has reached pve-guests, which waits for quorum and so for other nodes."""
+        has_booted = "systemctl is-system-running | grep -q -x -e running -e degraded"
+        starts_guests = "systemctl is-active pve-guests | grep -q -x activating"
+        wait_until(lambda: self.run(f"{has_booted} || {starts_guests}").status == 0, f"{self.name} has booted", 180)
+
     def until_settled(self, limit: float = 60) -> None:
         """Waits until no unit is starting, stopping or about to restart, and systemd has no queued jobs."""
         still = "systemctl list-units --all --plain --no-legend --state=activating,deactivating,reloading"

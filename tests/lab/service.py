@@ -107,14 +107,16 @@ def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str =
     if what == "enter":
         return {"words": one.enter()}
     acts = {
-        "start": one.start,
+        "start": lambda: one.start(wait=False),
         "stop": one.stop,
-        "reboot": one.reboot,
+        "reboot": lambda: one.reboot(wait=False),
         "cut": one.cut_power,
         "plug": lambda: one.plug(nic),
         "unplug": lambda: one.unplug(nic),
     }
     acts[what]()
+    if what in ("start", "reboot"):
+        one.until_usable()
     return {}
 
 
