@@ -44,7 +44,7 @@ class ScriptedNode:
         script = build_script(folder, tables, target=target, **described)
         script = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         script = re.sub(
-            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime",
+            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime|/proc/.*/boot_id",
             rf"{self.root}\g<0>",
             script,
         )
@@ -56,6 +56,7 @@ class ScriptedNode:
             self.write(path)
         self.write("etc/corosync/corosync.conf", "totem {\n  cluster_name: small\n}\n")
         self.write("proc/uptime", "0.00\n")
+        self.write("proc/sys/kernel/random/boot_id", "first-boot\n")
         self.set_members(pve1=1, pve2=1, pve3=1)
         self.mock(
             "sleep", f"IFS=. read -r now _ <{self.root}/proc/uptime; echo $((now + 100)).00 >{self.root}/proc/uptime"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import random
 import re
+from pathlib import Path
 
 import pytest
 from helpers.update_support import LOCK, Result, ScriptedNode
@@ -285,3 +286,78 @@ def test_the_question_names_the_stopped_ha_guests_that_will_boot(
     node.set_ha("vm: 100\n\tstate stopped\n\nct: 101\n\tstate disabled\n\nvm: 102\n\tstate stopped\n\nvm: 1001\n")
     done = node.run(f"can_disarm_ha() {{ {can_disarm}; }}; confirm_cluster_stop ''")
     assert re.findall(r"(?:VM|CT) \d+", done.stdout) == named
+
+
+def request_slow_shutdown(node: ScriptedNode, notes: str, *, config: str = "") -> Path:
+    """Kill the script while VM 100 shuts down. Return the VM's PID file, which is empty when it is off."""
+    node.add_guest(100, config=config)
+    node.write(notes, f"{STOPPED}qm 100\n")
+    pid_file = node.write("pid", "pid: 77\n")
+    node.mock(
+        "qm",
+        f"""case $1 in
+            status) if grep . {pid_file}; then echo status: running; else echo status: stopped; fi ;;
+            shutdown) kill "$script_pid" ;;
+            start) echo pid: 78 >{pid_file} ;;
+        esac""",
+    )
+    assert node.run(f"export script_pid=$$; lock={node.root / notes}; shut_down_in_order 'qm 100'").returncode < 0
+    return pid_file
+
+
+CANCELLATIONS = [
+    (CLUSTER_NOTES, "start_cluster"),
+    (NODE_NOTES, "start_node pve1"),
+    (LOCK, "start_local_guests; return_guests"),
+]
+
+
+@pytest.mark.parametrize(("notes", "command"), CANCELLATIONS)
+def test_a_guest_that_outlives_its_shutdown_task_is_started_again(node: ScriptedNode, notes: str, command: str) -> None:
+    pid_file = request_slow_shutdown(node, notes)
+    run_after_sleep(node, f": >{pid_file}")
+    assert node.run(command).returncode == 0
+    assert node.list_calls("qm start.*") == ["qm start 100"]
+
+
+@pytest.mark.parametrize(("notes", "command"), CANCELLATIONS[::2])
+def test_a_pending_shutdown_is_accepted_only_on_request(node: ScriptedNode, notes: str, command: str) -> None:
+    request_slow_shutdown(node, notes)
+    done = node.run(command)
+    assert done.returncode == 1 and "VM 100" in done.stderr
+    assert node.run(f"force=yes; {command}").returncode == 0
+
+
+@pytest.mark.parametrize(
+    ("change", "pending"),
+    [("qm start 100", ""), ("sed -i s/first-boot/earlier-boot/ $lock", ""), ("qm() { false; }", "qm 100\n")],
+)
+def test_a_shutdown_is_pending_until_its_process_has_ended(node: ScriptedNode, change: str, pending: str) -> None:
+    request_slow_shutdown(node, LOCK)
+    assert node.run(f"{change}; list_pending_shutdowns").stdout == pending
+
+
+def test_a_locked_guest_has_no_pending_shutdown(node: ScriptedNode) -> None:
+    request_slow_shutdown(node, LOCK, config="lock: backup\n")
+    assert node.call("have_shutdowns_ended").returncode == 0
+
+
+@pytest.mark.parametrize(("note", "status"), [("", 1), ("released\n", 0)])
+def test_a_failed_task_query_blocks_only_after_an_unfinished_stop(node: ScriptedNode, note: str, status: int) -> None:
+    node.write(CLUSTER_NOTES, STOPPED + note)
+    break_command(node, "pvesh", "*pve2/tasks*")
+    assert node.call("have_guest_tasks_ended", "pve2").returncode == 1
+    assert node.call("start_cluster").returncode == status
+
+
+def test_a_stopped_vm_is_not_noted_during_its_backup(node: ScriptedNode) -> None:
+    node.add_guest(100, status="prelaunch", config="lock: backup\n")
+    node.add_guest(101, config="lock: backup\n")
+    node.write(LOCK)
+    assert node.run("(shut_down_all_guests) >&2; list_noted_guests").stdout == "qm 101\n"
+    assert node.list_calls("qm resume.*") == []
+
+
+def test_stop_names_each_node_that_it_checks(node: ScriptedNode) -> None:
+    done = node.run("PVEGEN_MARKERS=yes; stop_cluster")
+    assert re.findall(r"pvegen-progress (\w+):", done.stderr) == ["pve1", "pve2", "pve3"]

@@ -21,7 +21,7 @@ run_guests() {
     add_notes failure "$failures"
     pin_nic_names
     add_notes '' evacuated
-    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
     add_notes confirmed "$warnings"
     if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
@@ -112,7 +112,7 @@ run_back() {
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
     wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
-        fail "These tasks are still running: $(list_running_tasks)" "When they have ended, run: $(format_command back)"
+        fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then

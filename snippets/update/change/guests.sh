@@ -75,7 +75,7 @@ request_migration() {
 shut_down_guest() {
     guest_node=$(find_guest_node "$2")
     # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
-    if is_guest_paused "$1" "$2"; then
+    if is_guest_paused "$1" "$2" && was_started_normally "$1" "$2"; then
         run on_node "$guest_node" qm resume "$2"
     fi
     if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
@@ -89,6 +89,7 @@ shut_down_guest() {
 # start_local_guests: starts the guests that have not left. HA guests wait for the end of the maintenance mode. That
 # mode ends now if other guests come after them in the order, because the checks of "back" may need those.
 start_local_guests() {
+    wait_for_shutdowns
     start_in_order "$(list_early_guests)"
     if [ -z "$off" ] && has_postponed_guests; then
         restore_failback
@@ -124,6 +125,11 @@ return_guests() {
         fail "These guests could not be migrated back: $unreturned" \
             "Fix the errors above, then run: $(format_command back)" \
             "To leave them where they are: $(format_command 'back force')"
+    fi
+    pending_shutdowns=$(describe_pending_shutdowns)
+    if [ -n "$pending_shutdowns" ] && [ -z "$force" ] && [ -z "$off" ]; then
+        fail "$pending_shutdowns" "When they are off, run: $(format_command back)" \
+            "To finish anyway: $(format_command 'back force')"
     fi
     stopped=$(list_stopped_guests | format_guests)
     if [ -n "$stopped" ] && [ -z "$off" ]; then

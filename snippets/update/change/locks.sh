@@ -18,6 +18,7 @@ run_exclusively() {
 #   format 2          absent in the files of pvegen 0.3.0, which list guests only
 #   evacuated         "guests" has been run; a small update does without it
 #   qm ID, pct ID     this guest was running here
+#   shutdown TOOL ID PID BOOT_ID   this process of a guest got a shutdown request
 #   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
 #   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again

@@ -21,6 +21,7 @@ shut_down_in_order() {
 shut_down_together() (
     job_count=0
     while read -r tool id; do
+        note_shutdown "$tool" "$id" </dev/null
         # Each job prints its output in one piece.
         say "$(shut_down_guest "$tool" "$id" 2>&1)" &
         job_count=$((job_count + 1))
@@ -28,6 +29,15 @@ shut_down_together() (
     done
     wait
 )
+
+# note_shutdown TOOL ID: a guest goes on shutting down after its task was killed or has timed out. A locked guest gets
+# no request (_do_vm_stop in PVE::QemuServer), and HA completes its own shutdowns.
+note_shutdown() {
+    [ -z "$(get_guest_lock "$@")" ] && ! is_ha_guest "$2" || return 0
+    stopping_process=$(identify_guest_process "$@" | grep .) || return 0
+    add_notes '' "$1 $2"
+    add_notes shutdown "$1 $2 $stopping_process"
+}
 
 # start_in_order GUESTS: starts those that are stopped, on any node, except with "back off". It ignores failures.
 start_in_order() {

@@ -39,7 +39,8 @@ start_cluster() {
     if [ -z "$force" ] && ! has_note 'changed ha-services'; then
         wait_for_ha
     fi
-    wait_for_guest_tasks "$(list_nodes online)"
+    has_note released || wait_for_guest_tasks "$(list_nodes online)"
+    wait_for_shutdowns
     # HA is still disarmed. It would start all of its guests at once, and fence a node that is late.
     start_in_order "$(list_noted_guests)"
     report_noted_guests query_guest_state
@@ -110,6 +111,7 @@ finish_start() {
     clear_noout || unfinished='The noout flag of Ceph could not be unset. See: ceph -s'
     unfinished=$({
         say "$unfinished" "${1:+These guests could not be migrated back: $1}"
+        describe_pending_shutdowns
         list_stopped_guests | format_guests | sed 's/^/These guests are not running: /'
     } | grep .)
     if [ -n "$unfinished" ] && [ -z "$force" ]; then

@@ -64,11 +64,13 @@ stop_this_node() {
     lock=$lock_dir/$here.stop
     [ "$(list_stops)" = "$here" ] || require_no_stop
     is_quorate || refuse 'the cluster has no quorum. See: pvecm status'
+    announce_step "$here" 'checking guests, tasks and boot files'
     assessment=$(answer_assessment)
     require_no_obstacles "$assessment"
     require_ceph_ok_to_stop
     stop_plan=''
     if ! is_ha_suspended; then
+        announce_step "$here" 'planning the migrations'
         require_working_ha
         require_memory_reports
         stop_plan=$(plan_guests)
@@ -78,7 +80,7 @@ stop_this_node() {
     confirm_node_stop "$stop_plan" "$assessment"
     save_script
     take_stop_lock "$here"
-    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
     # A card that is added or removed can change the names of the others.
     pin_nic_names
 {% if not by_rpm %}
@@ -122,7 +124,7 @@ stop_cluster() {
     if ! systemctl is-active -q "$stop_unit"; then
         is_quorate || has_note released || refuse 'the cluster has no quorum. See: pvecm status'
         require_no_shutdown
-        assessment=$(ask_nodes assessment)
+        assessment=$(ask_nodes assessment 'checking guests, tasks and boot files')
         require_no_obstacles "$assessment"
         confirm_cluster_stop "$assessment"
         require_no_shutdown
@@ -174,7 +176,7 @@ shut_down_all_guests() {
     # The order is not safe without the guests of every node.
     require_stopped_guests "$(say "$cluster_guests" | grep '^obstacle ')"
     cluster_guests=$(say "$cluster_guests" | select_value guest)
-    add_notes '' "$cluster_guests"
+    add_notes '' "$(say "$cluster_guests" | filter_guests was_started_normally)"
     shut_down_in_order "$cluster_guests" || fail_to_stop 'No node was powered off.'
     print_marker 'done' guests
 }

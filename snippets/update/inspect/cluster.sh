@@ -75,7 +75,17 @@ list_running_tasks() {
 
 # have_guest_tasks_ended [NODE]: a migration or a shutdown outlives the run of this script that started it.
 have_guest_tasks_ended() {
-    ! list_running_tasks "${1:-$here}" | grep -q -e migrate -e shutdown
+    task_types=$(list_running_tasks "${1:-$here}") || return 1
+    ! say "$task_types" | grep -q -e migrate -e shutdown
+}
+
+# describe_running_tasks NODE
+describe_running_tasks() {
+    if task_types=$(list_running_tasks "$1"); then
+        say "These tasks are still running on $1: $task_types"
+    else
+        say "Tasks may still be running on $1: \"pvesh get /nodes/$1/tasks\" fails."
+    fi
 }
 
 # wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
@@ -83,9 +93,10 @@ wait_for_guest_tasks() {
     task_timeout=3600
     [ -z "$force" ] || task_timeout=60
     for busy_node in $1; do
-        wait_for "$task_timeout" "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" &&
+        wait_for 60 "the task list of $busy_node" list_running_tasks "$busy_node" &&
+            wait_for "$task_timeout" "migrations and shutdowns on $busy_node" have_guest_tasks_ended "$busy_node" &&
             continue
-        say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
+        describe_running_tasks "$busy_node"
         [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start' \
             'To start the other guests now: sh update.sh start --force'
     done

@@ -26,15 +26,60 @@ get_guest_status() {
     on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
 }
 
-# is_guest_running NODE TOOL ID: a paused guest counts as running. A stopped VM whose QEMU runs only for a backup does
-# not (check_running in PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
+# is_guest_running NODE TOOL ID: a paused guest counts as running. For backups, see was_started_normally.
 is_guest_running() {
     is_node_online "$1" || return 1
     case $(get_guest_status "$@") in
         '' | stopped) false ;;
-        prelaunch) [ "$(get_guest_option "$(format_config_path "$2" "$3" "$1")" lock)" != backup ] ;;
+        prelaunch) [ "$(get_guest_lock "$2" "$3")" != backup ] ;;
         *) true ;;
     esac
+}
+
+# was_started_normally TOOL ID: fails for a stopped VM whose QEMU runs only for a backup (check_running in
+# PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
+was_started_normally() {
+    [ "$(get_guest_lock "$@")" != backup ] || [ "$(get_guest_status "$(find_guest_node "$2")" "$@")" != prelaunch ]
+}
+
+# get_guest_lock TOOL ID
+get_guest_lock() {
+    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" lock
+}
+
+# identify_guest_process TOOL ID: prints "PID BOOT_ID", or nothing for a stopped guest (vmstatus in PVE::QemuServer and
+# PVE::LXC). It fails if that is unknown.
+identify_guest_process() (
+    location=$(find_guest_node "$2")
+    boot_id=$(on_node "$location" cat /proc/sys/kernel/random/boot_id) || exit 1
+    details=$(on_node "$location" "$1" status "$2" --verbose 2>/dev/null) || exit 1
+    say "$details" | awk -v boot_id="$boot_id" '/^pid: / { print $2, boot_id }'
+)
+
+# is_shutdown_pending TOOL ID: whether the process that got a shutdown request may still be running.
+is_shutdown_pending() {
+    is_node_online "$(find_guest_node "$2")" || return 1
+    current_process=$(identify_guest_process "$@") || return 0
+    has_note "shutdown $1 $2 $current_process"
+}
+
+list_pending_shutdowns() {
+    list_notes shutdown | cut -d ' ' -f 1,2 | sort -u | filter_guests is_shutdown_pending
+}
+
+have_shutdowns_ended() {
+    [ -z "$(list_pending_shutdowns)" ]
+}
+
+# wait_for_shutdowns: a guest may have ignored its request, so the others do not wait for long.
+wait_for_shutdowns() {
+    [ -z "$force" ] && [ -z "$off" ] || return 0
+    wait_for 300 'guests to finish shutting down, for up to 5 minutes' have_shutdowns_ended
+}
+
+describe_pending_shutdowns() {
+    list_pending_shutdowns | format_guests |
+        sed 's/^/These guests may still power off, unless they have ignored their shutdown request: /'
 }
 
 # is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.

@@ -30,10 +30,16 @@ require_no_shutdown() {
     done
 }
 
-# ask_nodes assessment|running|failures: prints the answers of all online nodes, by sending this script to them.
+# announce_step NODE STEP
+announce_step() {
+    say_as progress "$1: $2 ..." >&2
+}
+
+# ask_nodes assessment|running|failures [STEP]: prints the answers of all online nodes, by sending this script to them.
 # Their lines are "guest TOOL ID", "warning TEXT", "obstacle TEXT" and "failure TEXT".
 ask_nodes() {
     for asked_node in $(list_nodes online || say "$here"); do
+        [ -z "${2:-}" ] || announce_step "$asked_node" "$2"
         if [ "$asked_node" = "$here" ]; then
             "answer_$1"
         elif ! on_node "$asked_node" sh -s "$1" <"$0"; then
@@ -74,7 +80,7 @@ answer_assessment() (
 # list_shutdown_obstacles <GUESTS: prints why guests of this node would ignore a shutdown request.
 list_shutdown_obstacles() (
     while read -r tool id; do
-        if [ -n "$(get_guest_option "$(format_config_path "$tool" "$id")" lock)" ]; then
+        if [ -n "$(get_guest_lock "$tool" "$id")" ]; then
             say "$(format_guest "$tool" "$id") is locked. If no task uses it, run: $tool unlock $id"
         elif is_ha_guest "$id" && ! is_ha_active; then
             say "HA is disarmed or stopped, so it cannot stop $(format_guest "$tool" "$id"). See: ha-manager status"
@@ -225,7 +231,7 @@ is_ha_suspended() {
 # verify_started_nodes: for the console. `pvegen start` verifies the nodes itself.
 verify_started_nodes() {
     [ -z "${PVEGEN_MARKERS:-}" ] || return 0
-    start_failures=$(ask_nodes failures | sed -n -e 's/^failure /  /p' -e 's/^obstacle /  /p')
+    start_failures=$(ask_nodes failures verifying | sed -n -e 's/^failure /  /p' -e 's/^obstacle /  /p')
     [ -z "$start_failures" ] || fail "$(say 'The start has finished, but these checks fail:' "$start_failures")"
     say 'The start has finished.'
 }

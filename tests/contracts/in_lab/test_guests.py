@@ -46,6 +46,18 @@ def test_lists_are_empty_without_guests_and_have_fixed_columns(cluster: Lab) -> 
     )
 
 
+def test_verbose_status_has_a_new_pid_after_each_start(cluster: Lab) -> None:
+    pve1 = cluster["pve1"]
+    guest(cluster, "pve1", 100)
+    print_pid = "qm status 100 --verbose | grep '^pid: '"
+    first = pve1.run(print_pid).check().stdout
+    assert pve1.run(print_pid).stdout == first
+    pve1.run("qm stop 100").check()
+    assert pve1.run(print_pid).stdout == ""
+    pve1.run("qm start 100").check()
+    assert pve1.run(print_pid).check().stdout != first
+
+
 def test_start_and_shutdown_wait_and_report_failure(cluster: Lab) -> None:
     pve1 = cluster["pve1"]
     guest(cluster, "pve1", 100)

@@ -85,6 +85,10 @@ class Guest(NamedTuple):
     def is_running(self) -> bool:
         return self.read_state() != "stopped"
 
+    def read_pid(self) -> int:
+        """Return a number that changes with each start: tmpfs does not reuse inode numbers."""
+        return (RUN / self.vmid).stat().st_ino
+
     def set_state(self, state: str) -> None:
         RUN.mkdir(exist_ok=True)
         if state == "stopped":

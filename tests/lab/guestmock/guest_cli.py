@@ -73,8 +73,10 @@ def set_run_state(guest: Guest, state: str) -> None:
     guest.set_state(state)
 
 
-def print_status(guest: Guest, _: list[str]) -> None:
+def print_status(guest: Guest, words: list[str]) -> None:
     guest.read_config()
+    if "--verbose" in words and guest.is_running():
+        print("pid:", guest.read_pid())
     print("status:", guest.read_state())
 
 
