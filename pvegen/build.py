@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import shlex
 import sys
 from collections import deque
 from collections.abc import Iterator
@@ -21,7 +22,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
-from pvegen.output import Difference, Folder, collapsed, manifest, parts
+from pvegen.output import Difference, Folder, collapsed, manifest, parts, uncommitted
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.script import site_steps
 from pvegen.shell import layout
@@ -54,8 +55,9 @@ def build_clusters(
     - `diff`: with `check`, show how each stale file differs.
     - `snippets`: a folder of custom script templates.
     - `stream`: receives the summary; the default is standard output.
-    - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed.
-    - `brief`: a plan follows, so print nothing.
+    - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed. It takes
+      precedence over `commit_scripts`.
+    - `brief`: a plan follows, so print only warnings.
 
     Raises UserError for a problem that the user can fix, and InternalError for a broken built-in snippet.
     """
@@ -73,6 +75,7 @@ def build_clusters(
         return _report_stale_files(place, folders, stream, diff=diff)
     if brief:
         output.write_folders(place, folders)
+        _report_wrongly_tracked_files(place, folders)
         return 0
     dropped = [list_dropped_since_build(place, view, targets or get_builtin_targets()) for view in views]
     output.write_folders(place, folders)
@@ -82,6 +85,7 @@ def build_clusters(
             from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 
             print("", format_dropped_objects_as_text(entries), sep="\n", file=stream)
+    _report_wrongly_tracked_files(place, folders)
     return 0
 
 
@@ -187,8 +191,12 @@ def _list_customized_files(folder: Folder, view: View, targets: Targets) -> list
 
 
 def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_only: bool) -> Folder:
-    """Adds .gitattributes to a cluster's output, and .gitignore if only the parts are committed."""
+    """Adds .gitattributes to a cluster's output, and .gitignore unless all files are committed."""
     nodes = [node.name for node in view.nodes]
+    if view.description.cluster.commit_scripts is False and not parts_only:
+        hidden = {name: folder.files[name] for name in collapsed.list_hidden_files(folder.files, nodes, customized)}
+        git_files = {parts.GITATTRIBUTES: collapsed.SHOW_EVERYTHING, parts.GITIGNORE: uncommitted.render_record(hidden)}
+        return Folder(folder.name, folder.files | git_files, (*hidden, parts.GITIGNORE))
     files = folder.files | {parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized)}
     if not parts_only:
         return Folder(folder.name, files)
@@ -234,9 +242,10 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     """
     with output.lock_for_reading(place):
         output.reject_files_not_from_build(place, folders)
-        differences = list(output.find_stale_files(place, folders))
+        stale_files = list(output.find_stale_files(place, folders))
         others = output.find_other_cluster_folders(place, folders)
         edited = [path for other in others for path in output.find_edited_files(Path(other))]
+    differences = [stale for stale in stale_files if not stale.is_local]
     for stale in differences:
         lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
         print(*lines, sep="\n", file=stream, flush=True)
@@ -245,7 +254,7 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     is_complete = len(folders) > 1
     if others:
         print(_format("left" if is_complete else "others", folders=", ".join(others)), file=sys.stderr)
-    if any(stale.path.name == parts.GITIGNORE and stale.new is None for stale in differences):
+    if any(map(_is_left_from_parts_only, differences)):
         print(_format("built_parts_only"), file=sys.stderr)
     if differences or (others and is_complete):
         print(_format("stale" if diff else "stale_named", path=place), file=sys.stderr)
@@ -253,8 +262,28 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     if edited:
         print(_format("edited_do"), file=sys.stderr)
         return EXIT_CHANGES
-    print(_format("current", path=place), file=stream)
+    if _report_wrongly_tracked_files(place, folders):
+        return EXIT_CHANGES
+    print(_format("current_in_git" if stale_files else "current", path=place), file=stream)
     return 0
+
+
+def _is_left_from_parts_only(stale: Difference) -> bool:
+    """Returns whether a stale file is the .gitignore of --parts-only, and this build lacks that option."""
+    had_option = (stale.old or b"").startswith(parts.GIT_FILE_HEADER.rstrip())
+    has_option = (stale.new or b"").startswith(parts.GIT_FILE_HEADER)
+    return stale.path.name == parts.GITIGNORE and had_option and not has_option
+
+
+def _report_wrongly_tracked_files(place: Path, folders: list[Folder]) -> bool:
+    """Prints how to remove the files from git that `commit_scripts = false` excludes. Returns whether there are any."""
+    has_any = False
+    for folder in folders:
+        if tracked := output.find_wrongly_tracked_files(place, folder):
+            path = shlex.quote((place / folder.name).as_posix())
+            print(_format("wrongly_tracked", path=path, file=tracked[0]), file=sys.stderr)
+            has_any = True
+    return has_any
 
 
 def _classify_stale_file(stale: Difference) -> str:

@@ -5,6 +5,7 @@ A cluster is a host in the group "clusters", and knows its nodes in the order of
 a node otherwise than by its described address, say so in host_vars/<node>.<cluster>.yml: ansible_host.
 """
 
+import hashlib
 import json
 import os
 import tomllib
@@ -17,6 +18,11 @@ SSH = {
     "ansible_ssh_extra_args": "-o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3",
     "ansible_python_interpreter": "auto_silent",
 }
+
+
+def has_checksum(path: Path, checksum: str) -> bool:
+    """Return whether a file exists and has this SHA-256."""
+    return path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest() == checksum
 
 
 def main() -> None:
@@ -41,6 +47,8 @@ def main() -> None:
                 "address": address,
                 "node_name": name,
                 "script": str(path.with_name(file).resolve()),
+                # Git does not update a script that is not committed.
+                "script_is_current": has_checksum(path.with_name(file), script["sha256"]),
                 # The member that must authorize this node for the join, unless the description has the keys.
                 "member": f"{member}.{cluster}" if member and lets_in else "",
                 # Ansible would leave the required password in a file on the node.

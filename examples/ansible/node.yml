@@ -1,5 +1,10 @@
 # Checks one node, applies its script, and reports whether anything changed.
 
+- name: Its script matches the manifest
+  ansible.builtin.fail:
+    msg: "{{ hostvars[node].script }} is missing, edited or from another build. Run this first: pvegen build"
+  when: not hostvars[node].script_is_current
+
 - name: Its script is there
   ansible.builtin.copy:
     src: "{{ hostvars[node].script }}"

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.change_runbook import RUNBOOK_FILES, read_change_runbook
 from pvegen.bundle.start import render_change_start, render_start_here
-from pvegen.output import lock
+from pvegen.output import collapsed, lock, uncommitted
 from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
 from pvegen.output.parts import REVIEW_NAMES
 from pvegen.probe.script import build_probe_script
@@ -35,7 +35,8 @@ def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bund
     names, files = read_build_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
-    _reject_unlisted_files(where, set(names) - REVIEW_NAMES, {MANIFEST, SUMS, *manifest.digests})
+    known = {MANIFEST, SUMS, *manifest.digests, *REVIEW_NAMES, *uncommitted.list_local_files(folder)}
+    _reject_unlisted_files(where, set(names), known)
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
@@ -79,19 +80,26 @@ def verify_bundle_contents(where: str, bundle: Bundle) -> None:
 
 def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
     """Parses the manifest among `files`, and verifies their checksums. Raises UserError on any mismatch."""
+    manifest = read_unverified_manifest(where, files)
+    for file, digest in manifest.digests.items():
+        if file in files and hashlib.sha256(files[file]).hexdigest() == digest:
+            continue
+        if file in files and hashlib.sha256(textfile.normalize_text_bytes(files[file])).hexdigest() == digest:
+            raise make_bundle_error("line_ends", path=where, file=file)
+        if collapsed.commits_only_visible_files(files):
+            raise make_bundle_error("not_built_here", path=where, file=file, version=manifest.version)
+        raise make_bundle_error("not_as_built" if file in files else "missing", path=where, file=file)
+    return manifest
+
+
+def read_unverified_manifest(where: str, files: dict[str, bytes]) -> Manifest:
+    """Parses the manifest among `files`. Raises UserError if it is missing or invalid."""
     try:
-        manifest = parse_manifest(textfile.decode_text(files[MANIFEST]))
+        return parse_manifest(textfile.decode_text(files[MANIFEST]))
     except (KeyError, ValueError) as error:
         if clusters := sorted(str(path.parent) for path in Path(where).glob(f"*/{MANIFEST}")):
             raise make_bundle_error("above", path=where, folders=", ".join(clusters)) from error
         raise make_bundle_error("no_manifest", path=where) from error
-    for file, digest in manifest.digests.items():
-        if file not in files:
-            raise make_bundle_error("missing", path=where, file=file)
-        if hashlib.sha256(files[file]).hexdigest() != digest:
-            same = hashlib.sha256(textfile.normalize_text_bytes(files[file])).hexdigest() == digest
-            raise make_bundle_error("line_ends" if same else "not_as_built", path=where, file=file)
-    return manifest
 
 
 def _reject_unlisted_files(where: str, names: set[str], known: set[str]) -> None:

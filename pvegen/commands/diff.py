@@ -34,6 +34,7 @@ from pvegen.describe.load import DEFAULT, load_description
 from pvegen.describe.model.spelling import spell_last_key
 from pvegen.error_report import supports_colour
 from pvegen.messages import catalogue, errors
+from pvegen.output import is_abandoned_folder
 from pvegen.output.manifest import MANIFEST
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
@@ -203,7 +204,7 @@ def _load_dist_baseline(output: Path, now: View, known: Targets, snippets: Path 
     place = output / now.description.cluster.name
     if (output / MANIFEST).is_file():
         place = output if output.name else output.absolute()
-    elif not place.is_dir():
+    elif not place.is_dir() or is_abandoned_folder(place):
         clusters = [path.parent for path in output.glob(f"*/{MANIFEST}")]
         if len(clusters) != 1:
             raise catalogue.make_user_error("review", "not_built", dist=output)

@@ -109,6 +109,8 @@ def _require_script_matches_description(tracer: Tracer, folder: beside.BuiltFold
 
     try:
         same = path.read_bytes() == tracer.script.text.encode()
+    except FileNotFoundError as error:
+        raise catalogue.make_user_error("review", "script_not_built", file=path) from error
     except OSError as error:
         raise catalogue.make_user_error("build", "unreadable", path=path, why=error) from error
     if same:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import subprocess
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,9 +16,10 @@ from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.messages.catalogue import escape_unprintable, make_user_error
+from pvegen.output.collapsed import VERSION, commits_only_visible_files, render_version_file
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
-from pvegen.output.parts import assemble_script
-from pvegen.shell.render import Renderer
+from pvegen.output.parts import PARTS, assemble_script, split_scripts_into_part_files
+from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.support import textfile
 from pvegen.support.git import read_committed_folder, run_git
 from pvegen.targets import Targets
@@ -103,13 +104,37 @@ def _compare_scripts_with_fresh_build(
     Scripts that are stored only in split form are assembled first.
     """
     renderer, checksums = Renderer(snippets), manifest.digests
-    new = {f"{plan.node}.sh": renderer.render_script(plan).text for plan in plans}
+    scripts = [renderer.render_script(plan) for plan in plans]
+    new = {f"{script.node}.sh": script.text for script in scripts}
     contents = {name: files.get(name) or assemble_script(files, name.removesuffix(".sh")) for name in new}
     old = {
         name: textfile.normalize_text_bytes(data).decode(errors="replace") for name, data in contents.items() if data
     }
     differing = [name for name, text in new.items() if checksums.get(name) != hashlib.sha256(text.encode()).hexdigest()]
+    # Uncommitted scripts can be left from another build.
+    if commits_only_visible_files(files) or (VERSION in files and not old):
+        return CodeChanges(manifest.version, tuple(differing), _compare_visible_parts(files, scripts, differing))
     return CodeChanges(manifest.version, tuple(differing), compare_script_parts(old, new))
+
+
+def _compare_visible_parts(
+    files: Mapping[str, bytes], scripts: Sequence[RenderedScript], differing: Sequence[str]
+) -> PartChanges:
+    """Finds why the `differing` scripts have changed, from their own parts and the checksum of the shared code.
+
+    That checksum covers all shared code, so any change of it counts as one of the state-changing code.
+    """
+    new_files = split_scripts_into_part_files(scripts)
+    old_shared = textfile.normalize_text_bytes(files.get(VERSION, b"")).decode(errors="replace")
+    new_shared = render_version_file(__version__, new_files).decode()
+    if old_shared == new_shared:
+        return PartChanges(old_shared, new_shared, False, (), tuple(differing))
+
+    def has_new_own_part(script: str) -> bool:
+        part = f"{PARTS}/node-{script}"
+        return textfile.normalize_text_bytes(files.get(part, b"")) != new_files[part]
+
+    return PartChanges(old_shared, new_shared, True, (), tuple(filter(has_new_own_part, differing)))
 
 
 def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from pathlib import Path
 
 from pvegen.bundle import make_bundle_error
-from pvegen.bundle.contents import read_build_folder, read_manifest
+from pvegen.bundle.contents import read_build_folder, read_manifest, read_unverified_manifest
 from pvegen.node_output.receipts.summary import Build
-from pvegen.output.manifest import MANIFEST
+from pvegen.output.collapsed import commits_only_visible_files
+from pvegen.output.manifest import MANIFEST, Script
+from pvegen.output.parts import PARTS
+from pvegen.support.textfile import normalize_text_bytes
 
 _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 
@@ -16,15 +20,30 @@ _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 def load_build(folder: Path) -> Build:
     """Load a build folder. Raises Refused if its files were modified after the build."""
     _, files = read_build_folder(folder)
-    manifest = read_manifest(str(folder), files)
+    if commits_only_visible_files(files):
+        manifest = read_unverified_manifest(str(folder), files)
+    else:
+        manifest = read_manifest(str(folder), files)
     digests = {}
     for script in manifest.scripts:
-        found = _DIGEST.match(files[script.file])
+        found = _DIGEST.match(_read_script_or_title(folder, files, script))
         if not found:
             raise make_bundle_error("not_as_built", path=folder, file=script.file)
         digests[script.node] = found[1].decode()
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
     return Build(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)
+
+
+def _read_script_or_title(folder: Path, files: dict[str, bytes], script: Script) -> bytes:
+    """Return a script, or its committed first lines if this clone has not built it yet."""
+    content = files.get(script.file, b"")
+    if hashlib.sha256(content).hexdigest() == script.sha256:
+        return content
+    title = folder / PARTS / f"title-{script.node}.sh"
+    try:
+        return normalize_text_bytes(title.read_bytes())
+    except OSError as error:
+        raise make_bundle_error("unreadable", path=title, why=error) from error
 
 
 def find_build(cluster: str) -> Build | None:

@@ -20,8 +20,9 @@ from typing import NamedTuple
 
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
-from pvegen.output import integrity, lock, parts
+from pvegen.output import collapsed, integrity, lock, parts, uncommitted
 from pvegen.output.manifest import MANIFEST, list_built_files
+from pvegen.support.git import list_tracked_files
 
 # RENAME_EXCHANGE and AT_FDCWD of renameat2(2).
 _RENAME_EXCHANGE, _AT_FDCWD = 2, -100
@@ -56,6 +57,8 @@ def find_files_not_from_build(output: Path, folders: list[Folder]) -> list[str]:
             found.append(str(entry))
         elif entry.name in built:
             found += _find_unexpected_files_in_cluster_folder(entry, built[entry.name])
+        elif is_abandoned_folder(entry):
+            continue
         elif entry.name.lower() in lower or not _is_built_folder(entry):
             found.append(f"{entry}/")
     return found
@@ -67,6 +70,27 @@ def _is_built_folder(place: Path) -> bool:
         return (place / MANIFEST).exists()
     except PermissionError:
         return True
+
+
+def is_abandoned_folder(place: Path) -> bool:
+    """Returns whether git has removed a cluster's committed files, and only those of a local build are left."""
+    if not place.is_dir() or _is_built_folder(place):
+        return False
+    local = uncommitted.list_local_files(place)
+    return bool(local) and local == _list_cluster_folder_entries(place).keys()
+
+
+def is_built_with_parts_only(place: Path) -> bool:
+    """Returns whether a cluster's folder has the layout of `--parts-only`."""
+    return (place / parts.GITIGNORE).is_file() and not uncommitted.has_record(place)
+
+
+def find_wrongly_tracked_files(output: Path, folder: Folder) -> list[str]:
+    """Returns the files that git tracks in spite of `commit_scripts = false`. A .gitignore has no effect on them."""
+    if not collapsed.commits_only_visible_files(folder.files):
+        return []
+    tracked = list_tracked_files(output / folder.name) or set()
+    return sorted(tracked.intersection(folder.ignored))
 
 
 def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]:
@@ -84,6 +108,8 @@ def find_edited_files(place: Path) -> list[Path]:
         paths = _list_cluster_folder_entries(place)
     except PermissionError:
         return []  # see _is_built_folder
+    local = uncommitted.list_local_files(place)
+    paths = {name: path for name, path in paths.items() if name not in local}
     files = {name: path.read_bytes() for name, path in paths.items() if path.is_file() and not path.is_symlink()}
     edited = integrity.list_inconsistent_files(files)
     return [path for name, path in paths.items() if name in edited or name not in files]
@@ -92,10 +118,11 @@ def find_edited_files(place: Path) -> list[Path]:
 def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> list[str]:
     """Returns the paths in a cluster's folder that belong neither to the previous build nor to this one."""
     paths = _list_cluster_folder_entries(place)
-    known = set(folder.files)
+    known = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION}
     if paths.keys() - known:
         known |= _list_files_in_previous_manifest(place) | set(filter(parts.is_script_part_file, paths))
-        if _is_generated_git_file(place / parts.GITIGNORE):
+        known |= uncommitted.list_local_files(place)
+        if _is_generated_git_file(place / parts.GITIGNORE) or uncommitted.has_record(place):
             known.add(parts.GITIGNORE)
     return [str(path) for name, path in paths.items() if name not in known or path.is_symlink() or not path.is_file()]
 
@@ -125,12 +152,14 @@ def _list_files_in_previous_manifest(place: Path) -> set[str]:
 class Difference(NamedTuple):
     """An out-of-date output file, with its content on disk and its newly built content.
 
-    Either content is None if the file does not exist on that side.
+    Either content is None if the file does not exist on that side. `is_local` means that the file is left from an
+    earlier local build, and is no part of the repository.
     """
 
     path: Path
     old: bytes | None
     new: bytes | None
+    is_local: bool = False
 
     def format_unified_diff(self) -> Iterator[str]:
         """Returns the lines of a unified diff from the file on disk to the newly built one."""
@@ -148,12 +177,14 @@ def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference
     for folder in folders:
         place = output / folder.name
         present = set(_list_cluster_folder_entries(place)) if place.is_dir() else set()
-        for name in sorted(present | (folder.files.keys() - folder.ignored)):
+        committed = folder.files.keys() - folder.ignored
+        local = uncommitted.list_local_files(place) - committed
+        for name in sorted(present | committed):
             path = place / name
             old = path.read_bytes() if name in present else None
             new = folder.files.get(name)
             if old != new:
-                yield Difference(path, old, new)
+                yield Difference(path, old, new, name in local)
 
 
 def _split_lines_for_diff(content: bytes | None) -> list[str]:
@@ -176,6 +207,7 @@ def write_folders(output: Path, folders: list[Folder]) -> None:
     with _translate_os_errors("unwritable", output), lock.lock_folder(output):
         with _translate_os_errors("unreadable", output):
             reject_files_not_from_build(output, folders)
+        _remove_abandoned_folders(output)
         if changed := [folder for folder in folders if not _is_up_to_date(output / folder.name, folder)]:
             _clean_up_killed_builds(output)
             _replace_folders(output, changed)
@@ -216,6 +248,14 @@ def _is_up_to_date(place: Path, folder: Folder) -> bool:
         return all((place / name).read_bytes() == content for name, content in folder.files.items())
     except OSError:
         return False
+
+
+def _remove_abandoned_folders(output: Path) -> None:
+    """Removes the uncommitted files of the clusters that this branch lacks."""
+    for place in filter(is_abandoned_folder, sorted(output.iterdir())):
+        # If the build is killed, the rest must not stay in place without its record.
+        with tempfile.TemporaryDirectory(prefix=lock.PREFIX, dir=output) as staging:
+            os.rename(place, Path(staging, "abandoned"))
 
 
 def _clean_up_killed_builds(output: Path) -> None:

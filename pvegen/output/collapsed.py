@@ -2,15 +2,17 @@
 
 pvegen's own code is trusted like a package, so it is collapsed. `parts/VERSION` stands for it, like a lock file.
 Each node's own parts stay visible, and so does any other code that contains text of the site's snippets.
+With `commit_scripts = false`, only the visible files are committed, and nothing is collapsed.
 """
 
 from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
-from pvegen.output.parts import GIT_FILE_HEADER, PARTS
+from pvegen.output.parts import GIT_FILE_HEADER, GITATTRIBUTES, PARTS
+from pvegen.support.textfile import normalize_text_bytes
 
 VERSION = f"{PARTS}/VERSION"
 HELPER_SCRIPTS = ("all_nodes.sh", "dead_cluster.sh", "install_pve.sh", "qdevice_host.sh", "update.sh")
@@ -18,6 +20,21 @@ HELPER_SCRIPTS = ("all_nodes.sh", "dead_cluster.sh", "install_pve.sh", "qdevice_
 _OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
 _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
 _SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
+
+SHOW_EVERYTHING = GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode()
+"""The .gitattributes file for `commit_scripts = false`. A pull request then also shows a file from `git add -f`."""
+
+
+def commits_only_visible_files(files: Mapping[str, bytes]) -> bool:
+    """Returns whether the files of a cluster's folder were built for `commit_scripts = false`."""
+    return normalize_text_bytes(files.get(GITATTRIBUTES, b"")) == SHOW_EVERYTHING
+
+
+def list_hidden_files(files: Collection[str], nodes: Iterable[str], customized: Collection[str]) -> list[str]:
+    """Returns the built files that a reviewer does not read. `customized` are the files with the site's text."""
+    lists = [name for name in files if name.endswith(".list")]
+    hidden = {*list_repeating_files(nodes), *HELPER_SCRIPTS, *lists, *list_shared_parts(files)}
+    return [name for name in files if name in hidden and name not in customized]
 
 
 def list_repeating_files(nodes: Iterable[str]) -> list[str]:
@@ -70,7 +87,7 @@ def _render_rules_for_repeating_files(nodes: Iterable[str]) -> bytes:
     The first rule overrides attributes from parent folders. It also sets `diff`, so that a null byte cannot make git
     hide a part as binary. Collapsed files keep their text diff too: with `-diff`, `git apply` rejects the patch.
     """
-    return GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode() + _render_rules(list_repeating_files(nodes), _COLLAPSE)
+    return SHOW_EVERYTHING + _render_rules(list_repeating_files(nodes), _COLLAPSE)
 
 
 def _render_rules(patterns: Iterable[str], attributes: str) -> bytes:

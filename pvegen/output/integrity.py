@@ -16,7 +16,7 @@ from pvegen.output.manifest import MANIFEST, SUMS, parse_manifest
 def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
     """Returns the files that the folder's own manifest and parts do not account for.
 
-    A missing file is not listed, because a build with --parts-only keeps the scripts out of git.
+    A missing file is not listed, because a build can keep the scripts out of git.
     """
     try:
         manifest = parse_manifest(files.get(MANIFEST, b"").decode())
@@ -40,4 +40,6 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
             return collapsed.is_built_gitattributes(content, nodes.values())
         return name in (MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
 
-    return [name for name, content in files.items() if not is_consistent(name, content)]
+    # Without the shared parts, their checksum cannot be computed.
+    exempt = (collapsed.VERSION, parts.GITATTRIBUTES) if collapsed.commits_only_visible_files(files) else ()
+    return [name for name, content in files.items() if name not in exempt and not is_consistent(name, content)]

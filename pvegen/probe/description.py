@@ -33,6 +33,7 @@ def format_description(
     """Returns the description of these nodes. Raises UserError with the cause if it would not build."""
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
     import_tables("complete", make_import_context(nodes, data, targets, is_exclusive=exclusive), notes)
+    data["cluster"]["commit_scripts"] = False
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)
     warnings = list_undo_warnings(nodes, view)
     notes[()][:0] = warnings

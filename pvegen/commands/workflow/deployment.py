@@ -22,8 +22,8 @@ from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
 from pvegen.node_output.built import get_build_folder, load_build
 from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.output import is_built_with_parts_only
 from pvegen.output.manifest import hash_description
-from pvegen.output.parts import GITIGNORE
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
@@ -207,7 +207,7 @@ def build_deployment(
         lint=lints and not request.no_lint,
         snippets=request.snippets,
         targets=targets,
-        parts_only=(folder / GITIGNORE).is_file(),
+        parts_only=is_built_with_parts_only(folder),
         brief=True,
     )
     # The plan shows what is undone or removed, and the nodes know what still gives access.

@@ -84,6 +84,15 @@ class Cluster(Table):
         default=None,
         derived="false",
     )
+    commit_scripts: bool | None = declare_toml_key(
+        kinds.BOOLEAN,
+        "Whether the complete scripts and their shared code are committed to git. With false, git gets only the files "
+        "that a reviewer reads, and the checksums of the others. `pvegen build` writes all of them in either case.",
+        "no script; `.gitignore` and `.gitattributes` in `dist/<cluster>/`",
+        "false",
+        default=None,
+        derived="true",
+    )
     accepted_warnings: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.WARNING_CODE),
         "The warnings that you have read and accept. They are no longer printed, and do not fail `--strict`.",

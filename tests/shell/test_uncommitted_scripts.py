@@ -1,0 +1,175 @@
+"""With `commit_scripts = false`, git has only the visible files, and no command uses the others if they are stale."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tomllib
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.messages import has_command_message
+from helpers.repository_support import Repository
+
+from pvegen import __version__, output
+from pvegen.describe.writing.starter import InitAnswers, render_starter_description
+from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
+from pvegen.node_output.built import load_build
+from pvegen.output.backup import BuildBackup
+from pvegen.output.uncommitted import list_local_files
+
+pytestmark = pytest.mark.not_quick
+
+BUILD = ("build", "--no-lint")
+CHECK = (*BUILD, "--check")
+KEY = "commit_scripts = false\n"
+VISIBLE = {".gitattributes", "RUNBOOK.md", "SHA256SUMS", "manifest.toml"}
+VISIBLE |= {"parts/VERSION", "parts/title-pve1.sh", "parts/node-pve1.sh"}
+
+
+def describe(*other_nodes: str, name: str = "small") -> str:
+    text = workstation.describe_small_cluster(name, "pve-9", ["pve1", *other_nodes])
+    return text.replace("[cluster]\n", f"[cluster]\n{KEY}")
+
+
+@pytest.fixture
+def repository(tmp_path: Path) -> Repository:
+    return Repository(tmp_path, describe())
+
+
+def list_tracked_files(repository: Repository) -> set[str]:
+    return set(repository.run("git -C dist/small ls-files").split())
+
+
+def rebuild(repository: Repository, description: str) -> str:
+    (repository.place / "cluster.toml").write_text(description)
+    return repository.pvegen(*BUILD)
+
+
+def build_on_another_branch(repository: Repository, description: str) -> None:
+    repository.run("git switch -q -c other")
+    rebuild(repository, description)
+    repository.commit()
+    repository.run("git switch -q main")
+
+
+def assert_scripts_are_refused(repository: Repository) -> None:
+    for command in (["bundle"], ["run", "apply", "--dry-run", "--old-build"]):
+        assert has_command_message(repository.pvegen(*command, status=EXIT_FAILURE), "bundle", "not_built_here")
+
+
+def test_init_writes_the_key() -> None:
+    assert tomllib.loads(render_starter_description(InitAnswers({})))["cluster"]["commit_scripts"] is False
+
+
+def test_a_fresh_clone_has_only_the_visible_files_and_passes_the_check(repository: Repository) -> None:
+    folder = repository.place / "dist/small"
+    build = load_build(folder)
+    repository.run("git clean -qfdx")
+    assert set(workstation.read_tree(folder)) == VISIBLE
+    assert has_command_message(repository.pvegen(*CHECK), "build", "current")
+    repository.pvegen("diff", "--exit-code", "--since", "HEAD")
+    assert load_build(folder) == build
+    assert output.find_edited_files(folder) == []
+    assert_scripts_are_refused(repository)
+    traced = repository.pvegen("trace", "dist/small/pve1.sh:1", status=EXIT_FAILURE)
+    assert has_command_message(traced, "review", "script_not_built")
+
+
+def test_the_scripts_of_another_branch_are_ignored_and_replaced(repository: Repository) -> None:
+    folder = repository.place / "dist/small"
+    files, build = workstation.read_tree(folder), load_build(folder)
+    build_on_another_branch(repository, describe("pve2"))
+    assert repository.run("git status --porcelain") == ""
+    assert has_command_message(repository.pvegen(*CHECK), "build", "current_in_git")
+    repository.pvegen("diff", "--exit-code")
+    assert load_build(folder) == build
+    assert output.find_edited_files(folder) == []
+    assert_scripts_are_refused(repository)
+
+    repository.run("cp dist/small/pve2.sh dist/small/copy.sh && echo : >>dist/small/pve2.sh")
+    assert "  dist/small/copy.sh\n  dist/small/pve2.sh\n" in repository.pvegen(*BUILD, status=EXIT_FAILURE)
+    repository.run("mv dist/small/copy.sh dist/small/pve2.sh")
+    repository.pvegen(*BUILD)
+    assert workstation.read_tree(folder) == files
+
+
+def test_the_cluster_of_another_branch_is_ignored_and_removed(repository: Repository) -> None:
+    folder = repository.place / "dist/second"
+    build_on_another_branch(repository, describe(name="second"))
+    assert repository.run("git status --porcelain") == ""
+    repository.pvegen(*CHECK)
+
+    files, backup = workstation.read_tree(folder), BuildBackup(folder)
+    with backup.record_build():
+        repository.run("git restore --source other dist/second")
+    backup.restore()
+    assert workstation.read_tree(folder) == files
+
+    (folder / "notes").touch()
+    assert output.find_files_not_from_build(folder.parent, []) == [f"{folder}/"]
+    (folder / "notes").unlink()
+    repository.pvegen(*BUILD)
+    assert repository.run("ls -A dist") == "small\n"
+
+
+def test_a_file_that_is_forced_into_git_is_shown_and_fails_the_check(repository: Repository) -> None:
+    build_on_another_branch(repository, describe().replace("10.0.0.1/", "10.0.0.7/"))
+    repository.run("echo 'dist/** linguist-generated' >.gitattributes && git add -f dist/small/pve1.sh")
+    assert repository.run("git ls-files ':(attr:linguist-generated)'") == ""
+    checked = repository.pvegen(*CHECK, status=EXIT_CHANGES)
+    assert has_command_message(checked, "build", "differs", path="dist/small/pve1.sh")
+
+    folder = repository.place / "dist/small"
+    repository.run("git add -f dist/small/.gitignore")
+    assert list_local_files(folder) == set()
+    shutil.rmtree(repository.place / ".git")
+    assert list_local_files(folder) == set()
+
+
+def test_the_key_can_be_deleted_and_added_and_changes_no_script(repository: Repository) -> None:
+    folder = repository.place / "dist/small"
+    checksums = (folder / "SHA256SUMS").read_bytes()
+    assert not output.is_built_with_parts_only(folder)
+    rebuild(repository, describe().replace(KEY, ""))
+    repository.commit()
+    assert list_tracked_files(repository) == set(workstation.read_tree(folder))
+    assert (folder / "SHA256SUMS").read_bytes() == checksums
+
+    advice = rebuild(repository, describe()).splitlines()[-1]
+    assert has_command_message(repository.pvegen(*CHECK, status=EXIT_CHANGES), "build", "wrongly_tracked")
+    repository.run(advice)
+    assert list_tracked_files(repository) == VISIBLE
+
+
+def test_parts_only_takes_precedence(repository: Repository) -> None:
+    repository.pvegen(*BUILD, "--parts-only")
+    repository.commit()
+    assert {".gitignore", "parts/pve1.list"} < list_tracked_files(repository)
+    assert has_command_message(repository.pvegen(*CHECK, status=EXIT_CHANGES), "build", "built_parts_only")
+
+
+def test_custom_code_is_committed_and_diff_reports_other_shared_code(repository: Repository) -> None:
+    messages = repository.place / "site/messages/en.toml"
+    messages.parent.mkdir(parents=True)
+    messages.write_text('"plan.missing_do" = "Ask the help desk."\n')
+    repository.pvegen(*BUILD, "--snippets", "site")
+    repository.commit()
+    assert repository.run("git grep -l 'help desk' dist").startswith("dist/small/parts/")
+    compared = repository.pvegen("diff", "--exit-code", "--since", "HEAD", "--format", "json", status=EXIT_CHANGES)
+    report = json.loads(compared)
+    assert (report["runtime_changed"], report["built_otherwise"], report["own_parts_changed"]) == (
+        True,
+        ["pve1.sh"],
+        [],
+    )
+
+
+def test_diff_reports_an_upgrade(repository: Repository) -> None:
+    repository.run(
+        f"git clean -qfdx && cd dist/small && sed -i '/^pvegen /s/{__version__}/0.10.9/' *.toml parts/VERSION"
+    )
+    compared = repository.pvegen("diff", "--exit-code", status=EXIT_CHANGES)
+    assert has_command_message(compared, "review", "only_code_changed")
+    assert has_command_message(compared, "review", "other_pvegen", version="0.10.9")
