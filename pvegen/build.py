@@ -264,7 +264,8 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
         return EXIT_CHANGES
     if _report_wrongly_tracked_files(place, folders):
         return EXIT_CHANGES
-    print(_format("current_in_git" if stale_files else "current", path=place), file=stream)
+    needs_build = any(stale.path.name != parts.GITIGNORE for stale in stale_files)
+    print(_format("current_in_git" if needs_build else "current", path=place), file=stream)
     return 0
 
 

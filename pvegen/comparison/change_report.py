@@ -19,7 +19,8 @@ fate is "gets", "loses" or "keeps". "chapters_added" is the shared code that the
 "excepted", and for the host tables "undone" (by the next apply), "no-host-code", "installed" or "not-undone".
 "surviving_keys" lists the places where a deleted SSH key still gives access. "reverted" maps a node
 to the commit whose script it gets again. The last four fields are null if there are no built
-scripts to compare. For a new cluster, all nodes are in "added", and "changes" adds each node and table.
+scripts to compare. If the shared code is not committed, any change of it sets "runtime_changed" and "hands_changed",
+and "chapters_changed" is empty. For a new cluster, all nodes are in "added", and "changes" adds each node and table.
 """
 
 from __future__ import annotations

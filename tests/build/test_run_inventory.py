@@ -26,6 +26,8 @@ def test_the_inventory_lists_each_clusters_nodes_and_the_member_that_each_joins(
         (tmp_path / f"{number}.toml").write_text(text, "utf-8")
     built = workstation.run_pvegen("build", "--no-lint", "-o", dist, "0.toml", "1.toml", cwd=tmp_path)
     assert built.returncode == 0, built.stderr
+    (tmp_path / dist / "api/pve1.sh").unlink()
+    (tmp_path / dist / "api/pve2.sh").write_text("stale")
     words = [sys.executable, INVENTORY, "--list"]
     done = subprocess.run(words, cwd=tmp_path, env={"DIST": dist}, capture_output=True, text=True, check=True)
     found = json.loads(done.stdout)
@@ -35,6 +37,7 @@ def test_the_inventory_lists_each_clusters_nodes_and_the_member_that_each_joins(
     assert [hosts[f"pve{number}.kept"]["member"] for number in (1, 2, 3)] == ["", "pve1.kept", "pve1.kept"]
     assert [hosts[f"pve{number}.kept"]["ansible_host"] for number in (1, 2, 3)] == ["10.0.0.1", "10.0.0.9", "10.0.0.3"]
     assert Path(hosts["pve2.kept"]["script"]).read_bytes() == (tmp_path / dist / "kept" / "pve2.sh").read_bytes()
+    assert [hosts[f"pve{number}.api"]["script_is_current"] for number in (1, 2, 3)] == [False, False, True]
     # A join through the API prompts for root's password, so an SSH key does not help.
     assert hosts["pve2.api"]["member"] == ""
     by_password = [name for name in hosts if hosts[name].get("joins_by_password")]

@@ -142,6 +142,10 @@ def test_the_key_can_be_deleted_and_added_and_changes_no_script(repository: Repo
     repository.run(advice)
     assert list_tracked_files(repository) == VISIBLE
 
+    repository.commit()
+    repository.run("git revert --no-edit HEAD")
+    assert has_command_message(repository.pvegen(*CHECK), "build", "current")
+
 
 def test_parts_only_takes_precedence(repository: Repository) -> None:
     repository.pvegen(*BUILD, "--parts-only")

@@ -127,6 +127,7 @@ def test_older_facts_of_a_managed_node_get_a_warning() -> None:
 def test_a_standalone_node_keeps_the_name_of_its_store() -> None:
     text = import_nodes(extend_facts(CURRENT, "store lab", "store older", "described-as older")).text
     assert tomllib.loads(text)["cluster"]["name"] == "lab" and "Keep this name" in text
+    assert tomllib.loads(text)["cluster"]["commit_scripts"] is False
 
 
 @pytest.mark.not_quick
