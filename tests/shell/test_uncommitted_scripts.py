@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import tomllib
 from pathlib import Path
@@ -88,11 +89,20 @@ def test_the_scripts_of_another_branch_are_ignored_and_replaced(repository: Repo
     assert output.find_edited_files(folder) == []
     assert_scripts_are_refused(repository)
 
-    repository.run("cp dist/small/pve2.sh dist/small/copy.sh && echo : >>dist/small/pve2.sh")
-    assert "  dist/small/copy.sh\n  dist/small/pve2.sh\n" in repository.pvegen(*BUILD, status=EXIT_FAILURE)
-    repository.run("mv dist/small/copy.sh dist/small/pve2.sh")
+    repository.run("cd dist/small && cp pve2.sh copy.sh && echo : >>pve2.sh && touch parts/node-mine.sh")
+    refused = re.findall(r"  dist/small/(.*)", repository.pvegen(*BUILD, status=EXIT_FAILURE))
+    assert refused == ["copy.sh", "pve2.sh", "parts/node-mine.sh"]
+    repository.run("cd dist/small && mv copy.sh pve2.sh && rm parts/node-mine.sh")
     repository.pvegen(*BUILD)
     assert workstation.read_tree(folder) == files
+
+
+@pytest.mark.parametrize("command", [":", "git add -A && git clean -qfdx"], ids=["uncommitted", "fresh clone"])
+def test_the_parts_of_a_deleted_node_are_removed(repository: Repository, command: str) -> None:
+    workstation.write_build(describe("pve2"), repository.place)
+    repository.run(command)
+    rebuild(repository, describe())
+    assert list(repository.place.glob("dist/**/*pve2*")) == []
 
 
 def test_the_cluster_of_another_branch_is_ignored_and_removed(repository: Repository) -> None:
