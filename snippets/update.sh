@@ -19,6 +19,7 @@
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
+# Only the node whose turn it is needs the medium, and only for "guests" and "packages".
 # Exit status: 0 done, 2 updates are pending, 1 failed, 78 refused.
 set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root

@@ -15,7 +15,7 @@ from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.planned_stop import require_all_nodes
 from pvegen.remote.ssh import LOST
 from pvegen.remote.update_printer import UpdatePrinter
-from pvegen.remote.update_protocol import Step
+from pvegen.remote.update_protocol import MOUNT, Step
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, UpdateRun, run_update_script
 
 _PENDING, _REFUSED = 2, 78
@@ -80,6 +80,9 @@ def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinte
         if step.node not in nodes_by_name:
             printer.report_undescribed_node(step.node)
             return errors.EXIT_CHANGES
+        if step.action == MOUNT:
+            printer.report_missing_medium(step.node)
+            return errors.EXIT_CHANGES
         if _is_update_stuck(history, step):
             printer.report_loop(step)
             return errors.EXIT_CHANGES
@@ -110,11 +113,16 @@ def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
 
 
 def _query_update_status(nodes: Sequence[Node], run: UpdateRun) -> Outcome:
-    """Return the state of the update, as the first reachable node reports it."""
+    """Return the state of the update, as the first reachable node reports it. With a medium, it must have that."""
+    refusals = []
     for node in nodes:
         outcome = run_update_script(node, run, "")
-        if outcome.status != LOST:
+        if outcome.status == _REFUSED and run.arguments:
+            refusals.append(outcome)
+        elif outcome.status != LOST:
             return outcome
+    if refusals:
+        return refusals[0]
     raise run_error("update_no_node", why=escape_unprintable(outcome.ssh_error))
 
 

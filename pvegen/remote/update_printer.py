@@ -56,6 +56,9 @@ class UpdatePrinter:
         """Report that the update ends, because the next action has already been tried without effect."""
         print_wrapped(run_message("update_loops", node=step.node, call=step.action))
 
+    def report_missing_medium(self, node: str) -> None:
+        """Record that the next node needs the medium. The script's own output has said so."""
+
     def report_undescribed_node(self, node: str) -> None:
         """Record that the update ends, because the next node is not described. The script has printed its command."""
 

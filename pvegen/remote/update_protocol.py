@@ -8,6 +8,8 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+MOUNT = "mount"
+"""The action that is due on a node that needs the medium. Only the administrator can perform it."""
 _QUESTION = "pvegen-question"
 _LABELS = ("routine", "progress", "advice", "option", "refusal")
 _EVENTS = ("question", "state", "node", "next", "begin", "end", "failed", "done", "guest", "package")
@@ -40,8 +42,8 @@ class NodeState(NamedTuple):
 
     @property
     def is_blocked(self) -> bool:
-        """Whether the node has a fault that the administrator must fix, or does not answer."""
-        return self.action in ("!", "?")
+        """Whether the node has a fault that the administrator must fix, lacks the medium, or does not answer."""
+        return self.action in ("!", "?", MOUNT)
 
     @property
     def is_pending(self) -> bool:

@@ -1,4 +1,4 @@
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir and $stop_node.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $medium_id and $stop_node.
 read_arguments() {
     action=status off='' force='' source_dir='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do
@@ -15,6 +15,7 @@ read_arguments() {
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
             due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
+            medium=*) medium_id=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
             *) exit_with_usage "Unknown argument: $1" ;;
@@ -43,23 +44,15 @@ exit_with_usage() {
     exit 64
 }
 
-# require_source_files: refuses an empty source directory. A mount point also exists while nothing is mounted on it.
-require_source_files() {
-    [ -n "$source_dir" ] || return 0
-    if [ -z "$(find "$source_dir/" -maxdepth 1 -name '*.list' -o -name '*.sources' 2>/dev/null)" ]; then
-        if [ "$action" = due ]; then
-            say "? medium has no APT source files in $source_dir: is the medium mounted there?"
-        fi
-        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
-    fi
-}
-
 # is_allowed_early: whether the requested action may run although another one is due.
 is_allowed_early() {
     case $action in
         guests) [ "${kind%-first}" = small ] ;;
         # A partial installation must be tried once more before it is given up, unless APT cannot even try.
-        back) holds_update_lock && { ! is_half_updated || has_failed_installation || [ "$kind" = ! ]; } ;;
+        back)
+            holds_update_lock || return 1
+            ! is_half_updated || has_failed_installation || [ "$kind" = ! ] || [ "${kind%-first}" = medium ]
+            ;;
         *) false ;;
     esac
 }
@@ -76,6 +69,7 @@ require_due_action() {
             exit 0
             ;;
         !) refuse "${state#* }" ;;
+        mount) refuse "mount the medium first, and run: $(format_command '')" ;;
         *) refuse "run \"$(format_command "$due")\" first ($here: ${state#* })." ;;
     esac
 }
@@ -88,7 +82,7 @@ require_pve_cluster() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
-    [ "$action" = locate ] || require_source_files
+    [ "$action" = locate ] || select_medium
     if [ "$action" = install ]; then
         install_packages
         exit

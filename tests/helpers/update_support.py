@@ -44,7 +44,7 @@ class ScriptedNode:
         script = build_script(folder, tables, target=target, **described)
         script = script.replace("PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"PATH={self.bin}:/usr/bin:/bin")
         script = re.sub(
-            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen/|/usr/local/|/sys/class/|/proc/uptime|/proc/.*/boot_id",
+            r"/etc/|/root/update|(?<!pending)/boot|/dev/disk/|/lib/modules|/run/|/var/log/|/var/lib/pvegen[/-]|/usr/local/|/sys/class/|/proc/uptime|/proc/.*/boot_id",
             rf"{self.root}\g<0>",
             script,
         )
@@ -52,7 +52,7 @@ class ScriptedNode:
             "/proc/[0-9]*/", f"{self.root}/proc/[0-9]*/"
         )
         self.script = script.removesuffix('main "$@"\n')
-        for path in ("run/x", "root/x", "var/log/pvegen-update.log", "calls"):
+        for path in ("run/x", "root/x", "var/lib/x", "var/log/pvegen-update.log", "calls"):
             self.write(path)
         self.write("etc/corosync/corosync.conf", "totem {\n  cluster_name: small\n}\n")
         self.write("proc/uptime", "0.00\n")

@@ -169,7 +169,7 @@ def test_major_upgrade_survives_a_power_cut(lab: MakeLab, series: int) -> None:
 
 
 def test_update_without_a_repository_is_refused_or_can_be_cancelled(lab: MakeLab) -> None:
-    """Without a mirror no guest moves; if it is lost later, the guests return. A medium applies to one command only."""
+    """Without a mirror no guest moves; if it is lost later, the guests return. A medium changes no source files."""
     nodes = start_updatable_cluster(lab)
     pve1 = nodes["pve1"]
     guest(nodes, "pve1", 100, "# deaf\n", memory=9500)
@@ -193,7 +193,7 @@ def test_update_without_a_repository_is_refused_or_can_be_cancelled(lab: MakeLab
     pve1.run("sed -i /deaf/d /etc/pve/nodes/pve1/qemu-server/100.conf; qm shutdown 100").check()
     output = update(nodes, "pve1", "/mnt/medium").stdout
     assert (
-        "pve2         has no APT source files in /mnt/medium" in output
+        "pve2         has Proxmox VE 8, and needs the medium" in output
         and "Next, on pve1: sh update.sh packages /mnt/medium" in output
     )
     # The medium is gone.

@@ -101,7 +101,9 @@ def test_back_cancels_an_update_unless_an_upgrade_or_a_repair_is_unfinished(
         ("guests upgrade x", "guests packages x", "packages small-first x", "pve3 packages"),
         ("- - x", "guests packages x", "guests upgrade x", "pve3 guests"),
         ("! ! apt-get fails", "guests packages x", "? ? is offline", "pve2 guests"),
-        ("- - x", "? medium has none", "- - x", "pve2 ?"),
+        ("- - x", "mount medium x", "- - x", "pve2 mount"),
+        ("mount medium x", "mount medium x", "guests packages x", "pve3 guests"),
+        ("guests upgrade x", "mount upgrade x", "mount medium-first x", "pve3 mount"),
     ],
 )
 def test_the_survey_lists_nodes_by_name_and_selects_the_next_by_priority(
@@ -482,3 +484,12 @@ def test_an_unclear_answer_asks_again_only_on_a_terminal(node: ScriptedNode, key
         terminal.answer("go on: ", "y\n")
         terminal.answer("go on: ", keys)
         assert terminal.finish() == status
+
+
+@pytest.mark.not_quick
+def test_the_next_command_of_the_saved_script_works_in_any_directory(node: ScriptedNode) -> None:
+    node.call("format_command", "guests")
+    saved = (node.folder / "update.sh").rename(node.root / "root/update.sh")
+    with Terminal(["sh", str(saved)], node.folder, dict(os.environ)) as terminal:
+        assert terminal.finish() == 0
+    assert "".join(terminal.lines) == f"sh {saved} guests"

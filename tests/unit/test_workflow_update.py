@@ -94,6 +94,16 @@ def test_each_call_checks_the_uploaded_scripts_and_gets_the_medium(site: Updated
     assert call.variables["id"] == survey.variables["id"] and call.variables["id"].startswith("update-")
 
 
+def test_the_update_starts_at_the_node_with_the_medium_and_names_the_next(
+    site: UpdatedCluster, capsys: Capture
+) -> None:
+    site.answer(survey=[end(78), name_next("packages")], packages=[name_next("mount", 0, node="pve3")])
+    assert site.run(medium="/mnt") == 4 and site.actions == ["survey", "survey", "packages", "locate"]
+    assert capsys.readouterr().out.endswith(f"{message('next_medium', node='pve3')} --medium /mnt\n")
+    site.answer(survey=[end(78)])
+    assert site.run(medium="/mnt") == 4 and site.actions.count("survey") == 3
+
+
 def test_an_update_needs_its_script_and_a_node_that_answers(site: UpdatedCluster, tmp_path: Path) -> None:
     site.answer(survey=[end(LOST), end(LOST), end(LOST), fail("", OTHER_RUN)])
     with raises_message(run_message("update_no_node", why="cl\ufffdsed")):

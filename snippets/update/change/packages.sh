@@ -41,12 +41,20 @@ download_packages() {
     add_notes downloaded "${source_dir:-system}"
 }
 
+# record_medium_state: saves $state for the time when the medium is gone.
+record_medium_state() {
+    if [ -n "$source_dir" ] && ! lacks_medium; then
+        say "$medium_id $(get_major_version) $state" >"$medium_record.$$" && mv "$medium_record.$$" "$medium_record"
+    fi
+}
+
 # run_installation: installs in a systemd unit, which outlives the login, and shows its output.
 run_installation() {
     if ! is_installing; then
         : >"$log"
         chmod 600 "$log" # APT may print the URL of a repository with its password
         rm -f "$installation_failed"
+        [ -n "$source_dir" ] || rm -f "$medium_record"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1
     fi
@@ -59,6 +67,8 @@ run_installation() {
 require_complete_installation() {
     if [ "$kind" = ! ]; then
         problem=${state#* }
+    elif lacks_medium; then
+        problem="The medium is no longer mounted at $source_dir."
     elif [ "$kind" = repair ]; then
         problem="Some packages could not be configured. See the errors above, or in $log."
     elif holds_update_lock && [ "$(select_next_action "$kind")" = packages ]; then

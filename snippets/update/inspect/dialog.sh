@@ -28,10 +28,18 @@ fail() {
     exit 1
 }
 
-# format_command ACTION: prints the command line for it.
-format_command() {
-    say "sh update.sh $1${source_dir:+ $source_dir}"
-}
+# format_command ACTION: prints the command line for it. At a console, that may be typed in another directory.
+format_command() (
+    typed_script=update.sh typed_dir=$source_dir
+    if [ "$0" = "$saved_script" ] && [ -t 2 ] && [ -z "${PVEGEN_MARKERS:-}" ]; then
+        typed_script=$0
+    fi
+    case $1 in
+        reboot | back*) [ "$(list_notes downloaded | tail -n 1)" != "$source_dir" ] || typed_dir='' ;;
+        *) ;;
+    esac
+    say "sh $typed_script${1:+ $1}${typed_dir:+ $typed_dir}"
+)
 
 # join_lines SEPARATOR: prints the standard input as one line.
 join_lines() {
@@ -42,7 +50,7 @@ join_lines() {
 #   question                     the script waits for an answer
 #   state NODE TEXT              the reason for the node's next action
 #   node NODE ACTION KIND TEXT   a row of the survey
-#   next NODE ACTION             the action that is due
+#   next NODE ACTION             the action that is due; "mount" is for the administrator
 #   begin, end                   enclose the output of a command, of which only warnings are shown
 #   failed                       that command has failed, so its last lines are shown too
 #   guest STATE NODE NAME        where a guest is, or how it would leave

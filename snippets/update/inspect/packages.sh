@@ -2,6 +2,7 @@
 read_package_state() {
     state=$(describe_packages)
     kind=${state%% *}
+    record_medium_state
 }
 
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
@@ -11,6 +12,7 @@ read_package_state() {
 #   reboot     a reboot
 #   upgrade    the next major release
 #   repair     an installation is running, or was interrupted
+#   medium     unknown until the medium is mounted
 #   !          an error that the administrator has to fix
 # "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
 describe_packages() {
@@ -28,6 +30,10 @@ describe_packages() {
     elif pin_problem=$(describe_pin_problem); then
         say "! $pin_problem"
 {% endif %}
+    elif lacks_medium; then
+        describe_without_medium
+    elif [ -n "$source_dir" ] && ! has_source_files "$(get_medium_sources)"; then
+        say "! the medium has no APT source files in $(get_medium_sources)"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -76,7 +82,7 @@ list_changed_packages() {
 # get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
 get_other_sources() {
     if [ -n "$source_dir" ]; then
-        say "$source_dir"
+        get_medium_sources
     elif [ -d "$staged_sources" ]; then
         say "$staged_sources"
     fi
@@ -221,6 +227,8 @@ describe_reboot_reason() {
         [ -z "$process" ] || say "$(cat "$process/comm") is using files that were replaced"
     fi
 }
+
+{% include 'update/inspect/medium.sh' %}
 
 {% include 'update/inspect/kernel-space.sh' %}
 

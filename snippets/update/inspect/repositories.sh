@@ -28,9 +28,9 @@ get_suite_of() {
     fi
 }
 
-# list_source_entries: prints the records of list_apt_entries for this run's sources.
+# list_source_entries [DIRECTORY]: prints the records of list_apt_entries, by default for this run's sources.
 list_source_entries() {
-    source_folder=$(get_other_sources)
+    source_folder=${1:-$(get_other_sources)}
     if [ -n "$source_folder" ]; then
         set -- "$source_folder"/*.list "$source_folder"/*.sources
     else

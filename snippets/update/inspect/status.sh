@@ -1,5 +1,15 @@
-# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.
+# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
+# if it needs the medium first.
 select_next_action() {
+    selected_action=$(select_action_by_kind "$1")
+    case $selected_action in
+        guests | packages) if lacks_medium; then selected_action=mount; fi ;;
+        *) ;;
+    esac
+    say "$selected_action"
+}
+
+select_action_by_kind() {
     case ${1%-first} in
         !) say ! ;;
         repair | small) say packages ;;
@@ -28,8 +38,8 @@ query_node() {
         say '? ? is offline'
     else
         quoted_dir=$(say "$source_dir" | sed "s/[^A-Za-z0-9_/.-]/\\\\&/g")
-        on_node "$1" sh -s due ${source_dir:+"$quoted_dir"} <"$0" 2>/dev/null | tail -n 1 | grep . ||
-            say '? ? does not accept root by SSH, or its pve-cluster is not running'
+        on_node "$1" sh -s due ${source_dir:+"$quoted_dir" "medium=${medium_id#unknown}"} <"$0" 2>/dev/null |
+            tail -n 1 | grep . || say '? ? does not accept root by SSH, or its pve-cluster is not running'
     fi
 }
 
@@ -51,17 +61,33 @@ survey_nodes() {
     while read -r node node_action node_kind text; do
         print_node_state "$node" "$text"
         print_marker node "$node" "$node_action" "$node_kind" "$text"
-        case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
+        if has_older_release "$node" "$node_kind"; then older_nodes="$older_nodes $node"; fi
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
-            queue=$(say "$queue" "$(rank_node "$node" "$node_action" "$node_kind") $node $node_action")
+            node_rank=$(rank_node "$node" "$node_action" "$node_kind")
+            # Within a rank, the medium stays where it is.
+            case $node_action:$node in
+                "mount:$here") node_rank=$node_rank.1 ;;
+                mount:*) node_rank=$node_rank.2 ;;
+                *) ;;
+            esac
+            queue=$(say "$queue" "$node_rank $node $node_action")
         fi
     done <<END
 $(say "$answers" | sort)
 END
-    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9] //p;q;}')
+    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
+}
+
+# has_older_release NODE KIND: "-first" is missing if the target allows both major versions.
+has_older_release() {
+    case $2 in
+        *-first | upgrade) true ;;
+        medium) [ "$(on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1)" = $(($(get_major_version) - 1)) ] ;;
+        *) false ;;
+    esac
 }
 
 # rank_node NODE ACTION KIND: the lowest rank is next. Upgrades precede later updates, since guests cannot migrate
@@ -88,6 +114,10 @@ print_next_command() {
             if [ -e "$lock_dir/${next% *}" ]; then
                 say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
+            ;;
+        *' mount')
+            say_as routine '' "Next, on ${next% *}, mount the medium and run: $(format_command '')"
+            print_marker next "$next"
             ;;
         *)
             say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"

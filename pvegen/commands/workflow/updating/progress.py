@@ -125,6 +125,10 @@ class UpdateProgress(UpdatePrinter):
         self.report_failure(step)
         self.print_lines([update_message("loop", node=step.node, state=step.reason)])
 
+    def report_missing_medium(self, node: str) -> None:
+        """Advise mounting the medium."""
+        self.node, self.advice = node, update_message("next_medium", node=node)
+
     def report_undescribed_node(self, node: str) -> None:
         """Advise describing the node."""
         self.node, self.advice = node, update_message("next_undescribed", node=node)
