@@ -42,6 +42,8 @@ results=/run/pvegen/all-nodes
 
 {% include 'all_nodes/plans.sh' %}
 
+{% include 'all_nodes/consoles.sh' %}
+
 {% include 'all_nodes/apply.sh' %}
 
 {% include 'all_nodes/secrets.sh' %}
@@ -53,6 +55,8 @@ results=/run/pvegen/all-nodes
 {% include 'all_nodes/report.sh' %}
 
 {% include 'all_nodes/nodes.sh' %}
+
+{% include 'all_nodes/progress.sh' %}
 
 {% include 'all_nodes/output.sh' %}
 

@@ -79,6 +79,9 @@ list_plan_notices() {
     if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
     fi
+    if with_results plan "$driven_nodes" has_mark on-trial; then
+        printf '%s\n' {{ m("ask.firewall_trial") }} "  sh /root/$here.sh confirm"
+    fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
         echo 'The removals stay pending, because --allow-removals is not given.'
     fi
@@ -110,12 +113,13 @@ recheck_plans() {
 }
 
 recheck_plan() {
-    run_script "$1" check --plan "$run_folder/approved.plan" >"$results/$1.output"
+    follow_script "$1" check --plan "$run_folder/approved.plan"
     fetch_receipt "$1" check
 }
 
 # apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
 apply_plans() {
+    supply_waiting_nodes # after its own network change, this node may not reach them
     has_paused=''
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
@@ -147,7 +151,7 @@ apply_node() {
     fi
     begin_node_change "$1"
     rm -f "$results/$1.receipt"
-    run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
+    follow_script "$1" apply ${bound_plan:+--plan "$bound_plan"}
     if ! has_finished "$1"; then
         fetch_receipt "$1" apply
         print_findings "$1"

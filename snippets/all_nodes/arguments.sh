@@ -69,7 +69,8 @@ need_matching_options() {
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
         reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
     elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
-        reject_usage 'There is no terminal on which to confirm the changes. Add --plan REPORT or --yes.'
+        plan_option=$(quote_words --plan "$(print_bundle_folder)/$cluster.report")
+        reject_usage "There is no terminal on which to confirm the changes. Add --yes, or after plan: $plan_option"
     fi
 }
 

@@ -19,7 +19,7 @@ TapKind == "" && /^[^ ]/ { Finding = $0 }
 END {
     end_finding()
     for (Number = 1; Number <= Count; Number++) print substr(NodesOf[Findings[Number]], 3) ": " Findings[Number]
-    if (NamesTemporaryScript) print "NODE.sh is the script in this bundle. Only apply copies it to /root on its node."
+    if (TemporaryScript != "") print "Take scripts such as " TemporaryScript " from this bundle, not from /root."
 }
 
 function begin_result() {
@@ -71,10 +71,7 @@ function convert_command(command,    words, path, node, arguments) {
         # The manual edits of other nodes must not be discarded too.
         return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")
     }
-    if (path ~ /^\/run\//) {
-        NamesTemporaryScript = 1
-        path = node ".sh"
-    }
+    if (path ~ /^\/run\//) TemporaryScript = path = node ".sh"
     return "(on " node ") sh " path " " arguments
 }
 

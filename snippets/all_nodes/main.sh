@@ -2,7 +2,7 @@
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted='' is_other_site=''
+    has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -47,9 +47,9 @@ begin_run() {
     withdraw_earlier_results
     own_login=$(print_login)
     trap : PIPE # the report is written even if nobody reads the output
-    trap 'interrupt 129' HUP
-    trap 'interrupt 130' INT
-    trap 'interrupt 143' TERM
+    trap 'interrupt 129 HUP' HUP # a network change may drop the login, and ignores this signal
+    trap 'interrupt 130 TERM' INT
+    trap 'interrupt 143 TERM' TERM
 }
 
 # refuse LINE...: ends a run before it has contacted any node.
@@ -59,12 +59,12 @@ refuse() {
     exit 1
 }
 
-# interrupt STATUS: stops the node scripts, which leave no file partly written, and ends the run.
+# interrupt STATUS SIGNAL: stops the node scripts, which leave no file partly written, and ends the run.
 interrupt() {
     trap '' HUP INT TERM
     is_interrupted=yes
     print_wrapped '' 'Stopping ...'
-    for stopped_node in $reached_nodes; do stop_script "$stopped_node"; done
+    for stopped_node in $reached_nodes; do stop_script "$stopped_node" "$2"; done
     wait
     finish "$1" "Interrupted. To continue, run:" "  $(format_same_command)"
 }
@@ -79,7 +79,7 @@ finish() {
     if [ -n "$exposed_nodes" ]; then
         print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
     fi
-    if writes_report; then write_report || exit_status=1; fi
+    if writes_report; then write_report_once || exit_status=1; fi
     for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
     if [ "$#" -gt 0 ]; then print_wrapped "$@" ${remaining_access:+"$remaining_access"}; fi
     exit "$exit_status"

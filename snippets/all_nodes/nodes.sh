@@ -66,6 +66,11 @@ install_script() {
     return 1
 }
 
+# has_current_copy NODE FILE: returns whether the file in the node's /root is that of this build.
+has_current_copy() {
+    on_node "$1" cmp -s - "/root/$2" >/dev/null 2>&1 <"$folder/$2"
+}
+
 # has_applied_script NODE: returns whether the node has last applied its script of this build.
 has_applied_script() {
     on_node "$1" cmp -s - "/var/lib/pvegen/$cluster/newest.sh" <"$folder/$1.sh" >/dev/null 2>&1
@@ -133,21 +138,22 @@ print_login_for() {
     print_login_connection | awk -v server="$(get_member_address "$1")" '{ print "connection", $1, $2, server, $4 }'
 }
 
-# stop_script NODE: interrupts the node's script, if it is running, and waits until it has released its lock.
+# stop_script NODE SIGNAL: interrupts the node's script, if it is running, and waits until it has released its lock.
 stop_script() {
     # shellcheck disable=SC2016
     on_node "$1" sh -c '
-        node=$1 run_folder=$2
+        node=$1 run_folder=$2 signal=$3
         read -r pid <"$run_folder/pid" && grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
-        kill -s TERM "$pid"
+        kill -s "$signal" "$pid"
         flock -w 60 /run/pvegen/lock true || echo "$node: the script stops after its current command."
-    ' sh "$1" "$run_folder" </dev/null 2>/dev/null
+    ' sh "$1" "$run_folder" "$2" </dev/null 2>/dev/null
 }
 
 # run_in_parallel FUNCTION NODES
 run_in_parallel() {
     for parallel_node in $2; do "$1" "$parallel_node" & done
     wait
+    print_progress_line ''
 }
 
 # has_status NODE STATUSES: returns whether the node's script has last ended with one of them.

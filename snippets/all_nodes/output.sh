@@ -15,17 +15,6 @@ show_rows() {
     if has_terminal && [ -z "$yes" ]; then page_rows '' "$1"; else printf '%s\n' "$1"; fi
 }
 
-# print_announcements NODE <TAP: prints the script's messages about waits as they come. awk would buffer its input.
-print_announcements() {
-    code_announcement={{ m("plan.code", code="") }}
-    while IFS= read -r tap_line; do
-        case $tap_line in
-            "    # ... $code_announcement"*) ;;
-            '    # ... '*) print_wrapped "$1: ${tap_line#*... }" ;;
-        esac
-    done
-}
-
 # count_changes <TAP
 count_changes() {
     awk "$awk_tap"'TapKind == "point" && TapText ~ /^changed: / { count++ } END { print count + 0 }'

@@ -4,9 +4,20 @@ writes_report() {
     is_word "$call" 'plan apply verify'
 }
 
+# write_report_once: a command that names the report has it written before the run ends.
+write_report_once() {
+    if [ -z "${report_status:-}" ]; then
+        write_report
+        report_status=$?
+    fi
+    return "$report_status"
+}
+
 # write_report: writes it beside the bundle, or else to /root, and prints where it is.
 write_report() {
+    print_progress_line 'Writing the report ...'
     if [ -z "$is_interrupted" ]; then fetch_facts; fi
+    print_progress_line ''
     # The new report may replace the reviewed one. A repeated apply --plan must find the same plans, and no others.
     if [ -n "$reviewed_report" ]; then
         rm -f "$results"/*.plan

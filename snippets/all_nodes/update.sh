@@ -8,10 +8,13 @@ prepare_update() {
         is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
     else
         reach_selected_nodes
-        need_installed_scripts "$selected_nodes"
+        for updated_node in $selected_nodes; do
+            if install_script "$updated_node" && has_current_copy "$updated_node" update.sh; then continue; fi
+            fail_on_node "$updated_node" 'its scripts in /root are not those of this build.'
+        done
         record_bundle_date
         print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
-        is_update_script /root/update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
+        has_current_copy "$here" update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
     fi
     on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
     case $? in
@@ -19,11 +22,4 @@ prepare_update() {
         2) conclude 4 ;;
         *) conclude 1 ;;
     esac
-}
-
-# need_installed_scripts NODES: ends the run unless each of them has both scripts of this build in /root.
-need_installed_scripts() {
-    for updated_node in $1; do
-        install_script "$updated_node" || fail_on_node "$updated_node" 'its scripts in /root are not current.'
-    done
 }

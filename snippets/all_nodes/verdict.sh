@@ -11,16 +11,9 @@ verify_nodes() {
 verify_node() {
     job_warnings=''
     if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
-    run_script "$1" verify $job_warnings >"$results/$1.output"
+    follow_script "$1" verify $job_warnings
     fetch_receipt "$1" verify
     if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
-}
-
-# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
-stop_at_console_node() {
-    need_installed_scripts "$console_node"
-    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
-        "On $console_node, run:" "  $(format_console_command)" "Then, here:" "  $(format_same_command)"
 }
 
 conclude_from_receipts() {

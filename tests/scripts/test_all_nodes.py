@@ -11,7 +11,7 @@ import pytest
 from helpers.account_support import declare_account, format_table
 from sandbox import Saved, make_once
 
-from .medium import ALL_NODES, MOUNT, PASSWORD, REPORT, Medium, create_key
+from .medium import ALL_NODES, ANSWERS, MOUNT, PASSWORD, REPORT, Medium, create_key
 from .nodes import Nodes, describe_plain_nodes, get_node_address
 from .workstation import SSHWorkstation
 
@@ -45,6 +45,7 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
     assert medium.fetch_report() == ["report", "pve1.receipt", "pve2.receipt", "pve1.facts"]
     signed_time = nodes["pve1"].read("/etc/pve/pvegen-bundle").split()[0]
     assert f" {signed_time} unknown\n" in (tmp_path / "mypve.tar.sig").read_text()
+    assert "pve1: files ..." in output and "pve2: files ..." in output
     [token] = re.findall(r"eve@pve!ci=(\S+)", output)
     for name, node in nodes.node.items():
         assert node.read("/etc/site-motd") == "Hello\n"
@@ -63,7 +64,7 @@ def test_reviewed_plans_are_rechecked_and_a_shared_secret_is_typed_once(nodes: N
     interrupter = "(until [ -e /run/pvegen/all-nodes/approved/pve2.plan ]; do sleep 0.1; done; kill -s INT $$)"
     output = medium.run(130, f"{interrupter} & exec {ALL_NODES} apply", {"Type yes": None})
     assert f"Report: {REPORT} Interrupted." in output
-    medium.run(4, f"{ALL_NODES} plan")
+    assert medium.run(4, f"{ALL_NODES} plan").endswith(f" apply --plan {REPORT}")
     nodes["pve2"].put("/etc/site-motd", "Edited\n")
     assert "refused their plans: pve2" in medium.run(1, f"{ALL_NODES} apply --plan {REPORT}")
     assert not nodes["pve1"].exists("/etc/site-motd") and "site-motd" not in nodes["pve1"].read("/root/pve1.sh")
@@ -168,3 +169,13 @@ def test_the_options_reach_the_node_scripts(nodes: Nodes, tmp_path: Path) -> Non
     assert "--take-back" in medium.run(1, f"{ALL_NODES} apply --yes")
     medium.run(0, f"{ALL_NODES} apply --yes --take-back")
     assert not any(node.exists("/etc/site-motd") for node in nodes.node.values())
+
+
+@pytest.mark.weekly
+def test_a_new_bridge_takes_one_visit_to_each_node(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve1"], tmp_path)
+    medium.carry(describe(format_table("[[network.bridge]]", name="vmbr1")))
+    [command] = re.findall(r"sh \S+ apply --ask", medium.run(4, f"{ALL_NODES} apply"))
+    assert [node.run("ip link show vmbr1").status == 0 for node in nodes.node.values()] == [True, False]
+    nodes["pve2"].run(command, answers=ANSWERS, timeout=900).check()
+    nodes["pve2"].run("ip link show vmbr1").check()

@@ -11,6 +11,7 @@ PASSING = (
     *("plan_nodes", "list_unplanned_nodes", "need_all_plans", "list_plan_notices", "confirm_plans", "recheck_plans"),
     *("print_plans", "store_approved_plans", "install_script", "has_finished", "log_in", "print_wrapped"),
     *("print_findings", "verify_nodes", "encode_secret", "has_planned_changes", "has_planned_removals"),
+    "has_current_copy",
 )
 CLUSTER = """
 mkdir applied

@@ -1,0 +1,76 @@
+# --- Changes that need a node's own console
+
+# find_console_node: sets $console_nodes to the nodes that this run cannot change, $console_node to the first of them,
+# and $driven_nodes to the nodes before it.
+find_console_node() {
+    console_node='' console_nodes='' driven_nodes=''
+    for judged_node in $selected_nodes; do
+        place=remote
+        # The node's turn comes only after those of the nodes before it.
+        if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
+        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.plan"); then
+            console_nodes="$console_nodes $judged_node"
+            if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
+        elif [ -z "$console_node" ]; then
+            driven_nodes="$driven_nodes $judged_node"
+        fi
+    done
+}
+
+# is_at_console NODE: returns whether the administrator attends this run on that node, as for "apply --ask".
+is_at_console() {
+    [ "$1" = "$here" ] && has_terminal && [ -z "$yes" ]
+}
+
+# is_safe_to_drive console|remote <PLAN: returns whether all changes are of a kind that is safe from that place, and
+# otherwise prints the step of one that is not. A node's script can also demand its own console for any change.
+is_safe_to_drive() {
+    awk -v place="${1:-remote}" '
+        /^change / {
+            step = $2
+            is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
+            if (place == "console" && $3 == "network") is_listed = 1
+        }
+        step != "" && !is_listed || place != "console" && $0 == "mark needs-console" { print step; exit 1 }'
+}
+
+list_waiting_nodes() {
+    drop_words "$selected_nodes" "$driven_nodes"
+}
+
+# describe_console_change: it names no command, because the nodes do not have their scripts yet.
+describe_console_change() {
+    echo "Left for later: $(join_words "$(list_waiting_nodes)")."
+    echo "apply stops before $console_node, because its step $console_step needs that node's console."
+}
+
+# supply_waiting_nodes: puts their scripts in /root, and adds those that have them to $supplied_nodes.
+supply_waiting_nodes() {
+    for waiting_node in $(drop_words "$(list_waiting_nodes)" "${supplied_nodes:-}"); do
+        install_script "$waiting_node"
+        if has_current_copy "$waiting_node" "$waiting_node.sh"; then
+            supplied_nodes="${supplied_nodes:-} $waiting_node"
+        fi
+    done
+}
+
+# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
+stop_at_console_node() {
+    supply_waiting_nodes
+    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
+        "$(list_console_commands)" \
+        "Then finish with this bundle, on ${console_nodes##* } or any other member:" "  $(format_same_command)"
+}
+
+list_console_commands() {
+    for visited_node in $console_nodes; do
+        if is_word "$visited_node" "${supplied_nodes:-}"; then
+            echo "On $visited_node, run:"
+            visited_script=/root/$visited_node.sh
+        else
+            echo "On $visited_node, unpack the bundle, and run:"
+            visited_script=$cluster/$visited_node.sh
+        fi
+        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
+    done
+}

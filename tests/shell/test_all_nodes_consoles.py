@@ -1,0 +1,99 @@
+"""all_nodes.sh changes the network only of its own node, and prepares the consoles of the others."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from helpers.all_nodes_support import run_all_nodes
+from helpers.messages import has_script_message
+
+NETWORK = "change bridge network interfaces\nmark needs-console\n"
+TRIAL = "change firewall object firewall\nmark on-trial\nmark needs-console\n"
+PLANS = {f"pve{number}.plan": NETWORK for number in (1, 2, 3)}
+CONSOLE = """
+here=pve1 yes='' allows_removals='' reviewed_report='' selected_nodes='pve1 pve2 pve3' exposed_nodes=''
+has_terminal() { true; }
+install_script() { echo "copy $1"; }
+has_current_copy() { true; }
+apply_node() { echo "apply $1" | tee "$1.output"; }
+"""
+UPDATE = """
+parse_arguments update /usb
+is_bundled() { true; }
+is_update_unfinished() { false; }
+is_update_script() { true; }
+reach_selected_nodes() { selected_nodes='pve1 pve2'; }
+record_bundle_date() { echo date; }
+print_wrapped() { true; }
+on_node() { echo "$*"; return 2; }
+finish() { echo "$1"; exit; }
+"""
+SURVEY = "pve1 sh /root/update.sh /usb"
+
+
+@pytest.mark.parametrize(
+    ("setup", "driven", "visited"),
+    [
+        ("", "pve1", "pve2 pve3"),
+        ("here=pve2", "", "pve1 pve2 pve3"),
+        ("here=pve2; : >pve1.plan", "pve1 pve2", "pve3"),
+        (": >pve2.plan", "pve1 pve2", "pve3"),
+        ("yes=yes", "", "pve1 pve2 pve3"),
+        ("has_terminal() { false; }", "", "pve1 pve2 pve3"),
+        ("echo change join cluster office >pve1.plan", "", "pve1 pve2 pve3"),
+    ],
+)
+def test_the_own_network_is_changed_only_attended_and_in_order(
+    tmp_path: Path, setup: str, driven: str, visited: str
+) -> None:
+    commands = f"{CONSOLE}{setup}\nfind_console_node; echo $driven_nodes; echo $console_nodes"
+    assert run_all_nodes(tmp_path, commands, PLANS).stdout.splitlines() == [driven, visited]
+
+
+def test_the_others_get_their_scripts_first_and_no_command_names_an_old_one(tmp_path: Path) -> None:
+    commands = 'has_current_copy() { [ "$1" = pve2 ]; }; find_console_node; apply_plans; stop_at_console_node'
+    output = run_all_nodes(tmp_path, CONSOLE + commands, PLANS).stdout
+    assert output.splitlines()[:3] == ["copy pve2", "copy pve3", "apply pve1"]
+    assert re.findall(r"sh (\S+) apply --ask", output) == ["/root/pve2.sh", "office/pve3.sh"]
+
+
+def test_a_trial_is_explained_before_the_question(tmp_path: Path) -> None:
+    done = run_all_nodes(tmp_path, f"{CONSOLE}find_console_node; list_plan_notices", PLANS | {"pve1.plan": TRIAL})
+    assert has_script_message(done.stdout, "ask.firewall_trial") and "sh /root/pve1.sh confirm" in done.stdout
+
+
+def test_without_a_terminal_only_the_waits_of_apply_are_shown(tmp_path: Path) -> None:
+    commands = "run_script() { cat tap; }; follow_script pve1 plan; follow_script pve2 apply; cmp tap pve1.output"
+    assert run_all_nodes(tmp_path, commands, {"tap": "# Subtest: join\n    # ... slow\n"}).stdout == "pve2: slow\n"
+
+
+def test_plan_names_the_report_where_it_was_written(tmp_path: Path) -> None:
+    commands = """
+        call=plan
+        plan_nodes() { true; }
+        show_rows() { true; }
+        write_report() { report_path='/my usb/office.report'; }
+        show_plans
+    """
+    assert run_all_nodes(tmp_path, CONSOLE + commands, PLANS).stdout.endswith(" --plan '/my usb/office.report'\n")
+
+
+@pytest.mark.parametrize(
+    ("setup", "events"),
+    [
+        ("", ["copy pve1", "copy pve2", "date", SURVEY, "4"]),
+        ("is_update_unfinished() { true; }", [SURVEY, "4"]),
+        ("is_update_unfinished() { true; }; is_update_script() { false; }", ["1"]),
+        ("has_current_copy() { false; }", ["copy pve1", "1"]),
+        ("is_bundled() { false; }", ["1"]),
+    ],
+)
+def test_update_applies_nothing_and_runs_only_our_script(tmp_path: Path, setup: str, events: list[str]) -> None:
+    assert run_all_nodes(tmp_path, f"{CONSOLE}{UPDATE}{setup}\nprepare_update").stdout.splitlines() == events
+
+
+@pytest.mark.parametrize("words", ["update guests", "update /a /b", "update --only files", "update --yes", "plan /usb"])
+def test_update_takes_only_one_directory(tmp_path: Path, words: str) -> None:
+    assert run_all_nodes(tmp_path, f"parse_arguments {words}").returncode == 2
