@@ -74,7 +74,7 @@ has_verify_receipt() {
 # is_safe_for_report FOLDER: returns whether no other user could plant a file or a link in the report's place.
 is_safe_for_report() {
     [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
-    [ -z "$(find "$1/$cluster.report" -prune ! -type f)" ]
+    [ -z "$(find "$1/$cluster.report" -prune ! -type f 2>/dev/null)" ]
 }
 
 # save_report FOLDER: replaces $report_path atomically.
