@@ -17,6 +17,7 @@ from typing import NamedTuple
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from helpers.formats import remove_commit_scripts
 from history import build_with_release
 from lab.cluster import Lab
 from lab.real import is_real
@@ -89,7 +90,7 @@ def switch_to_script(node: Machine, script: str) -> None:
 
 def compare_with_baseline(node: Machine, text: str) -> None:
     """Print the ratio of each action for pve1 of a description. The two scripts take turns."""
-    scripts = {"now": build(text)["pve1"], "then": build_with_release(BASELINE, text)["pve1"]}
+    scripts = {"now": build(text)["pve1"], "then": build_with_release(BASELINE, remove_commit_scripts(text))["pve1"]}
     times: dict[tuple[str, str], list[Cost]] = defaultdict(list)
     for _ in range(ROUNDS):
         for side, script in scripts.items():

@@ -9,6 +9,8 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+from helpers.formats import remove_commit_scripts
+
 from . import descriptions
 from .trial import run_trial
 from .trial_result import TrialResult
@@ -35,7 +37,10 @@ def check_refusal(result: TrialResult, earlier: Callable[[NodeSpec], TrialResult
 
 def run_trial_against_release(release: Path, words: NodeSpec, *, with_plan: bool = False) -> TrialResult:
     """Runs the trial of a node, and checks a refusal against the pvegen in the folder RELEASE."""
-    build = functools.partial(descriptions.build_script, source=release)
+
+    def build(description: str) -> str:
+        return descriptions.build_script(remove_commit_scripts(description), release)
+
     return check_refusal(
         run_trial(words, with_plan=with_plan), functools.partial(run_trial, build=build, seconds=CONFIRM_SECONDS)
     )

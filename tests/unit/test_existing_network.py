@@ -181,6 +181,7 @@ def test_import_without_network_keeps_the_cluster_settings(folder: Path, capsys:
     view = load_description_text("cluster.toml", text).view
     assert view is not None and not any(node.managed_interfaces for node in view.nodes)
     data, complete = tomllib.loads(text), tomllib.loads((folder / "cluster.toml").read_text("utf-8"))
+    complete["cluster"]["commit_scripts"] = False
     for table in complete.keys() - {"network", "node"}:
         assert data[table] == complete[table]
 
