@@ -13,7 +13,21 @@ apply_and_verify() {
         offer_secrets "$driven_nodes" true || can_remove_more || break
         apply_further_changes || break
     done
+    close_admissions
     verify_nodes
+}
+
+# close_admissions: ends the temporary password logins of "admit", once all described nodes have joined.
+close_admissions() {
+    if [ -n "$only" ] || [ "$described_members" != "$described_nodes" ]; then return 0; fi
+    for admitting_node in $applied_nodes; do
+        on_node "$admitting_node" test -e /run/pvegen/close </dev/null >/dev/null 2>&1 || continue
+        closing_output=$(on_node "$admitting_node" sh "$run_folder/$admitting_node.sh" close </dev/null 2>&1) ||
+            fail_on_node "$admitting_node" "$closing_output"
+        print_wrapped "$admitting_node: $closing_output"
+        # sshd was restarted, and may not listen yet.
+        on_node "$admitting_node" true </dev/null >/dev/null 2>&1 || sleep 3
+    done
 }
 
 # apply_further_changes: plans and applies again. Fails if there is nothing to apply.
