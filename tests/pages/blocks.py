@@ -10,7 +10,7 @@ comments describe the manual steps:
     <!-- test: delete -->               the next block is deleted from cluster.toml
     <!-- test: apply -->                `pvegen apply` is confirmed and succeeds, but its output is not shown
     <!-- test: ssh -->                  the workstation can reach the nodes over SSH from here on
-    <!-- test: carry FILE... to HOST... -->     copies files from the workstation to /root on these nodes
+    <!-- test: carry FILE... to HOST... -->     copies files from the workstation to /root on these nodes; bundles to /usb
     <!-- test: fetch FILE... from HOST... -->   copies files from these nodes to the workstation
 
 Pages show real checksums, keys, times, digests and change counts. `normalize_page` masks them for the comparison.
@@ -31,6 +31,7 @@ _MASKS = {
     "KEY": r"AAAA[0-9A-Za-z+/]{20,}={0,2}",
     "FINGERPRINT": r"SHA256:[0-9A-Za-z+/]{43}",
     "SUM": r"\b[0-9a-f]{64}\b",
+    "PREFIX": r"(?<=grep \^)[0-9a-f]{32}\b",
     "DIGEST": r"\b(?:[2-9ACFHJKPRX]{5}-){4}[2-9ACFHJKPRX]\b",
     "BEGINNING": r"\b[2-9ACFHJKPRX]{5}-[2-9ACFHJKPRX]{5}\.\.\.",
     "TIME": r"\b\d{4}-\d\d-\d\d[ T]\d\d:\d\d(?::\d\d)?(?:Z| UTC)?",

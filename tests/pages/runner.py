@@ -17,6 +17,8 @@ from sandbox import Sandbox
 from scripts.nodes import ANSWERS, Nodes, get_node_address
 from scripts.support import ROOT
 
+from pvegen.runbook.bundle_commands import MEDIUM
+
 from .blocks import Command, Event, cut, mask_values, normalize_page, parse_events
 from .picture import strip_colours
 
@@ -140,7 +142,7 @@ class Console:
         return done.status, shown
 
     def put(self, name: str, content: bytes) -> None:
-        self._box.put(f"/root/{name}", content)
+        self._box.put(str(Path("/root", name)), content)
 
     def get(self, path: str) -> bytes:
         return self._box.read(path).encode()
@@ -227,7 +229,8 @@ class PageRunner:
         for host in map(self.node, hosts):
             for name in names:
                 if what == "carry":
-                    host.put(Path(name).name, self.workstation.get(name))
+                    folder = MEDIUM if ".tar" in name else "."
+                    host.put(f"{folder}/{Path(name).name}", self.workstation.get(name))
                 else:
                     self.workstation.put(Path(name).name, host.get(name))
 
