@@ -21,12 +21,14 @@ yes='' run_folder=run driven_nodes=$selected_nodes reached_nodes=$selected_nodes
 find_console_node() { :; }
 offer_secrets() { false; }
 has_terminal() { false; }
+on_node() { false; }
 run_script() { echo "$1${3:+ $3}" >&3; touch "$1.changed"; }
 send_secret() { run_script "$1"; }
 fetch_receipt() { touch "$1.receipt"; }
 finish() { echo "status $1"; exit; }
 """
 LOCKED_OUT = 'log_in() { [ ! -e "$1.changed" ]; }'
+ADMITTING = 'on_node() { [ "$1" = pve1 ] && if [ "$2" = sh ]; then echo "$1 $4" >&3; fi; }'
 CASES = {
     "no fault": ("", ["pve1 --plan", "pve2 --plan"]),
     "missing plan": ("need_all_plans() { finish 1; }", ["status 1"]),
@@ -38,6 +40,9 @@ CASES = {
     "outdated plan without removals": ("yes=yes; recheck_plans() { finish 1; }", ["status 1"]),
     "failed apply": ("has_finished() { false; }", ["pve1 --plan", "status 1"]),
     "locked out": (LOCKED_OUT, ["pve1 --plan", "status 1"]),
+    "password login after the last join": (ADMITTING, ["pve1 --plan", "pve2 --plan", "pve1 close"]),
+    "password login before a join": (f"{ADMITTING}; described_nodes='pve1 pve2 pve3'", ["pve1 --plan", "pve2 --plan"]),
+    "password login that stays": ('on_node() { [ "$2" = test ]; }', ["pve1 --plan", "pve2 --plan", "status 1"]),
 }
 
 
