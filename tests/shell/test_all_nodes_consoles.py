@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import signal
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,8 @@ has_current_copy() { true; }
 apply_node() { echo "apply $1" | tee "$1.output"; }
 """
 UPDATE = """
-parse_arguments update /usb
+id() { echo 0; }
+for name in need_intact_scripts find_members begin_run check_bundle_date; do eval "$name() { true; }"; done
 is_bundled() { true; }
 is_update_unfinished() { false; }
 is_update_script() { true; }
@@ -64,6 +66,24 @@ def test_a_trial_is_explained_before_the_question(tmp_path: Path) -> None:
     assert has_script_message(done.stdout, "ask.firewall_trial") and "sh /root/pve1.sh confirm" in done.stdout
 
 
+@pytest.mark.parametrize("name", ["HUP", "TERM"])
+def test_a_lost_login_reaches_the_script_as_a_hangup(tmp_path: Path, name: str) -> None:
+    """A network change ignores a hangup, which it may cause itself. Any other signal reverts it."""
+    commands = f"""
+        results=$PWD/results reached_nodes=pve1
+        for mock in mkdir withdraw_earlier_results print_login print_wrapped; do eval "$mock() {{ true; }}"; done
+        stop_script() {{ echo "$2"; }}
+        begin_run
+        kill -s {name} $$
+    """
+    # Under nohup, the shell could not trap the signal.
+    previous = signal.signal(signal.SIGHUP, signal.SIG_DFL)
+    try:
+        assert run_all_nodes(tmp_path, CONSOLE + commands).stdout.split()[0] == name
+    finally:
+        signal.signal(signal.SIGHUP, previous)
+
+
 def test_without_a_terminal_only_the_waits_of_apply_are_shown(tmp_path: Path) -> None:
     commands = "run_script() { cat tap; }; follow_script pve1 plan; follow_script pve2 apply; cmp tap pve1.output"
     assert run_all_nodes(tmp_path, commands, {"tap": "# Subtest: join\n    # ... slow\n"}).stdout == "pve2: slow\n"
@@ -91,7 +111,7 @@ def test_plan_names_the_report_where_it_was_written(tmp_path: Path) -> None:
     ],
 )
 def test_update_applies_nothing_and_runs_only_our_script(tmp_path: Path, setup: str, events: list[str]) -> None:
-    assert run_all_nodes(tmp_path, f"{CONSOLE}{UPDATE}{setup}\nprepare_update").stdout.splitlines() == events
+    assert run_all_nodes(tmp_path, f"{CONSOLE}{UPDATE}{setup}\nmain update /usb").stdout.splitlines() == events
 
 
 @pytest.mark.parametrize("words", ["update guests", "update /a /b", "update --only files", "update --yes", "plan /usb"])
