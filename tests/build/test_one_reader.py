@@ -110,6 +110,7 @@ SOURCES = {
         {
             FEEDS: """collections/sdn.pending.sh engine/main.runtime.sh engine/output/receipt.runtime.sh
                 engine/plans/plan-file.runtime.sh engine/remaining-access.runtime.sh""",
+            "shows each step as it begins, which awk's input buffer would delay": "all_nodes/progress.sh",
             "tests whether it already has a note": "accounts/key-files.host.sh",
             "writes it": """watch/watch.report.sh qdevice_host.sh engine/exit.runtime.sh
                 engine/output/tap.runtime.sh""",

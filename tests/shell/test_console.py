@@ -67,6 +67,7 @@ UNWRAPPED_MESSAGES = {
     "plan.join_finish",
     "plan.join_replaces",
     "plan.network_restored",
+    "plan.launcher",
     "plan.private_file",
     "plan.qdevice_members",
     "plan.takeover",
