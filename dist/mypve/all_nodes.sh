@@ -6,6 +6,8 @@
 #   plan              the same, and save the plans in the report
 #   apply             show the plans, ask, apply them in order, and verify
 #   verify            test that the nodes are as described and healthy
+#   update [DIR]      copy the scripts to /root, and show the next step of a
+#                     rolling update; DIR has the APT source files of a medium
 #   --node NAME       only this node; can be repeated
 #   --only STEP       only this step
 #   --yes             with apply: do not ask, and leave removals pending
@@ -35,12 +37,14 @@ results=/run/pvegen/all-nodes
 
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted='' is_other_site=''
+    has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
     find_members
     begin_run
+    check_bundle_date
+    if [ "$call" = update ]; then prepare_update; fi
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
     case $call in
@@ -78,9 +82,9 @@ begin_run() {
     withdraw_earlier_results
     own_login=$(print_login)
     trap : PIPE # the report is written even if nobody reads the output
-    trap 'interrupt 129' HUP
-    trap 'interrupt 130' INT
-    trap 'interrupt 143' TERM
+    trap 'interrupt 129 HUP' HUP # a network change may drop the login, and ignores this signal
+    trap 'interrupt 130 TERM' INT
+    trap 'interrupt 143 TERM' TERM
 }
 
 # refuse LINE...: ends a run before it has contacted any node.
@@ -90,12 +94,12 @@ refuse() {
     exit 1
 }
 
-# interrupt STATUS: stops the node scripts, which leave no file partly written, and ends the run.
+# interrupt STATUS SIGNAL: stops the node scripts, which leave no file partly written, and ends the run.
 interrupt() {
     trap '' HUP INT TERM
     is_interrupted=yes
     print_wrapped '' 'Stopping ...'
-    for stopped_node in $reached_nodes; do stop_script "$stopped_node"; done
+    for stopped_node in $reached_nodes; do stop_script "$stopped_node" "$2"; done
     wait
     finish "$1" "Interrupted. To continue, run:" "  $(format_same_command)"
 }
@@ -110,16 +114,16 @@ finish() {
     if [ -n "$exposed_nodes" ]; then
         print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
     fi
-    if [ "$call" != check ]; then write_report || exit_status=1; fi
+    if writes_report; then write_report_once || exit_status=1; fi
     for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
-    print_wrapped "$@" ${remaining_access:+"$remaining_access"}
+    if [ "$#" -gt 0 ]; then print_wrapped "$@" ${remaining_access:+"$remaining_access"}; fi
     exit "$exit_status"
 }
 
 # --- The command line
 
 parse_arguments() {
-    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report=''
+    call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''
     folder=$(cd "$(dirname "$0")" && pwd)
     # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
     if [ -n "${PVEGEN_BUNDLE:-}" ]; then
@@ -130,7 +134,7 @@ parse_arguments() {
     while [ "$#" -gt 0 ]; do
         case $1 in
             help | -h | --help) sed -n '2,/^[^#]/s/^# //p' "$0" && exit 0 ;;
-            check | plan | apply | verify)
+            check | plan | apply | verify | update)
                 [ -z "$call" ] || reject_usage "Give only one command, not $call and $1."
                 call=$1
                 ;;
@@ -141,12 +145,21 @@ parse_arguments() {
             --yes | -y) yes=yes ;;
             --allow-removals) allows_removals=yes ;;
             --take-back | --overwrite) overrides="$overrides $1" ;;
-            *) reject_usage "Unknown argument: $1" ;;
+            *) parse_package_folder "$1" ;;
         esac
         shift
     done
     call=${call:-check}
     need_matching_options
+}
+
+# parse_package_folder DIR: an absolute path need not exist here, because the medium may be at another node.
+parse_package_folder() {
+    if [ "$call" != update ] || [ -n "$package_folder" ]; then reject_usage "Unknown argument: $1"; fi
+    case $1 in
+        /*) package_folder=$1 ;;
+        *) package_folder=$(cd "./$1" 2>/dev/null && pwd) || reject_usage "$1 is neither an option nor a directory." ;;
+    esac
 }
 
 # parse_option_value OPTION VALUE
@@ -171,12 +184,15 @@ need_matching_options() {
         reject_usage '--yes, --allow-removals and --plan are only for apply.'
     elif [ "$call" = verify ] && [ -n "$overrides" ]; then
         reject_usage '--take-back and --overwrite are not for verify.'
+    elif [ "$call" = update ] && { [ -n "$only" ] || is_word --overwrite "$overrides"; }; then
+        reject_usage '--only and --overwrite are not for update.'
     elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
         reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
     elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
-        reject_usage 'There is no terminal on which to confirm the changes. Add --plan REPORT or --yes.'
+        plan_option=$(quote_words --plan "$(print_bundle_folder)/$cluster.report")
+        reject_usage "There is no terminal on which to confirm the changes. Add --yes, or after plan: $plan_option"
     fi
 }
 
@@ -188,6 +204,7 @@ reject_usage() {
 # format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
 format_command() {
     printf '%s' "$own_command $1"
+    if [ -n "${package_folder:-}" ]; then printf ' %s' "$(quote_words "$package_folder")"; fi
     for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
     printf '%s\n' "${only:+ --only $only}$overrides"
 }
@@ -197,6 +214,112 @@ format_same_command() {
     approval="${yes:+ --yes}${allows_removals:+ --allow-removals}"
     if [ -n "$reviewed_report" ]; then approval=" --plan $(quote_words "$reviewed_report")"; fi
     format_command "$call$approval" "${1:-}"
+}
+
+# --- The bundle's signed date, and the cluster's record of the last applied one. No node's clock is used
+
+date_record=/etc/pve/pvegen-bundle
+time_pattern='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z'
+
+# check_bundle_date: shows the date, and refuses to change nodes with an older bundle than the last applied one.
+check_bundle_date() {
+    signed_time='' date_notice='Warning: these scripts have no signed date, and may be old.'
+    if find_signed_archive; then read_signed_date; fi
+    print_wrapped "$date_notice"
+    if [ -e "$date_record" ] && [ -z "$(read_date_record)" ]; then
+        print_wrapped "Warning: $date_record is damaged, so an old bundle is not recognized."
+    fi
+    is_older_bundle || return 0
+    last_signing=$(read_date_record)
+    date_notice=$(printf '%s\n' 'This bundle was signed before the last applied one.' \
+        "  This one:     $(format_time "$signed_time") by $signer" \
+        "  Last applied: $(format_time "${last_signing%% *}") by ${last_signing#* }")
+    if ! is_word "$call" 'check plan verify' && ! is_word --take-back "$overrides"; then
+        refuse "$date_notice" "Use the newest bundle. To go back on purpose, or if a signer's clock was wrong, run:" \
+            "  $(format_same_command) --take-back"
+    fi
+    print_wrapped "$date_notice"
+}
+
+# find_signed_archive: sets $signed_archive to the archive with these scripts, and copies its signature to $results.
+find_signed_archive() {
+    if [ -n "${PVEGEN_BUNDLE:-}" ]; then
+        # Every released launcher keeps its verified copies here.
+        signed_archive=$folder/../.tar signature_file=$folder/../.sig
+    else
+        signed_archive=$(print_bundle_folder)/$cluster.tar
+        signature_file=$signed_archive.sig
+        is_safe_for_report "$(print_bundle_folder)" || return 1
+        tar -x -O -f "$signed_archive" "$cluster/SHA256SUMS" 2>/dev/null |
+            (cd "$folder" && sha256sum -c --status 2>/dev/null) || return 1
+    fi
+    [ -f "$signature_file" ] || return 1
+    # An editor or a mail program may have changed the encoding, the line endings or the spacing.
+    tr '\r' '\n' <"$signature_file" | tr -c -d '\n -~' | awk 'NF { $1 = $1; print }' >"$results/archive.sig"
+}
+
+# read_signed_date: sets $signed_time, $signer and $date_notice if the signature has a date. It refuses a damaged one.
+read_signed_date() {
+    date_block=$(sed '1,/^-----END SSH SIGNATURE-----$/d' "$results/archive.sig")
+    # Without the launcher, OpenSSH may be too old for signatures, or the file may remain from an earlier bundle.
+    signing_key=$(print_signing_key "$results/archive.sig" <"$signed_archive") || return 0
+    if [ "$(sed -n '/^-----END/,$p' "$results/archive.sig")" = '-----END SSH SIGNATURE-----' ]; then return 0; fi
+    printf '%s\n' "$date_block" | head -n 1 >"$results/date"
+    printf '%s\n' "$date_block" | sed 1d >"$results/date.sig"
+    is_date_authentic ||
+        refuse "The date in the bundle's .sig file is damaged, or belongs to another bundle. Copy both files again."
+    read -r _ _ _ signed_time signed_commit <"$results/date"
+    signer=$(grep -s -m 1 -e "^$signing_key " "/var/lib/pvegen/$cluster/bundle-signers" | cut -d ' ' -f 1,4-)
+    signer=${signer:-$signing_key}
+    case $signed_commit in
+        uncommitted) date_notice="Signed on $(format_time "$signed_time"), with uncommitted changes." ;;
+        *) date_notice="Signed on $(format_time "$signed_time"), commit $(printf '%.12s' "$signed_commit")." ;;
+    esac
+}
+
+# is_date_authentic: returns whether the archive's signer has signed the date, and for this archive.
+is_date_authentic() {
+    archive_checksum=$(sha256sum <"$signed_archive" | cut -c 1-64)
+    grep -q -x -E -e "pvegen-date 1 $archive_checksum $time_pattern [0-9a-z]+" "$results/date" || return 1
+    [ "$(print_signing_key "$results/date.sig" <"$results/date")" = "$signing_key" ]
+}
+
+# print_signing_key SIGNATURE <DATA: prints the key's fingerprint. Fails unless the signature matches the data.
+print_signing_key() {
+    signature_verdict=$(ssh-keygen -Y check-novalidate -n pvegen-bundle -s "$1" 2>/dev/null) || return 1
+    printf '%s\n' "${signature_verdict##* }"
+}
+
+# read_date_record: prints "TIME SIGNER" of the last applied bundle, if there is one.
+read_date_record() {
+    grep -s -m 1 -E -e "^$time_pattern " "$date_record"
+}
+
+is_older_bundle() {
+    [ -n "$signed_time" ] || return 1
+    read_date_record | awk -v time="$signed_time" 'time < $1 { is_older = 1 } END { exit !is_older }'
+}
+
+# record_bundle_date: makes this bundle the last applied one. update applies nothing, so it only resets the record.
+record_bundle_date() {
+    if [ -z "${signed_time:-}" ]; then return 0; fi
+    if is_older_bundle; then
+        is_word --take-back "$overrides" || return 0
+    elif [ "$call" != apply ]; then
+        return 0
+    fi
+    write_date_record 2>/dev/null ||
+        print_wrapped "Warning: cannot record the bundle's date. Repeat this command when /etc/pve is writable."
+}
+
+write_date_record() {
+    # A file in the unmounted folder would keep pmxcfs from starting.
+    [ -L "${date_record%/*}/local" ] || return 1
+    printf '%s\n' "$signed_time $signer" >"$date_record.new" && mv -f "$date_record.new" "$date_record"
+}
+
+format_time() {
+    printf '%s\n' "$1" | sed 's/T/ /; s/Z/ UTC/'
 }
 
 # --- The nodes that take part
@@ -227,7 +350,9 @@ find_members() {
 }
 
 advise_own_script() {
-    if is_word "$here" "$described_nodes"; then
+    if [ "$call" = update ] && [ -z "$member_records" ] && is_update_script /root/update.sh; then
+        echo 'To continue an interrupted update, run: sh /root/update.sh'
+    elif is_word "$here" "$described_nodes"; then
         echo "To set this node up, unpack the bundle here, and run: sh $here.sh apply --ask"
     else
         echo "Run this on one of: $(join_words "$described_nodes")."
@@ -259,7 +384,7 @@ reach_selected_nodes() {
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
     if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
-    if [ "$call" != verify ]; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
+    if is_word "$call" 'check plan apply'; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }
 
@@ -312,9 +437,10 @@ deliver_runbook() {
     on_node "$1" touch -d "@$change_date" /root/change.sh </dev/null || return 1
     put_file "$1" /root/CHANGE.md "$folder/CHANGE.md" || return 1
     if is_word "$1" "$described_nodes"; then install_script "$1"; fi
+    return 0
 }
 
-# --- Plans, and which of them this script may apply
+# --- Plans
 
 # show_plans: the commands check and plan.
 show_plans() {
@@ -325,7 +451,9 @@ show_plans() {
     if [ -n "$console_node" ]; then print_wrapped "$(describe_console_change)"; fi
     if with_results plan "$selected_nodes" has_planned_changes; then
         apply_command=$(format_command apply)
-        if [ "$call" = plan ]; then apply_command="$apply_command --plan REPORT"; fi
+        if [ "$call" = plan ] && write_report_once; then
+            apply_command="$apply_command --plan $(quote_words "$report_path")"
+        fi
         conclude 4 "To apply these changes:" "  $apply_command"
     elif [ -n "$(list_nodes_without_status 0 "$selected_nodes")" ]; then
         conclude 4 'Manual tasks are left; see above.'
@@ -341,7 +469,7 @@ plan_nodes() {
 # plan_node NODE: fetches a new plan, and the receipt of its check.
 plan_node() {
     rm -f "$results/$1.plan"
-    run_script "$1" plan "$run_folder/$1.plan" >"$results/$1.output"
+    follow_script "$1" plan "$run_folder/$1.plan"
     fetch_receipt "$1" plan
     if has_finished "$1"; then fetch_file "$1" "$run_folder/$1.plan" plan; fi
 }
@@ -359,37 +487,81 @@ need_all_plans() {
     conclude 1 "Planning has failed on: $(join_words "$unplanned_nodes"). $(describe_progress)"
 }
 
-# find_console_node: sets $console_node to the first node that needs its own console, and $driven_nodes to those before.
+# --- Changes that need a node's own console
+
+# find_console_node: sets $console_nodes to the nodes that this run cannot change, $console_node to the first of them,
+# and $driven_nodes to the nodes before it.
 find_console_node() {
-    console_node='' driven_nodes=''
+    console_node='' console_nodes='' driven_nodes=''
     for judged_node in $selected_nodes; do
-        if ! console_step=$(is_safe_to_drive <"$results/$judged_node.plan"); then
-            console_node=$judged_node
-            return 0
+        place=remote
+        # The node's turn comes only after those of the nodes before it.
+        if [ -z "$console_node" ] && is_at_console "$judged_node"; then place=console; fi
+        if ! unsafe_step=$(is_safe_to_drive "$place" <"$results/$judged_node.plan"); then
+            console_nodes="$console_nodes $judged_node"
+            if [ -z "$console_node" ]; then console_node=$judged_node console_step=$unsafe_step; fi
+        elif [ -z "$console_node" ]; then
+            driven_nodes="$driven_nodes $judged_node"
         fi
-        driven_nodes="$driven_nodes $judged_node"
     done
 }
 
-# is_safe_to_drive <PLAN: returns whether all changes are of a safe kind, and otherwise prints the step of one that is
-# not. A node's script can also demand its own console for a change of such a kind.
+# is_at_console NODE: returns whether the administrator attends this run on that node, as for "apply --ask".
+is_at_console() {
+    [ "$1" = "$here" ] && has_terminal && [ -z "$yes" ]
+}
+
+# is_safe_to_drive console|remote <PLAN: returns whether all changes are of a kind that is safe from that place, and
+# otherwise prints the step of one that is not. A node's script can also demand its own console for any change.
 is_safe_to_drive() {
-    awk '
+    awk -v place="${1:-remote}" '
         /^change / {
             step = $2
             is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
+            if (place == "console" && $3 == "network") is_listed = 1
         }
-        step != "" && !is_listed || $0 == "mark needs-console" { print step; exit 1 }'
+        step != "" && !is_listed || place != "console" && $0 == "mark needs-console" { print step; exit 1 }'
 }
 
+list_waiting_nodes() {
+    drop_words "$selected_nodes" "$driven_nodes"
+}
+
+# describe_console_change: it names no command, because the nodes do not have their scripts yet.
 describe_console_change() {
-    echo "Left for later: $(join_words "$(drop_words "$selected_nodes" "$driven_nodes")")."
-    echo "apply stops before $console_node, because its step $console_step needs that node's console. Run there:"
-    echo "  $(format_console_command)"
+    echo "Left for later: $(join_words "$(list_waiting_nodes)")."
+    echo "apply stops before $console_node, because its step $console_step needs that node's console."
 }
 
-format_console_command() {
-    echo "sh /root/$console_node.sh apply --ask${only:+ --only $only}$overrides"
+# supply_waiting_nodes: puts their scripts in /root, and adds those that have them to $supplied_nodes.
+supply_waiting_nodes() {
+    for waiting_node in $(drop_words "$(list_waiting_nodes)" "${supplied_nodes:-}"); do
+        install_script "$waiting_node"
+        if has_current_copy "$waiting_node" "$waiting_node.sh"; then
+            supplied_nodes="${supplied_nodes:-} $waiting_node"
+        fi
+    done
+}
+
+# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
+stop_at_console_node() {
+    supply_waiting_nodes
+    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
+        "$(list_console_commands)" \
+        "Then finish with this bundle, on ${console_nodes##* } or any other member:" "  $(format_same_command)"
+}
+
+list_console_commands() {
+    for visited_node in $console_nodes; do
+        if is_word "$visited_node" "${supplied_nodes:-}"; then
+            echo "On $visited_node, run:"
+            visited_script=/root/$visited_node.sh
+        else
+            echo "On $visited_node, unpack the bundle, and run:"
+            visited_script=$cluster/$visited_node.sh
+        fi
+        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
+    done
 }
 
 # --- The command apply
@@ -400,13 +572,28 @@ apply_and_verify() {
     need_all_plans
     find_console_node
     approve_plans
+    record_bundle_date
     apply_plans
     # A secret can release other changes, and a removal can wait for another one.
     for _ in 2 3; do
         offer_secrets "$driven_nodes" true || can_remove_more || break
         apply_further_changes || break
     done
+    close_admissions
     verify_nodes
+}
+
+# close_admissions: ends the temporary password logins of "admit", once all described nodes have joined.
+close_admissions() {
+    if [ -n "$only" ] || [ "$described_members" != "$described_nodes" ]; then return 0; fi
+    for admitting_node in $applied_nodes; do
+        on_node "$admitting_node" test -e /run/pvegen/close </dev/null >/dev/null 2>&1 || continue
+        closing_output=$(on_node "$admitting_node" sh "$run_folder/$admitting_node.sh" close </dev/null 2>&1) ||
+            fail_on_node "$admitting_node" "$closing_output"
+        print_wrapped "$admitting_node: $closing_output"
+        # sshd was restarted, and may not listen yet.
+        on_node "$admitting_node" true </dev/null >/dev/null 2>&1 || sleep 3
+    done
 }
 
 # apply_further_changes: plans and applies again. Fails if there is nothing to apply.
@@ -454,6 +641,8 @@ approve_plans() {
         store_approved_plans "$results"
     fi
     if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+        # The first lines of the run have left the screen by the time of the question.
+        plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
         with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
             finish 4 "Not confirmed. $(describe_progress)"
         recheck_plans "$driven_nodes"
@@ -469,6 +658,9 @@ list_plan_notices() {
     if [ -n "$console_node" ]; then describe_console_change; fi
     if with_results plan "$driven_nodes" has_mark can-lock-out; then
         echo 'Only the logins between nodes are tested, not your access from outside.'
+    fi
+    if with_results plan "$driven_nodes" has_mark on-trial; then
+        printf '%s\n' 'The firewall change is reverted unless a new login confirms it within a minute. A new login on a second console (Alt+F2) can confirm, but that does not test access from outside. When the script asks for it, log in and run:' "  sh /root/$here.sh confirm"
     fi
     if withholds_removals && with_results plan "$driven_nodes" has_planned_removals; then
         echo 'The removals stay pending, because --allow-removals is not given.'
@@ -501,12 +693,13 @@ recheck_plans() {
 }
 
 recheck_plan() {
-    run_script "$1" check --plan "$run_folder/approved.plan" >"$results/$1.output"
+    follow_script "$1" check --plan "$run_folder/approved.plan"
     fetch_receipt "$1" check
 }
 
 # apply_plans: applies $driven_nodes in order. Even an empty plan is applied, because a node records its last build.
 apply_plans() {
+    supply_waiting_nodes # after its own network change, this node may not reach them
     has_paused=''
     for driven_node in $driven_nodes; do
         driven_plan=$results/$driven_node.plan
@@ -529,7 +722,7 @@ apply_plans() {
 
 # apply_node NODE: runs its script, and ends the run if that or a new login fails.
 apply_node() {
-    install_script "$1" 2>"$results/error" || fail_on_node "$1" "$(print_last_error)"
+    install_script "$1" # after a failure, the temporary copy runs
     # A script makes every removal in its plan, and none without a plan.
     bound_plan=$run_folder/approved.plan
     if withholds_removals && has_planned_removals "$results/$1.plan"; then
@@ -538,7 +731,7 @@ apply_node() {
     fi
     begin_node_change "$1"
     rm -f "$results/$1.receipt"
-    run_script "$1" apply ${bound_plan:+--plan "$bound_plan"} | tee "$results/$1.output" | print_announcements "$1"
+    follow_script "$1" apply ${bound_plan:+--plan "$bound_plan"}
     if ! has_finished "$1"; then
         fetch_receipt "$1" apply
         print_findings "$1"
@@ -675,6 +868,32 @@ send_secret() {
         } 4<&0' secret "$2" --tap $secret_options
 }
 
+# --- The command update
+
+# prepare_update: gives the members their scripts without applying them, so these may be for the next release.
+prepare_update() {
+    is_bundled update.sh || finish 1 'Nothing was changed, because this build has no update.sh.'
+    if is_update_unfinished; then
+        print_wrapped 'No script was copied, because an update or a stop is unfinished.'
+        is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
+    else
+        reach_selected_nodes
+        for updated_node in $selected_nodes; do
+            if install_script "$updated_node" && has_current_copy "$updated_node" update.sh; then continue; fi
+            fail_on_node "$updated_node" 'its scripts in /root are not those of this build.'
+        done
+        record_bundle_date
+        print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
+        has_current_copy "$here" update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
+    fi
+    on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
+    case $? in
+        0) conclude 0 ;;
+        2) conclude 4 ;;
+        *) conclude 1 ;;
+    esac
+}
+
 # --- The command verify, and the last lines of a run
 
 verify_nodes() {
@@ -688,16 +907,9 @@ verify_nodes() {
 verify_node() {
     job_warnings=''
     if [ "$call" = apply ]; then job_warnings=--job-warnings; fi
-    run_script "$1" verify $job_warnings >"$results/$1.output"
+    follow_script "$1" verify $job_warnings
     fetch_receipt "$1" verify
     if is_word "$1" "$applied_nodes"; then cat "$results/applied/$1.warnings" >>"$results/$1.output"; fi
-}
-
-# stop_at_console_node: the findings of verify are expected now, so they are only in the report.
-stop_at_console_node() {
-    install_script "$console_node" 2>"$results/error" || fail_on_node "$console_node" "$(print_last_error)"
-    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
-        "On $console_node, run:" "  $(format_console_command)" "Then, here:" "  $(format_same_command)"
 }
 
 conclude_from_receipts() {
@@ -815,9 +1027,24 @@ list_members_left_behind() {
 
 # --- The report: a tar archive with the nodes' receipts and plans, and the facts of one node. It never has a log
 
+writes_report() {
+    is_word "$call" 'plan apply verify'
+}
+
+# write_report_once: a command that names the report has it written before the run ends.
+write_report_once() {
+    if [ -z "${report_status:-}" ]; then
+        write_report
+        report_status=$?
+    fi
+    return "$report_status"
+}
+
 # write_report: writes it beside the bundle, or else to /root, and prints where it is.
 write_report() {
+    print_progress_line 'Writing the report ...'
     if [ -z "$is_interrupted" ]; then fetch_facts; fi
+    print_progress_line ''
     # The new report may replace the reviewed one. A repeated apply --plan must find the same plans, and no others.
     if [ -n "$reviewed_report" ]; then
         rm -f "$results"/*.plan
@@ -850,7 +1077,7 @@ print_bundle_folder() {
 # withdraw_earlier_results: keeps an earlier report from passing for the result of this run, which may be refused or
 # killed, or find no room for its own. A bundle that was started at another site by mistake keeps its report.
 withdraw_earlier_results() {
-    if [ "$call" = check ] || [ -n "$is_other_site" ]; then return 0; fi
+    if ! writes_report || [ -n "$is_other_site" ]; then return 0; fi
     for report_folder in "$(print_bundle_folder)" /root; do
         earlier_report=$report_folder/$cluster.report
         has_verify_receipt "$earlier_report" || continue
@@ -874,7 +1101,7 @@ has_verify_receipt() {
 # is_safe_for_report FOLDER: returns whether no other user could plant a file or a link in the report's place.
 is_safe_for_report() {
     [ -n "$(find "$1/." -prune -user 0 ! -perm -020 ! -perm -002)" ] || return 1
-    [ -z "$(find "$1/$cluster.report" -prune ! -type f)" ]
+    [ -z "$(find "$1/$cluster.report" -prune ! -type f 2>/dev/null)" ]
 }
 
 # save_report FOLDER: replaces $report_path atomically.
@@ -984,8 +1211,23 @@ put_file() {
         mv -f "$new" "$path"' sh "$2" "$source_checksum" <"$3"
 }
 
+# install_script NODE: lets the node's script copy itself and update.sh to /root. Otherwise it prints why, and fails.
 install_script() {
-    put_file "$1" "/root/$1.sh" "$folder/$1.sh"
+    update_script=''
+    if is_bundled update.sh; then update_script=update.sh; fi
+    # shellcheck disable=SC2016
+    tar -c -h -f - -C "$folder" "$1.sh" $update_script | on_node "$1" sh -c '
+        unpacked=$(mktemp -d /run/pvegen-scripts.XXXXXX) || exit 1
+        trap "rm -rf $unpacked" EXIT
+        tar -x -m -o -f - -C "$unpacked" && sh "$unpacked/$1.sh" copy-scripts
+    ' sh "$1" >"$results/copying" 2>&1 && return 0
+    sed "s/^/$1: /" "$results/copying" | wrap_for_screen
+    return 1
+}
+
+# has_current_copy NODE FILE: returns whether the file in the node's /root is that of this build.
+has_current_copy() {
+    on_node "$1" cmp -s - "/root/$2" >/dev/null 2>&1 <"$folder/$2"
 }
 
 # has_applied_script NODE: returns whether the node has last applied its script of this build.
@@ -1055,21 +1297,22 @@ print_login_for() {
     print_login_connection | awk -v server="$(get_member_address "$1")" '{ print "connection", $1, $2, server, $4 }'
 }
 
-# stop_script NODE: interrupts the node's script, if it is running, and waits until it has released its lock.
+# stop_script NODE SIGNAL: interrupts the node's script, if it is running, and waits until it has released its lock.
 stop_script() {
     # shellcheck disable=SC2016
     on_node "$1" sh -c '
-        node=$1 run_folder=$2
+        node=$1 run_folder=$2 signal=$3
         read -r pid <"$run_folder/pid" && grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
-        kill -s TERM "$pid"
+        kill -s "$signal" "$pid"
         flock -w 60 /run/pvegen/lock true || echo "$node: the script stops after its current command."
-    ' sh "$1" "$run_folder" </dev/null 2>/dev/null
+    ' sh "$1" "$run_folder" "$2" </dev/null 2>/dev/null
 }
 
 # run_in_parallel FUNCTION NODES
 run_in_parallel() {
     for parallel_node in $2; do "$1" "$parallel_node" & done
     wait
+    print_progress_line ''
 }
 
 # has_status NODE STATUSES: returns whether the node's script has last ended with one of them.
@@ -1107,6 +1350,52 @@ with_results() {
     [ "$#" -gt "$command_length" ] && "$@"
 }
 
+# --- The progress line. It is overwritten in place, because a console cannot scroll back
+
+# follow_script NODE COMMAND [ARGUMENT...]: runs the node's script, saves its output, and shows its progress.
+follow_script() {
+    run_script "$@" | tee "$results/$1.output" | show_progress "$1" "$2"
+}
+
+# show_progress NODE COMMAND <TAP: shows each step, and apply's messages about waits. awk would buffer its input.
+show_progress() {
+    code_announcement='plan code: '
+    current_step=$2
+    show_step "$1" "$current_step"
+    while IFS= read -r tap_line; do
+        case $2:$tap_line in
+            "$2:# Subtest: "*) current_step=${tap_line#*: } ;;
+            "apply:    # ... $code_announcement"*) continue ;;
+            'apply:    # ... '*)
+                print_progress_line ''
+                print_wrapped "$1: ${tap_line#*... }"
+                ;;
+            *) continue ;;
+        esac
+        show_step "$1" "$current_step"
+    done
+    show_step "$1" ''
+}
+
+# show_step NODE STEP: shows it beside the steps of the other nodes. An empty STEP means that the node has finished.
+show_step() {
+    [ -t 1 ] || return 0
+    printf '%s\n' "$2" >"$results/$1.step"
+    running_steps=''
+    for shown_node in $selected_nodes; do
+        read -r shown_step <"$results/$shown_node.step" || continue
+        if [ -n "$shown_step" ]; then running_steps="$running_steps$shown_node: $shown_step ...  "; fi
+    done 2>/dev/null
+    print_progress_line "$running_steps"
+}
+
+# print_progress_line TEXT: it needs no escape sequence, which a serial console may lack.
+print_progress_line() {
+    [ -t 1 ] || return 0
+    progress_width=${progress_width:-$(($(get_screen_size columns) - 1))}
+    printf "\\r%-$progress_width.${progress_width}s\\r" "$1" 2>/dev/null
+}
+
 # --- Output, and lists of words
 
 # shellcheck disable=SC2016 # awk text
@@ -1133,7 +1422,7 @@ TapKind == "" && /^[^ ]/ { Finding = $0 }
 END {
     end_finding()
     for (Number = 1; Number <= Count; Number++) print substr(NodesOf[Findings[Number]], 3) ": " Findings[Number]
-    if (NamesTemporaryScript) print "NODE.sh is the script in this bundle. Only apply copies it to /root on its node."
+    if (TemporaryScript != "") print "Take scripts such as " TemporaryScript " from this bundle, not from /root."
 }
 
 function begin_result() {
@@ -1185,10 +1474,7 @@ function convert_command(command,    words, path, node, arguments) {
         # The manual edits of other nodes must not be discarded too.
         return ENVIRON["own_command"] " " arguments (arguments ~ /--overwrite/ ? " --node " node : "")
     }
-    if (path ~ /^\/run\//) {
-        NamesTemporaryScript = 1
-        path = node ".sh"
-    }
+    if (path ~ /^\/run\//) TemporaryScript = path = node ".sh"
     return "(on " node ") sh " path " " arguments
 }
 
@@ -1209,17 +1495,6 @@ print_findings() {
 # show_rows TEXT: pages it, unless the run is unattended.
 show_rows() {
     if has_terminal && [ -z "$yes" ]; then page_rows '' "$1"; else printf '%s\n' "$1"; fi
-}
-
-# print_announcements NODE <TAP: prints the script's messages about waits as they come. awk would buffer its input.
-print_announcements() {
-    code_announcement='plan code: '
-    while IFS= read -r tap_line; do
-        case $tap_line in
-            "    # ... $code_announcement"*) ;;
-            '    # ... '*) print_wrapped "$1: ${tap_line#*... }" ;;
-        esac
-    done
 }
 
 # count_changes <TAP
@@ -1628,13 +1903,14 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            *) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            *) print_wrapped 'Type the whole word, or no to cancel.' ;;
         esac
     done
     return 1
@@ -1987,5 +2263,15 @@ awk_tap='
         else match_tap("version", "^TAP version ")
     }
 '
+
+# is_update_unfinished: returns whether update.sh has begun an update, an upgrade or a stop, and has not ended it.
+is_update_unfinished() {
+    [ -e /etc/pve/pvegen-upgrade ] || [ -n "$(find /etc/pve/pvegen-update -type f 2>/dev/null)" ]
+}
+
+# is_update_script FILE: returns whether it is the update.sh of any pvegen release.
+is_update_script() {
+    [ -f "$1" ] && grep -q -e '^cluster=' "$1" && grep -q -x -E -e '(lock_dir|turn)=/etc/pve/pvegen-update' "$1"
+}
 
 main "$@"

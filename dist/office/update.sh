@@ -16,6 +16,7 @@
 # A command that is not due names the one that is. If a command was interrupted, run it again.
 # On an air-gapped node, append a directory with APT source files, as in /etc/apt/sources.list.d:
 #   sh update.sh guests /mnt/medium
+# Only the node whose turn it is needs the medium, and only for "guests" and "packages".
 # Exit status: 0 done, 2 updates are pending, 1 failed, 78 refused.
 set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root
@@ -72,7 +73,7 @@ run_guests() {
     add_notes failure "$failures"
     pin_nic_names
     add_notes '' evacuated
-    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
     add_notes confirmed "$warnings"
     if [ "$kind" = upgrade ] || [ -e "$upgrade_started" ]; then
         add_notes changed release
@@ -156,7 +157,7 @@ run_back() {
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
     wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
-        fail "These tasks are still running: $(list_running_tasks)" "When they have ended, run: $(format_command back)"
+        fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then
@@ -220,6 +221,7 @@ run_exclusively() {
 #   format 2          absent in the files of pvegen 0.3.0, which list guests only
 #   evacuated         "guests" has been run; a small update does without it
 #   qm ID, pct ID     this guest was running here
+#   shutdown TOOL ID PID BOOT_ID   this process of a guest got a shutdown request
 #   changed WHAT      "back" has to revert this, or to follow it up; see has_changed
 #   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again
@@ -367,7 +369,7 @@ request_migration() {
 shut_down_guest() {
     guest_node=$(find_guest_node "$2")
     # A paused VM cannot be shut down (vm_shutdown in PVE::API2::Qemu).
-    if is_guest_paused "$1" "$2"; then
+    if is_guest_paused "$1" "$2" && was_started_normally "$1" "$2"; then
         run on_node "$guest_node" qm resume "$2"
     fi
     if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
@@ -381,6 +383,7 @@ shut_down_guest() {
 # start_local_guests: starts the guests that have not left. HA guests wait for the end of the maintenance mode. That
 # mode ends now if other guests come after them in the order, because the checks of "back" may need those.
 start_local_guests() {
+    wait_for_shutdowns
     start_in_order "$(list_early_guests)"
     if [ -z "$off" ] && has_postponed_guests; then
         restore_failback
@@ -417,6 +420,11 @@ return_guests() {
             "Fix the errors above, then run: $(format_command back)" \
             "To leave them where they are: $(format_command 'back force')"
     fi
+    pending_shutdowns=$(describe_pending_shutdowns)
+    if [ -n "$pending_shutdowns" ] && [ -z "$force" ] && [ -z "$off" ]; then
+        fail "$pending_shutdowns" "When they are off, run: $(format_command back)" \
+            "To finish anyway: $(format_command 'back force')"
+    fi
     stopped=$(list_stopped_guests | format_guests)
     if [ -n "$stopped" ] && [ -z "$off" ]; then
         fail "These guests are not running: $stopped" "Start them, then run: $(format_command back)" \
@@ -447,6 +455,7 @@ shut_down_in_order() {
 shut_down_together() (
     job_count=0
     while read -r tool id; do
+        note_shutdown "$tool" "$id" </dev/null
         # Each job prints its output in one piece.
         say "$(shut_down_guest "$tool" "$id" 2>&1)" &
         job_count=$((job_count + 1))
@@ -454,6 +463,15 @@ shut_down_together() (
     done
     wait
 )
+
+# note_shutdown TOOL ID: a guest goes on shutting down after its task was killed or has timed out. A locked guest gets
+# no request (_do_vm_stop in PVE::QemuServer), and HA completes its own shutdowns.
+note_shutdown() {
+    [ -z "$(get_guest_lock "$@")" ] && ! is_ha_guest "$2" || return 0
+    stopping_process=$(identify_guest_process "$@" | grep .) || return 0
+    add_notes '' "$1 $2"
+    add_notes shutdown "$1 $2 $stopping_process"
+}
 
 # start_in_order GUESTS: starts those that are stopped, on any node, except with "back off". It ignores failures.
 start_in_order() {
@@ -563,11 +581,13 @@ stop_this_node() {
     lock=$lock_dir/$here.stop
     [ "$(list_stops)" = "$here" ] || require_no_stop
     is_quorate || refuse 'the cluster has no quorum. See: pvecm status'
+    announce_step "$here" 'checking guests, tasks and boot files'
     assessment=$(answer_assessment)
     require_no_obstacles "$assessment"
     require_ceph_ok_to_stop
     stop_plan=''
     if ! is_ha_suspended; then
+        announce_step "$here" 'planning the migrations'
         require_working_ha
         require_memory_reports
         stop_plan=$(plan_guests)
@@ -577,7 +597,7 @@ stop_this_node() {
     confirm_node_stop "$stop_plan" "$assessment"
     save_script
     take_stop_lock "$here"
-    add_notes '' "$(list_running_guests | cut -d ' ' -f 1,2)"
+    add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
     # A card that is added or removed can change the names of the others.
     pin_nic_names
     add_link_files_to_initramfs
@@ -619,7 +639,7 @@ stop_cluster() {
     if ! systemctl is-active -q "$stop_unit"; then
         is_quorate || has_note released || refuse 'the cluster has no quorum. See: pvecm status'
         require_no_shutdown
-        assessment=$(ask_nodes assessment)
+        assessment=$(ask_nodes assessment 'checking guests, tasks and boot files')
         require_no_obstacles "$assessment"
         confirm_cluster_stop "$assessment"
         require_no_shutdown
@@ -671,7 +691,7 @@ shut_down_all_guests() {
     # The order is not safe without the guests of every node.
     require_stopped_guests "$(say "$cluster_guests" | grep '^obstacle ')"
     cluster_guests=$(say "$cluster_guests" | select_value guest)
-    add_notes '' "$cluster_guests"
+    add_notes '' "$(say "$cluster_guests" | filter_guests was_started_normally)"
     shut_down_in_order "$cluster_guests" || fail_to_stop 'No node was powered off.'
     print_marker 'done' guests
 }
@@ -745,7 +765,8 @@ start_cluster() {
     if [ -z "$force" ] && ! has_note 'changed ha-services'; then
         wait_for_ha
     fi
-    wait_for_guest_tasks "$(list_nodes online)"
+    has_note released || wait_for_guest_tasks "$(list_nodes online)"
+    wait_for_shutdowns
     # HA is still disarmed. It would start all of its guests at once, and fence a node that is late.
     start_in_order "$(list_noted_guests)"
     report_noted_guests query_guest_state
@@ -816,6 +837,7 @@ finish_start() {
     clear_noout || unfinished='The noout flag of Ceph could not be unset. See: ceph -s'
     unfinished=$({
         say "$unfinished" "${1:+These guests could not be migrated back: $1}"
+        describe_pending_shutdowns
         list_stopped_guests | format_guests | sed 's/^/These guests are not running: /'
     } | grep .)
     if [ -n "$unfinished" ] && [ -z "$force" ]; then
@@ -977,12 +999,20 @@ download_packages() {
     add_notes downloaded "${source_dir:-system}"
 }
 
+# record_medium_state: saves $state for the time when the medium is gone.
+record_medium_state() {
+    if [ -n "$source_dir" ] && ! lacks_medium; then
+        say "$medium_id $(get_major_version) $state" >"$medium_record.$$" && mv "$medium_record.$$" "$medium_record"
+    fi
+}
+
 # run_installation: installs in a systemd unit, which outlives the login, and shows its output.
 run_installation() {
     if ! is_installing; then
         : >"$log"
         chmod 600 "$log" # APT may print the URL of a repository with its password
         rm -f "$installation_failed"
+        [ -n "$source_dir" ] || rm -f "$medium_record"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
             exit 1
     fi
@@ -995,6 +1025,8 @@ run_installation() {
 require_complete_installation() {
     if [ "$kind" = ! ]; then
         problem=${state#* }
+    elif lacks_medium; then
+        problem="The medium is no longer mounted at $source_dir."
     elif [ "$kind" = repair ]; then
         problem="Some packages could not be configured. See the errors above, or in $log."
     elif holds_update_lock && [ "$(select_next_action "$kind")" = packages ]; then
@@ -1187,10 +1219,18 @@ fail() {
     exit 1
 }
 
-# format_command ACTION: prints the command line for it.
-format_command() {
-    say "sh update.sh $1${source_dir:+ $source_dir}"
-}
+# format_command ACTION: prints the command line for it. At a console, that may be typed in another directory.
+format_command() (
+    typed_script=update.sh typed_dir=$source_dir
+    if [ "$0" = "$saved_script" ] && [ -t 2 ] && [ -z "${PVEGEN_MARKERS:-}" ]; then
+        typed_script=$0
+    fi
+    case $1 in
+        reboot | back*) [ "$(list_notes downloaded | tail -n 1)" != "$source_dir" ] || typed_dir='' ;;
+        *) ;;
+    esac
+    say "sh $typed_script${1:+ $1}${typed_dir:+ $typed_dir}"
+)
 
 # join_lines SEPARATOR: prints the standard input as one line.
 join_lines() {
@@ -1201,7 +1241,7 @@ join_lines() {
 #   question                     the script waits for an answer
 #   state NODE TEXT              the reason for the node's next action
 #   node NODE ACTION KIND TEXT   a row of the survey
-#   next NODE ACTION             the action that is due
+#   next NODE ACTION             the action that is due; "mount" is for the administrator
 #   begin, end                   enclose the output of a command, of which only warnings are shown
 #   failed                       that command has failed, so its last lines are shown too
 #   guest STATE NODE NAME        where a guest is, or how it would leave
@@ -1211,13 +1251,21 @@ print_marker() {
     [ -z "${PVEGEN_MARKERS:-}" ] || say "pvegen-$*"
 }
 
-# confirm REASON: asks the administrator.
+# confirm REASON: asks the administrator. On a terminal, an unclear answer such as "y" asks again.
 confirm() {
     if [ -n "${PVEGEN_MARKERS:-}" ]; then say "$1"; else printf '%s Type yes to go on: ' "$1"; fi
     print_marker question
     read -r answer
     [ -t 0 ] || say ''
-    [ "$answer" = yes ] || refuse 'not confirmed.'
+    case $answer in
+        [Yy][Ee][Ss]) ;;
+        '' | [Nn] | [Nn][Oo] | [Qq]) refuse 'not confirmed.' ;;
+        *)
+            [ -t 0 ] || refuse 'not confirmed.'
+            say 'Type the whole word, or no to cancel.'
+            confirm "$1"
+            ;;
+    esac
 }
 
 # wait_for SECONDS WHAT COMMAND...: repeats the command until it succeeds. The limit includes the time that it takes.
@@ -1331,7 +1379,17 @@ list_running_tasks() {
 
 # have_guest_tasks_ended [NODE]: a migration or a shutdown outlives the run of this script that started it.
 have_guest_tasks_ended() {
-    ! list_running_tasks "${1:-$here}" | grep -q -e migrate -e shutdown
+    task_types=$(list_running_tasks "${1:-$here}") || return 1
+    ! say "$task_types" | grep -q -e migrate -e shutdown
+}
+
+# describe_running_tasks NODE
+describe_running_tasks() {
+    if task_types=$(list_running_tasks "$1"); then
+        say "These tasks are still running on $1: $task_types"
+    else
+        say "Tasks may still be running on $1: \"pvesh get /nodes/$1/tasks\" fails."
+    fi
 }
 
 # wait_for_guest_tasks NODES: a guest that is still shutting down counts as running, and so would not be started.
@@ -1339,9 +1397,10 @@ wait_for_guest_tasks() {
     task_timeout=3600
     [ -z "$force" ] || task_timeout=60
     for busy_node in $1; do
-        wait_for "$task_timeout" "migrations and shutdowns on $busy_node to end" have_guest_tasks_ended "$busy_node" &&
+        wait_for 60 "the task list of $busy_node" list_running_tasks "$busy_node" &&
+            wait_for "$task_timeout" "migrations and shutdowns on $busy_node" have_guest_tasks_ended "$busy_node" &&
             continue
-        say "These tasks are still running on $busy_node: $(list_running_tasks "$busy_node")"
+        describe_running_tasks "$busy_node"
         [ -n "$force" ] || fail 'No guest was started.' 'When the tasks have ended, run: sh update.sh start' \
             'To start the other guests now: sh update.sh start --force'
     done
@@ -1472,15 +1531,60 @@ get_guest_status() {
     on_node "$1" "$2" status "$3" </dev/null | sed -n 's/^status: //p'
 }
 
-# is_guest_running NODE TOOL ID: a paused guest counts as running. A stopped VM whose QEMU runs only for a backup does
-# not (check_running in PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
+# is_guest_running NODE TOOL ID: a paused guest counts as running. For backups, see was_started_normally.
 is_guest_running() {
     is_node_online "$1" || return 1
     case $(get_guest_status "$@") in
         '' | stopped) false ;;
-        prelaunch) [ "$(get_guest_option "$(format_config_path "$2" "$3" "$1")" lock)" != backup ] ;;
+        prelaunch) [ "$(get_guest_lock "$2" "$3")" != backup ] ;;
         *) true ;;
     esac
+}
+
+# was_started_normally TOOL ID: fails for a stopped VM whose QEMU runs only for a backup (check_running in
+# PVE::HA::Resources::PVEVM). "qm start" boots it during the backup (vm_start in PVE::QemuServer).
+was_started_normally() {
+    [ "$(get_guest_lock "$@")" != backup ] || [ "$(get_guest_status "$(find_guest_node "$2")" "$@")" != prelaunch ]
+}
+
+# get_guest_lock TOOL ID
+get_guest_lock() {
+    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" lock
+}
+
+# identify_guest_process TOOL ID: prints "PID BOOT_ID", or nothing for a stopped guest (vmstatus in PVE::QemuServer and
+# PVE::LXC). It fails if that is unknown.
+identify_guest_process() (
+    location=$(find_guest_node "$2")
+    boot_id=$(on_node "$location" cat /proc/sys/kernel/random/boot_id) || exit 1
+    details=$(on_node "$location" "$1" status "$2" --verbose 2>/dev/null) || exit 1
+    say "$details" | awk -v boot_id="$boot_id" '/^pid: / { print $2, boot_id }'
+)
+
+# is_shutdown_pending TOOL ID: whether the process that got a shutdown request may still be running.
+is_shutdown_pending() {
+    is_node_online "$(find_guest_node "$2")" || return 1
+    current_process=$(identify_guest_process "$@") || return 0
+    has_note "shutdown $1 $2 $current_process"
+}
+
+list_pending_shutdowns() {
+    list_notes shutdown | cut -d ' ' -f 1,2 | sort -u | filter_guests is_shutdown_pending
+}
+
+have_shutdowns_ended() {
+    [ -z "$(list_pending_shutdowns)" ]
+}
+
+# wait_for_shutdowns: a guest may have ignored its request, so the others do not wait for long.
+wait_for_shutdowns() {
+    [ -z "$force" ] && [ -z "$off" ] || return 0
+    wait_for 300 'guests to finish shutting down, for up to 5 minutes' have_shutdowns_ended
+}
+
+describe_pending_shutdowns() {
+    list_pending_shutdowns | format_guests |
+        sed 's/^/These guests may still power off, unless they have ignored their shutdown request: /'
 }
 
 # is_guest_paused TOOL ID: the states are those of vm_is_paused in PVE::QemuServer.
@@ -1681,10 +1785,16 @@ require_no_shutdown() {
     done
 }
 
-# ask_nodes assessment|running|failures: prints the answers of all online nodes, by sending this script to them.
+# announce_step NODE STEP
+announce_step() {
+    say_as progress "$1: $2 ..." >&2
+}
+
+# ask_nodes assessment|running|failures [STEP]: prints the answers of all online nodes, by sending this script to them.
 # Their lines are "guest TOOL ID", "warning TEXT", "obstacle TEXT" and "failure TEXT".
 ask_nodes() {
     for asked_node in $(list_nodes online || say "$here"); do
+        [ -z "${2:-}" ] || announce_step "$asked_node" "$2"
         if [ "$asked_node" = "$here" ]; then
             "answer_$1"
         elif ! on_node "$asked_node" sh -s "$1" <"$0"; then
@@ -1725,7 +1835,7 @@ answer_assessment() (
 # list_shutdown_obstacles <GUESTS: prints why guests of this node would ignore a shutdown request.
 list_shutdown_obstacles() (
     while read -r tool id; do
-        if [ -n "$(get_guest_option "$(format_config_path "$tool" "$id")" lock)" ]; then
+        if [ -n "$(get_guest_lock "$tool" "$id")" ]; then
             say "$(format_guest "$tool" "$id") is locked. If no task uses it, run: $tool unlock $id"
         elif is_ha_guest "$id" && ! is_ha_active; then
             say "HA is disarmed or stopped, so it cannot stop $(format_guest "$tool" "$id"). See: ha-manager status"
@@ -1876,7 +1986,7 @@ is_ha_suspended() {
 # verify_started_nodes: for the console. `pvegen start` verifies the nodes itself.
 verify_started_nodes() {
     [ -z "${PVEGEN_MARKERS:-}" ] || return 0
-    start_failures=$(ask_nodes failures | sed -n -e 's/^failure /  /p' -e 's/^obstacle /  /p')
+    start_failures=$(ask_nodes failures verifying | sed -n -e 's/^failure /  /p' -e 's/^obstacle /  /p')
     [ -z "$start_failures" ] || fail "$(say 'The start has finished, but these checks fail:' "$start_failures")"
     say 'The start has finished.'
 }
@@ -2543,6 +2653,7 @@ confirm_unfinished_installation() {
 read_package_state() {
     state=$(describe_packages)
     kind=${state%% *}
+    record_medium_state
 }
 
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
@@ -2552,6 +2663,7 @@ read_package_state() {
 #   reboot     a reboot
 #   upgrade    the next major release
 #   repair     an installation is running, or was interrupted
+#   medium     unknown until the medium is mounted
 #   !          an error that the administrator has to fix
 # "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
 describe_packages() {
@@ -2563,6 +2675,10 @@ describe_packages() {
         say "! the update of its boot files is unfinished. Run there: sh $here.sh apply"
     elif pin_problem=$(describe_pin_problem); then
         say "! $pin_problem"
+    elif lacks_medium; then
+        describe_without_medium
+    elif [ -n "$source_dir" ] && ! has_source_files "$(get_medium_sources)"; then
+        say "! the medium has no APT source files in $(get_medium_sources)"
     elif ! output=$(refresh_package_lists 2>&1) || ! output=$(call_apt get -s dist-upgrade 2>&1); then
         say "! $(describe_apt_error "$output")"
     else
@@ -2611,7 +2727,7 @@ list_changed_packages() {
 # get_other_sources: prints the directory whose APT sources replace those of the node in this run, if there is one.
 get_other_sources() {
     if [ -n "$source_dir" ]; then
-        say "$source_dir"
+        get_medium_sources
     elif [ -d "$staged_sources" ]; then
         say "$staged_sources"
     fi
@@ -2748,6 +2864,96 @@ describe_reboot_reason() {
     fi
 }
 
+# One medium is carried from node to node. Each node records "MEDIUM-ID MAJOR KIND TEXT" whenever it reads its state
+# with the medium, and answers from that record while the medium is elsewhere.
+medium_record=/var/lib/pvegen-update.medium medium_id=''
+
+# select_medium: sets $medium_id, and refuses if the action needs a medium that is not mounted.
+select_medium() {
+    if ! has_medium_sources && noted_medium=$(find_noted_medium); then
+        source_dir=$noted_medium
+    fi
+    [ -n "$source_dir" ] || return 0
+    if has_medium_sources; then
+        medium_id=${medium_id:-$(identify_medium)}
+    elif [ -n "$noted_medium" ]; then
+        read -r medium_id _ <"$medium_record"
+    elif [ "$action" != due ]; then
+        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
+    fi
+}
+
+# find_noted_medium: prints the medium of this node's unfinished update, if the action can do without its packages.
+find_noted_medium() {
+    case $action in status | reboot | back) ;; *) return 1 ;; esac
+    [ -s "$medium_record" ] || return 1
+    wait_for 60 'pve-cluster to start' list_nodes
+    list_notes downloaded | tail -n 1 | grep '^/'
+}
+
+# has_source_files DIRECTORY...: a mount point also exists while nothing is mounted on it.
+has_source_files() {
+    [ -n "$(find -H "$@" -maxdepth 1 -name '*.list' -o -name '*.sources' 2>/dev/null)" ]
+}
+
+has_medium_sources() {
+    [ -n "$source_dir" ] && has_source_files "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"
+}
+
+# get_medium_sources: prints the directory with the sources that are due. A medium can have one for each release.
+get_medium_sources() {
+    if has_source_files "$source_dir"; then
+        say "$source_dir"
+    elif [ "$(get_major_version)" -lt "$oldest_major" ] && [ ! -d "$staged_sources" ]; then
+        say "$source_dir/$previous_suite"
+    else
+        say "$source_dir/$suite"
+    fi
+}
+
+# lacks_medium: whether this run is for a medium, and this node has none or another one.
+lacks_medium() {
+    [ -n "$source_dir" ] || return 1
+    has_medium_sources || return 0
+    [ -n "$medium_id" ] && [ "$medium_id" != "$(identify_medium)" ]
+}
+
+# identify_medium: prints a checksum that changes with any package, or "unknown" unless all repositories are on it.
+identify_medium() (
+    checksums=$(
+        for folder in "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"; do
+            list_source_entries "$folder"
+        done | print_index_checksums
+    ) || checksums=''
+    if [ -n "$checksums" ]; then say "$checksums" | sort | sha256sum | cut -c -64; else say unknown; fi
+)
+
+# print_index_checksums <ENTRIES: covers Debian's layout, a flat repository and ALT's layout. Fails without an index.
+print_index_checksums() (
+    cut -f 5-7 | while IFS=$(printf '\t') read -r uri suites components; do
+        for name in $suites; do
+            root=/${uri#*:/}
+            sha256sum "$root/dists/$name"/*Release "$root/$name"/Packages* "$root/$name/base/release" 2>/dev/null |
+                awk -v components="$components" '{ print $1, components } END { exit !NR }' || exit 1
+        done
+    done
+)
+
+# describe_without_medium: does the work of describe_packages from the record. Only a finished installation counts.
+describe_without_medium() {
+    installed_major=$(get_major_version)
+    recorded_state=$(sed -n "s/^$medium_id $installed_major //p" "$medium_record" 2>/dev/null)
+    case ${recorded_state%% *} in
+        - | reboot | reboot-first) classify_updates '' "$(say "$recorded_state" | sed -n 's/^[^;]*; //p')" '' ;;
+        upgrade) say "$recorded_state" ;;
+        *)
+            medium_kind=medium
+            [ "$installed_major" -ge "$oldest_major" ] || medium_kind='medium-first'
+            say "$medium_kind has Proxmox VE $installed_major, and needs the medium"
+            ;;
+    esac
+}
+
 # describe_kernel_space_problem: prints the first place that is too full for the kernels of this update, and the fix.
 describe_kernel_space_problem() {
     list_kernel_space 2>/dev/null | awk '
@@ -2866,9 +3072,9 @@ get_suite_of() {
     fi
 }
 
-# list_source_entries: prints the records of list_apt_entries for this run's sources.
+# list_source_entries [DIRECTORY]: prints the records of list_apt_entries, by default for this run's sources.
 list_source_entries() {
-    source_folder=$(get_other_sources)
+    source_folder=${1:-$(get_other_sources)}
     if [ -n "$source_folder" ]; then
         set -- "$source_folder"/*.list "$source_folder"/*.sources
     else
@@ -3257,8 +3463,18 @@ has_outdated_link_files() {
     [ -e "$1" ] && [ -e "$2" ] && [ -n "$(find "$link_dir/." -prune -newer "$1")" ]
 }
 
-# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error.
+# select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
+# if it needs the medium first.
 select_next_action() {
+    selected_action=$(select_action_by_kind "$1")
+    case $selected_action in
+        guests | packages) if lacks_medium; then selected_action=mount; fi ;;
+        *) ;;
+    esac
+    say "$selected_action"
+}
+
+select_action_by_kind() {
     case ${1%-first} in
         !) say ! ;;
         repair | small) say packages ;;
@@ -3287,8 +3503,8 @@ query_node() {
         say '? ? is offline'
     else
         quoted_dir=$(say "$source_dir" | sed "s/[^A-Za-z0-9_/.-]/\\\\&/g")
-        on_node "$1" sh -s due ${source_dir:+"$quoted_dir"} <"$0" 2>/dev/null | tail -n 1 | grep . ||
-            say '? ? does not accept root by SSH, or its pve-cluster is not running'
+        on_node "$1" sh -s due ${source_dir:+"$quoted_dir" "medium=${medium_id#unknown}"} <"$0" 2>/dev/null |
+            tail -n 1 | grep . || say '? ? does not accept root by SSH, or its pve-cluster is not running'
     fi
 }
 
@@ -3310,17 +3526,33 @@ survey_nodes() {
     while read -r node node_action node_kind text; do
         print_node_state "$node" "$text"
         print_marker node "$node" "$node_action" "$node_kind" "$text"
-        case $node_kind in *-first | upgrade) older_nodes="$older_nodes $node" ;; *) ;; esac
+        if has_older_release "$node" "$node_kind"; then older_nodes="$older_nodes $node"; fi
         case $node_kind in *-first | !) outdated_nodes="$outdated_nodes $node" ;; *) ;; esac
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
-            queue=$(say "$queue" "$(rank_node "$node" "$node_action" "$node_kind") $node $node_action")
+            node_rank=$(rank_node "$node" "$node_action" "$node_kind")
+            # Within a rank, the medium stays where it is.
+            case $node_action:$node in
+                "mount:$here") node_rank=$node_rank.1 ;;
+                mount:*) node_rank=$node_rank.2 ;;
+                *) ;;
+            esac
+            queue=$(say "$queue" "$node_rank $node $node_action")
         fi
     done <<END
 $(say "$answers" | sort)
 END
-    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9] //p;q;}')
+    next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
+}
+
+# has_older_release NODE KIND: "-first" is missing if the target allows both major versions.
+has_older_release() {
+    case $2 in
+        *-first | upgrade) true ;;
+        medium) [ "$(on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1)" = $(($(get_major_version) - 1)) ] ;;
+        *) false ;;
+    esac
 }
 
 # rank_node NODE ACTION KIND: the lowest rank is next. Upgrades precede later updates, since guests cannot migrate
@@ -3347,6 +3579,10 @@ print_next_command() {
             if [ -e "$lock_dir/${next% *}" ]; then
                 say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
+            ;;
+        *' mount')
+            say_as routine '' "Next, on ${next% *}, mount the medium and run: $(format_command '')"
+            print_marker next "$next"
             ;;
         *)
             say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"
@@ -3422,7 +3658,7 @@ report_guest_locations() (
     report_noted_guests query_guest_state
 )
 
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir and $stop_node.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $medium_id and $stop_node.
 read_arguments() {
     action=status off='' force='' source_dir='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do
@@ -3439,6 +3675,7 @@ read_arguments() {
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
             due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
+            medium=*) medium_id=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
             *) exit_with_usage "Unknown argument: $1" ;;
@@ -3467,23 +3704,15 @@ exit_with_usage() {
     exit 64
 }
 
-# require_source_files: refuses an empty source directory. A mount point also exists while nothing is mounted on it.
-require_source_files() {
-    [ -n "$source_dir" ] || return 0
-    if [ -z "$(find "$source_dir/" -maxdepth 1 -name '*.list' -o -name '*.sources' 2>/dev/null)" ]; then
-        if [ "$action" = due ]; then
-            say "? medium has no APT source files in $source_dir: is the medium mounted there?"
-        fi
-        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
-    fi
-}
-
 # is_allowed_early: whether the requested action may run although another one is due.
 is_allowed_early() {
     case $action in
         guests) [ "${kind%-first}" = small ] ;;
         # A partial installation must be tried once more before it is given up, unless APT cannot even try.
-        back) holds_update_lock && { ! is_half_updated || has_failed_installation || [ "$kind" = ! ]; } ;;
+        back)
+            holds_update_lock || return 1
+            ! is_half_updated || has_failed_installation || [ "$kind" = ! ] || [ "${kind%-first}" = medium ]
+            ;;
         *) false ;;
     esac
 }
@@ -3500,6 +3729,7 @@ require_due_action() {
             exit 0
             ;;
         !) refuse "${state#* }" ;;
+        mount) refuse "mount the medium first, and run: $(format_command '')" ;;
         *) refuse "run \"$(format_command "$due")\" first ($here: ${state#* })." ;;
     esac
 }
@@ -3512,7 +3742,7 @@ require_pve_cluster() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
-    [ "$action" = locate ] || require_source_files
+    [ "$action" = locate ] || select_medium
     if [ "$action" = install ]; then
         install_packages
         exit

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results 02574e2882cfd341c6b7c6abb00a5fc4613ff0a7d4f51a45d87ca3887f0ba61b
+# CHAPTER backup-results f70c592df562ceb75325526a0b73015df4be5f5882a9ae3269d543ea1f4b7b55
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -291,7 +291,7 @@ report_stalled_backup() {
     if [ -z "$running_log" ]; then return 0; fi
     running_log=/var/log/pve/tasks/$running_log
     if [ -z "$(find "$running_log" -prune -type f -mmin +2880 2>/dev/null)" ]; then return 0; fi
-    report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 hangs on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
+    report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 has stalled on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
 }
 
 # print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in

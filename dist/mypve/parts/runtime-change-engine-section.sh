@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS af186d845df0952f9565b319319406456fb43fe99ec1c3b57f68c52e4fe22f19
+# HANDS 98c1f03b0ddca25a77ff943ae81beb717c9c328886a2a0126538298f58144a6f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -352,13 +352,14 @@ read_typed_answer() {
     return 1
 }
 
-# ask_yes QUESTION: returns whether the answer is "yes". An empty line, such as one Enter too many, asks again.
+# ask_yes QUESTION: returns whether the answer is "yes". An unclear one, such as "y" or an extra Enter, asks again.
 ask_yes() {
     while read_typed_answer "$1"; do
         case $typed_answer in
             '') ;;
             [Yy][Ee][Ss]) return 0 ;;
-            *) return 1 ;;
+            [Nn] | [Nn][Oo] | [Qq]) return 1 ;;
+            *) print_wrapped 'Type the whole word, or no to cancel.' ;;
         esac
     done
     return 1

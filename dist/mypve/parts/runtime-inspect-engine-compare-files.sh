@@ -34,7 +34,7 @@ has_content() {
     fi
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
     if [ -n "$3" ] && [ -z "$(find "$1" -prune -perm "$3")" ]; then return 1; fi
-    [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" | cmp -s - "$1"
+    [ "$(cat "$1")$line_break" = "$2" ] || printf '%s' "$2" 2>/dev/null | cmp -s - "$1"
 } 2>/dev/null
 
 # path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the

@@ -3,7 +3,7 @@
 # is_login_account NAME: returns whether the administrator of this run depends on the account. verify changes nothing,
 # so it has nobody to protect.
 is_login_account() {
-    [ "$call" != verify ] && print_login | grep -q -x -F -e "account $1"
+    [ "$call" != verify ] && print_login 2>/dev/null | grep -q -x -F -e "account $1"
 } 2>/dev/null
 
 # is_login_key NAME FINGERPRINT: returns whether the administrator of this run may depend on this key of the account.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='77bdcc44bb7fcbfff136292711681a906d737640fcf143bbdb5b44ae0c03d9f8'
+digest='a4739531766baa86a14503af24d7f325f3423bca58cf6e494370f750607df652'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 34306707fb332ac180af62947f69bf85482120e88f4e21632566c8185b810f82
+# CHAPTER cluster dbb5a9bf8b31815df8689792ee7156ca088d7482c0e183fbc99cf7bbef025138
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -167,11 +167,6 @@ report_outcome() {
         failed --fault "thing.unchanged|thing=$thing" "$thing could not be created or changed" said "$run_output" \
             found "$(decode_escapes "$thing_lacks")" help "The Proxmox VE configuration does not show the change after: $thing_ran. Fix the cause, then run apply again. Completed changes are kept."
     fi
-}
-
-# works COMMAND...: returns whether the command succeeds, and discards its output.
-works() {
-    "$@" >/dev/null 2>&1
 }
 
 # list_failing_nodes COMMAND [STATUS]: prints the members on which the command fails. An exit with STATUS does not count

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS f6eb9014161acb885f278b9874e43876f67daede75c7489c4f907f92867b2c16
+# HANDS 92a03cdd477e7c25a96dc771ccf6b1f69986f3fc43bb9cbfd77692e4eed8e88f
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -40,7 +40,8 @@ read_call() {
                 option=option_$(printf '%s' "${1#--}" | tr - _)
                 command -v "$option" >/dev/null && "$option" "$value" && shift
                 ;;
-            check | apply | verify | rollback | confirm | steps | help | network-*) [ -z "$call" ] && call=$1 ;;
+            check | apply | verify | rollback | confirm | steps | help) [ -z "$call" ] && call=$1 ;;
+            copy-scripts | network-*) [ -z "$call" ] && call=$1 ;; # only other scripts run these
             *)
                 case $call in
                     '') command -v "call_$1" >/dev/null && call=$1 ;;

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.11.0 ifupdown2 07a94da210de97b1e61f3988a3356584bdce74312e488f979bc0eeef97e9e771
+# RUNTIME 0.11.0 ifupdown2 419cada702f6c4d1a581a0d38fbd0cd9cd6c026283489bbeabc299b0d996f81f
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

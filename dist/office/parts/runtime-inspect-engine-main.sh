@@ -26,6 +26,7 @@ main() {
         check | apply | verify | rollback) run_call ;;
         plan) call=check is_planning=yes && run_call ;;
         confirm) confirm_switch ;;
+        copy-scripts) need_this_host && [ -f "$script_file" ] && copy_scripts ;;
         network-*) switch_part ;;
         *) "call_$call" ;; # defined in a chapter
     esac

@@ -194,6 +194,10 @@ describe_content() {
         printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
         return 0
     fi
+    if [ "$1" = /usr/local/sbin/pvegen-bundle ] && [ "$step" = bundle ]; then
+        printf 'info %s\n' 'The content is not shown, because the file is a part of pvegen.'
+        return 0
+    fi
     content_difference=$(printf '%s' "$new_content" | with_planned_file "$1" diff_to_input "$context_lines" |
         if is_generated_path "$1"; then hide_in_plan_diff "$1" '+ '; else hide_in_change "$1" "${3:-}" "${4:-}"; fi)
     if [ -n "$content_difference" ]; then printf '%s\n' "--- $shown_path" "+++ $shown_path" "$content_difference"; fi

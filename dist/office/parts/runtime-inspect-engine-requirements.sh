@@ -63,3 +63,8 @@ request_secret() {
     if [ "$points_todo" != "$tasks_before" ]; then note "request: $requested_secret"; fi
 }
 
+# works COMMAND...: returns whether the command succeeds, and discards its output.
+works() {
+    "$@" >/dev/null 2>&1
+}
+

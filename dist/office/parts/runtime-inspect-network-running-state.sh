@@ -533,21 +533,27 @@ is_silent_gateway() {
     gateway_interface=${gateway_interface%% *}
     if answers "$1" "$gateway_interface"; then return 1; fi
     within 10 is_neighbour_probe_over "$1" "$gateway_interface"
-    # A stale entry has expired only since the ping, which would otherwise have started a probe.
-    ! has_neighbour_state 'REACHABLE|STALE' "$1" "$gateway_interface"
+    ! has_neighbour_state REACHABLE "$1" "$gateway_interface"
 }
 
 # answers ADDRESS [INTERFACE]: returns whether the address answers a ping, or at least ARP or neighbour discovery. Some
 # gateways answer nothing else.
 answers() {
-    ping=ping
-    # Old systems need ping6 for IPv6, and new ones may not have it.
-    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
-    if "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1; then return 0; fi
+    if ping_once "$@" || has_neighbour_state 'REACHABLE|PERMANENT' "$@"; then return 0; fi
+    # An entry that has expired since the last packet proves nothing. Only another packet makes the kernel probe it.
+    if has_neighbour_state STALE "$@" && ping_once "$@"; then return 0; fi
     # The kernel probes a stale entry after five seconds, three times a second apart (neigh_timer_handler). Only verify
     # does not retry anyway.
     if [ "$call" = verify ]; then within 10 is_neighbour_probe_over "$@"; fi
-    has_neighbour_state 'REACHABLE|PERMANENT' "$@"
+    has_neighbour_state REACHABLE "$@"
+}
+
+# ping_once ADDRESS [INTERFACE]: returns whether the address answers a ping within three seconds.
+ping_once() {
+    ping=ping
+    # Old systems need ping6 for IPv6, and new ones may not have it.
+    case $1 in *:*) ping=$(command -v ping6 || command -v ping) ;; *) ;; esac
+    "$ping" -c 1 -w 3 ${2:+-I "$2"} "$1" >/dev/null 2>&1
 }
 
 # is_neighbour_probe_over ADDRESS [INTERFACE]: returns whether the kernel has finished probing the neighbour.

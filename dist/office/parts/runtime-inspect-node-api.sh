@@ -44,7 +44,7 @@ connect_to_pveproxy() {
 api_answers() {
     set -- "$(get_web_address "$1")"
     # shellcheck disable=SC2059 # the request contains escapes
-    actual=$(printf "$api_request" | connect_to_pveproxy "$1" -quiet | awk '{ print $2; exit }')
+    actual=$(printf "$api_request" 2>/dev/null | connect_to_pveproxy "$1" -quiet | awk '{ print $2; exit }')
     case $actual in 200 | 401) return 0 ;; esac
     is_denied_by_pveproxy "$1" && note "also: "'the access rules in /etc/default/pveproxy exclude this node, so it cannot test the web interface further'
 }

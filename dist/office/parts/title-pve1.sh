@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d33a8ae4211c0a7821d4bd3a3698a17edd21e42a8afe04611807bb9e27caea36'
+digest='c9137cfcc0c1c178e564d523ef6fee89f689ec2a7e308555cccccc18db9e6b93'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1180940400d77a07f999c2d680d779718ea9f406f2e65d31b3468ef8f10c76b9'
+digest='5b1785663948d89c10ab8572f2bb5f2f4e72e7cc29caba151d6f44815b0871fb'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
