@@ -15,6 +15,7 @@ from pvegen.bundle.archive import pack_tar
 from pvegen.bundle.contents import Bundle
 from pvegen.messages.errors import UserError
 from pvegen.output.manifest import compute_sha256sums
+from pvegen.runbook.bundle_commands import MEDIUM
 
 pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.not_quick]
 
@@ -22,7 +23,7 @@ ARCHIVE = pack_tar(Bundle("office", {"SHA256SUMS": compute_sha256sums({"pve1.sh"
 EARLIER, SIGNED, LATER = "2025-12-31T23:59:59Z", "2026-01-01T00:00:00Z", "2026-01-01T00:00:01Z"
 OTHER_SIGNER = r"SHA256:abc $(exit) `id` %s \n Tom Z"
 CONSOLE = """
-PVEGEN_BUNDLE=/media/office.tar folder=$PWD/office date_record=$PWD/record
+PVEGEN_BUNDLE=/media/office.tar folder=$PWD/office date_record=$PWD/record printed_mount_point=$PWD/usb
 ln -s -f nodes/pve2 local
 withdraw_earlier_results() { :; }
 format_same_command() { :; }
@@ -86,6 +87,16 @@ def test_an_unpacked_bundle_has_only_the_date_of_its_own_archive(console: Consol
     assert console.run(console.dated, EARLIER, unpacked) == (0, SIGNED)
     for fault in ("echo other >office/pve1.sh", "rm office.tar", "is_safe_for_report() { false; }"):
         assert console.run(console.dated, EARLIER, unpacked + fault) == (0, EARLIER)
+
+
+def test_an_older_bundle_is_refused_when_unpacked_as_printed(console: Console) -> None:
+    unpacked = """
+        PVEGEN_BUNDLE=''
+        mkdir usb; cp .tar usb/office.tar; cp .sig usb/office.tar.sig
+        is_safe_for_report() { :; }
+    """
+    assert console.run(console.dated, LATER, unpacked) == (1, LATER) and OTHER_SIGNER in console.output
+    assert run_all_nodes(console.folder, 'echo "$printed_mount_point"').stdout == f"{MEDIUM}\n"
 
 
 def test_a_signature_saved_by_an_editor_has_the_same_date(console: Console) -> None:
