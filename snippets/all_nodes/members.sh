@@ -2,8 +2,8 @@
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    # The script of a single node starts pve-cluster itself.
-    if ! member_records=$(read_members) && [ -n "$is_cluster" ]; then
+    # The script of a single node starts pve-cluster itself. But an unfinished update is recorded only in /etc/pve.
+    if ! member_records=$(read_members) && { [ -n "$is_cluster" ] || [ "$call" = update ]; }; then
         refuse "pve-cluster is not running on $here." "$(advise_own_script)"
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')

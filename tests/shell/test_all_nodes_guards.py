@@ -14,7 +14,7 @@ PASSING = (
     "has_current_copy",
 )
 CLUSTER = """
-mkdir applied
+mkdir -p applied
 exec 3>&1
 parse_arguments apply --yes
 yes='' run_folder=run driven_nodes=$selected_nodes reached_nodes=$selected_nodes applied_nodes='' exposed_nodes=''
@@ -63,6 +63,26 @@ def test_an_apply_ends_at_the_first_guard_that_fails(tmp_path: Path, name: str) 
 def test_the_bundle_date_is_recorded_only_after_the_approval(tmp_path: Path) -> None:
     declined = "record_bundle_date() { echo recorded; }; confirm_plans() { false; }"
     assert drive(tmp_path, f"{declined}; apply_and_verify") == ["status 4"]
+
+
+@pytest.mark.parametrize("call", ["apply", "update"])
+def test_the_bundle_date_is_checked_before_any_node_is_contacted(tmp_path: Path, call: str) -> None:
+    commands = f"""
+        id() {{ echo 0; }}
+        has_terminal() {{ :; }}
+        need_intact_scripts() {{ :; }}
+        find_members() {{ :; }}
+        begin_run() {{ :; }}
+        check_bundle_date() {{ finish old; }}
+        main {call}
+    """
+    assert drive(tmp_path, commands) == ["status old"]
+
+
+def test_a_single_node_without_pmxcfs_is_applied_but_keeps_its_update_script(tmp_path: Path) -> None:
+    single = "is_cluster='' here=pve1; read_members() { false; }; refuse() { finish 1; }"
+    assert drive(tmp_path, f"{single}; find_members; echo $selected_nodes") == ["pve1"]
+    assert drive(tmp_path, f"{single}; call=update; find_members") == ["status 1"]
 
 
 def test_further_changes_need_their_own_approval(tmp_path: Path) -> None:
