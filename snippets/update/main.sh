@@ -1,6 +1,6 @@
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $medium_id and $stop_node.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $wanted_medium and $stop_node.
 read_arguments() {
-    action=status off='' force='' source_dir='' stop_node='' scope_count=0
+    action=status off='' force='' source_dir='' wanted_medium='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do
         case $1 in
             /*) source_dir=$1 ;;
@@ -15,7 +15,7 @@ read_arguments() {
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
             due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
-            medium=*) medium_id=${1#*=} ;;
+            medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
             *) exit_with_usage "Unknown argument: $1" ;;
@@ -108,7 +108,7 @@ main() {
     fi
     [ "$action" = due ] || remove_stale_marker
     case $action in
-        due) say "$(select_next_action "$kind") $state" ;;
+        due) say "$(select_next_action "$kind") $state$(describe_other_medium)" ;;
         status)
             survey_nodes
             print_next_command
@@ -117,6 +117,7 @@ main() {
         *)
             require_due_action
             run_exclusively "run_$action"
+            read_package_state
             report_progress
             ;;
     esac

@@ -42,11 +42,27 @@ def test_a_node_is_done_only_with_the_medium_that_it_has_installed(node: Scripte
         node.set_updates(updates)
         node.call("main", str(medium))
         installed = node.list_calls(r"(?<= medium=)\w+")[-1]
-        assert query(node, newer) == ["mount", "medium"]
         unmount(medium)
         assert query(node, installed) == answer
     assert query(node, newer) == query(node, "") == ["mount", "medium"]
     assert node.call("main", str(medium)).returncode == 78
+
+
+def test_a_node_with_its_own_copy_answers_from_it_and_reports_a_difference(node: ScriptedNode) -> None:
+    node.set_version("9.0.3")
+    medium = mount(node, "trixie")
+    same, other = (node.call("main", "due", str(medium), f"medium={one}").stdout for one in (identify(node), "other"))
+    assert same.startswith("- - ") and other.startswith(f"{same.strip()}; ")
+    unmount(medium)
+    assert query(node, "other") == ["mount", "medium"]
+
+
+@pytest.mark.parametrize(("is_locked", "step"), [(False, "pve1 !"), (True, "pve3 mount")])
+def test_a_failing_medium_is_sent_on_only_to_finish_an_update(node: ScriptedNode, is_locked: bool, step: str) -> None:
+    node.mock("ssh", "echo 'mount medium-first x'")
+    if is_locked:
+        node.write(LOCK.replace("pve1", "pve3"))
+    assert node.run('kind=! state="! x"; survey_nodes >/dev/null; say "$next"').stdout == f"{step}\n"
 
 
 def test_the_turn_ends_without_the_medium_and_names_the_next_node(node: ScriptedNode) -> None:

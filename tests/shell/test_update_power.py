@@ -350,6 +350,14 @@ def test_a_failed_task_query_blocks_only_after_an_unfinished_stop(node: Scripted
     assert node.call("start_cluster").returncode == status
 
 
+def test_an_update_can_be_cancelled_by_force_without_the_task_list(node: ScriptedNode) -> None:
+    lock = node.write(LOCK, "format 2\nevacuated\n")
+    break_command(node, "pvesh", "*tasks*")
+    refused = node.call("run_back")
+    assert refused.returncode == 1 and refused.stderr.endswith("back force\n")
+    assert node.run("force=yes; run_back").returncode == 0 and not lock.exists()
+
+
 def test_a_stopped_vm_is_not_noted_during_its_backup(node: ScriptedNode) -> None:
     node.add_guest(100, status="prelaunch", config="lock: backup\n")
     node.add_guest(101, config="lock: backup\n")

@@ -111,8 +111,13 @@ run_back() {
     if has_ceph && has_changed noout; then
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
-    wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
-        fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
+    # A failed installation may have broken pvesh.
+    if wait_for 60 'the task list' list_running_tasks; then
+        wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
+            fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
+    elif [ -z "$force" ]; then
+        fail "$(describe_running_tasks "$here")" "To return the guests anyway: $(format_command 'back force')"
+    fi
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then

@@ -41,8 +41,11 @@ download_packages() {
     add_notes downloaded "${source_dir:-system}"
 }
 
-# record_medium_state: saves $state for the time when the medium is gone.
-record_medium_state() {
+# read_package_state: sets $state to the output of describe_packages, and $kind to its first word. With a medium, it
+# saves the state for the time when that is gone.
+read_package_state() {
+    state=$(describe_packages)
+    kind=${state%% *}
     if [ -n "$source_dir" ] && ! lacks_medium; then
         say "$medium_id $(get_major_version) $state" >"$medium_record.$$" && mv "$medium_record.$$" "$medium_record"
     fi

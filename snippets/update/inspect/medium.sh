@@ -9,10 +9,12 @@ select_medium() {
     fi
     [ -n "$source_dir" ] || return 0
     if has_medium_sources; then
-        medium_id=${medium_id:-$(identify_medium)}
+        medium_id=$(identify_medium)
     elif [ -n "$noted_medium" ]; then
         read -r medium_id _ <"$medium_record"
-    elif [ "$action" != due ]; then
+    elif [ "$action" = due ]; then
+        medium_id=$wanted_medium
+    else
         refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
     fi
 }
@@ -45,11 +47,16 @@ get_medium_sources() {
     fi
 }
 
-# lacks_medium: whether this run is for a medium, and this node has none or another one.
+# lacks_medium: whether this run is for a medium, and this node has none, or it was replaced during the run.
 lacks_medium() {
     [ -n "$source_dir" ] || return 1
     has_medium_sources || return 0
     [ -n "$medium_id" ] && [ "$medium_id" != "$(identify_medium)" ]
+}
+
+# describe_other_medium: prints a notice if this node answers from its own medium, which may be an outdated copy.
+describe_other_medium() {
+    [ "${wanted_medium:-$medium_id}" = "$medium_id" ] || say '; it has a different medium mounted'
 }
 
 # identify_medium: prints a checksum that changes with any package, or "unknown" unless all repositories are on it.

@@ -1,10 +1,3 @@
-# read_package_state: sets $state to the output of describe_packages, and $kind to its first word.
-read_package_state() {
-    state=$(describe_packages)
-    kind=${state%% *}
-    record_medium_state
-}
-
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
 #   -          nothing
 #   small      updates that can be installed while the guests run

@@ -78,6 +78,8 @@ survey_nodes() {
 $(say "$answers" | sort)
 END
     next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
+    # This node's error may be a fault of the medium, which would then be carried from node to node forever.
+    if [ "$kind" = ! ] && [ "${next#* }" = mount ] && [ ! -e "$lock_dir/${next% *}" ]; then next="$here !"; fi
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
 }
 
@@ -128,7 +130,6 @@ print_next_command() {
 
 # report_progress: after an action, shows this node's state, or that of all nodes once this one is done.
 report_progress() {
-    read_package_state
     if holds_update_lock; then
         print_node_state "$here" "${state#* }"
         next="$here $(select_next_action "$kind")"
