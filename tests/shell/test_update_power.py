@@ -366,6 +366,13 @@ def test_a_stopped_vm_is_not_noted_during_its_backup(node: ScriptedNode) -> None
     assert node.list_calls("qm resume.*") == []
 
 
+def test_stop_keeps_a_foreign_update_script(node: ScriptedNode) -> None:
+    saved = node.write("root/update.sh", "apt-get update\n")
+    assert node.run("save_script; echo >>$saved_script; save_script").returncode == 0
+    assert saved.read_text().startswith(node.script)
+    assert [path.read_text() for path in saved.parent.glob("update.sh.*")] == ["apt-get update\n"]
+
+
 def test_stop_names_each_node_that_it_checks(node: ScriptedNode) -> None:
     done = node.run("PVEGEN_MARKERS=yes; stop_cluster")
     assert re.findall(r"pvegen-progress (\w+):", done.stderr) == ["pve1", "pve2", "pve3"]

@@ -26,6 +26,10 @@ take_stop_lock() {
 # save_script: this script may be on a medium or in a temporary folder, which "start" would not find after the boot.
 save_script() {
     cmp -s "$0" "$saved_script" && return 0
+    if [ -s "$saved_script" ] && ! is_update_script "$saved_script"; then
+        say "pvegen did not write $saved_script, so that file is kept as $saved_script.save."
+        mv --backup=numbered "$saved_script" "$saved_script.save" || refuse "cannot rename $saved_script."
+    fi
     { cp "$0" "$saved_script.new" && mv "$saved_script.new" "$saved_script"; } || refuse "cannot write $saved_script."
 }
 
