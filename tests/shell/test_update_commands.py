@@ -279,7 +279,7 @@ def test_back_fails_if_ha_stops_responding_during_a_return(node: ScriptedNode) -
 def test_back_waits_for_the_migration_of_a_killed_run(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     node.set_api("/nodes/pve1/tasks", [{"type": "qmigrate", "status": "RUNNING"}])
-    assert "still running: qmigrate" in node.call("main", "back").stderr and is_locked(node)
+    assert "still running on pve1: qmigrate" in node.call("main", "back").stderr and is_locked(node)
 
 
 @pytest.mark.not_quick

@@ -120,10 +120,15 @@ require_other_nodes() {
     fi
 }
 
+# query_major_version NODE
+query_major_version() {
+    on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1
+}
+
 # list_major_versions: prints the major version of Proxmox VE of each node that answers.
 list_major_versions() {
     list_nodes online | while read -r member; do
-        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+        query_major_version "$member"
     done | grep -x '[0-9][0-9]*'
 }
 

@@ -87,7 +87,7 @@ END
 has_older_release() {
     case $2 in
         *-first | upgrade) true ;;
-        medium) [ "$(on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1)" = $(($(get_major_version) - 1)) ] ;;
+        medium) [ "$(query_major_version "$1")" = $(($(get_major_version) - 1)) ] ;;
         *) false ;;
     esac
 }
