@@ -228,7 +228,7 @@ def test_nodes_that_join_by_keys_create_and_print_them_first(tmp_path: Path) -> 
     assert typed[:4] == ["sh a.sh apply --only trust", "sh a.sh keys", "sh b.sh apply --only trust", "sh b.sh keys"]
     with_all_keys = workstation.ROOT / "tests" / "fixtures" / "descriptions" / "trust_by_keys.toml"
     assert not [
-        command for command in list_commands(get_markdown(load_runbook(with_all_keys))) if command.endswith(" keys")
+        command for command in list_commands(get_markdown(load_runbook(with_all_keys))) if command.endswith(".sh keys")
     ]
 
 
