@@ -50,7 +50,7 @@ def test_the_last_line_names_the_command_that_helps(
 
 def test_the_recognized_causes_are_messages_of_the_scripts() -> None:
     messages = "".join(path.read_text("utf-8") for path in ROOT.glob("snippets/**/*messages.toml"))
-    for key in (tasks.PENDING_REBOOT, tasks.OTHER_RELEASE, tasks.OLDER_SCRIPT):
+    for key in (tasks.PENDING_REBOOT, tasks.OTHER_RELEASE, tasks.OLDER_SCRIPT, tasks.MISSING_SECRET):
         assert f'"{key}" = ' in messages
 
 

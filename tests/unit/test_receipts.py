@@ -88,6 +88,14 @@ def test_three_healthy_nodes_are_a_complete_cluster() -> None:
     assert re.search(r"^bridge +ok +ok +ok$", text, re.M)
 
 
+@pytest.mark.parametrize(("step", "why"), [("requirements", "no space; no quorum"), ("join", "stopped")])
+def test_a_refusal_names_the_failed_requirements(step: str, why: str) -> None:
+    lines = ("point not ok - no space.", "point not ok - no quorum", f"step {step} failed")
+    refused = build_receipt("pve1", *lines, call="apply", status=78, bail="stopped")
+    [action] = summarize_receipts([refused, *ALL[1:]], BUILT, NOW).next_actions
+    assert (action.code, action.facts["why"]) == ("next_mend", why)
+
+
 def test_a_failure_does_not_hide_a_task_of_verify() -> None:
     command = f"mv -n /etc/pve/nodes/{'n' * 63}-saved/lxc/100.conf /etc/pve/nodes/{'n' * 63}/lxc/"
     task = f"point not ok - {'guest ' * 50}# TODO by hand: {command}"
@@ -654,6 +662,8 @@ def test_accepted_drift_is_not_a_failure() -> None:
     [
         ("point not ok - any text", ("pve3",), [("next_unsound", "next_members"), ("next_run", "next_offline")]),
         (f"id {tasks.PENDING_REBOOT}\npoint not ok - any text", (), [("next_unsound", "next_reboot")]),
+        (f"id {tasks.MISSING_SECRET}\npoint not ok - any text", (), [("next_unsound", "next_secret")]),
+        (f"id {tasks.MISSING_SECRET}\npoint not ok - a\npoint not ok - b", (), [("next_unsound", "next_unsound")]),
         (f"id {tasks.OTHER_RELEASE}\npoint not ok - any text", (), [("next_unsound", "next_upgrade")]),
         (f"id {tasks.PENDING_REBOOT}\npoint ok - a\npoint not ok - b", (), [("next_unsound", "next_unsound")]),
     ],

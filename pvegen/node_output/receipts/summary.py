@@ -326,6 +326,9 @@ def _advise_on_failure(receipt: Receipt, latest: Mapping[str, Receipt]) -> list[
             if _MANUAL_COMMAND.search(what)
         ]
     why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
+    if receipt.failures and receipt.steps.get("requirements") == "failed":
+        # The bail line only counts the failed requirements.
+        why = "; ".join(failure.removesuffix(".") for failure in receipt.failures)
     text = "next_unsound" if receipt.call == "verify" else "next_mend"
     return [_make_report_message(text, node=receipt.node, why=why, call=receipt.call)]
 

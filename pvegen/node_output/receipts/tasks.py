@@ -9,6 +9,7 @@ PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 PLANNED_STOP = ("stop.node", "stop.cluster")
 OLDER_SCRIPT = "need.newest"
+MISSING_SECRET = "secret.missing"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
 PENDING_REVOCATION = "need.revocation"
@@ -52,6 +53,11 @@ def needs_only_repairs(receipt: Receipt) -> bool:
     """Return whether all failures are among the REPAIRS, and there is at least one."""
     keys = [receipt.message_ids.get(text, "") for text in receipt.failures]
     return bool(keys) and all(key.startswith(REPAIRS) for key in keys)
+
+
+def needs_only_secrets(receipt: Receipt) -> bool:
+    """Return whether all failures are missing secrets, and there is at least one."""
+    return not receipt.bail and set(map(receipt.message_ids.get, receipt.failures)) == {MISSING_SECRET}
 
 
 def has_only_blocked_removals(receipt: Receipt) -> bool:

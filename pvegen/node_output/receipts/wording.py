@@ -9,7 +9,7 @@ from pvegen.node_output.receipts.summary import Remark, Summary
 
 
 def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Collection[str]) -> Iterator[Remark]:
-    """Replace the general advice where the cause is known: an offline node, an upgrade or a pending reboot."""
+    """Replace the general advice where the cause is known, such as an offline node or a pending reboot."""
     offline = {name for receipt in summary.latest.values() for name in tasks.list_offline_members(receipt)}
     for remark in remarks:
         node = remark.facts.get("node", "")
@@ -31,6 +31,8 @@ def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Coll
             yield Remark("next_reboot", {"node": node})
         elif remark.code == "next_unsound" and (down := tasks.list_offline_members(receipt)):
             yield Remark("next_members", {**remark.facts, "down": ", ".join(down)})
+        elif remark.code == "next_unsound" and tasks.needs_only_secrets(receipt):
+            yield Remark("next_secret", remark.facts)
         elif remark.code == "next_apply" and receipt.status == 2 and tasks.has_only_manual_tasks(receipt):
             yield from (Remark("next_typed", {"node": node, "what": what}) for what in receipt.manual)
         else:
