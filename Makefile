@@ -2,7 +2,7 @@
 PYTEST = .venv/bin/pytest
 
 .PHONY: quick check check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
-	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install
+	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
 RUN_TIERS = $(PYTEST) -n auto --dist loadgroup --durations 25 tests
@@ -71,10 +71,10 @@ export PVEGEN_ROOT = $(if $(filter-out /%,$(firstword $(ROOT))),$(CALLER)/)$(ROO
 endif
 LAB = cd "$(CALLER)" && PYTHONPATH="$(CURDIR)/tests:$(CURDIR)" "$(abspath $(dir $(PYTEST)))/python" -m lab
 lab: .venv/bin/pytest
-	@$(LAB) up $(FILE)
+	@$(LAB) up $(if $(FORMED),--formed) $(FILE)
 .venv/bin/pytest:
 	python3 -m venv .venv && .venv/bin/pip install -q '.[test]'
-lab-shell lab-list lab-down lab-clean:
+lab-shell lab-rehearse lab-list lab-down lab-clean:
 	@$(LAB) $(@:lab-%=%)
 lab-start lab-stop lab-reboot lab-cut lab-install:
 	@$(LAB) $(@:lab-%=%) $(NODE)

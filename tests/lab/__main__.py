@@ -63,6 +63,7 @@ Enter a node:        {make} lab-enter NODE={name}
                      (or: ssh from one to the other; root's password is "secret")
 Run its script:      sh /root/{name}.sh, then the same with apply
 Copy files to all:   {make} lab-put FILE="FILE..."
+Add VMs and updates: {make} lab-rehearse (in a formed cluster, for update, stop and start)
 End all of it:       {make} lab-down
 In the same way:     lab-get, lab-stop, lab-start, lab-reboot, lab-cut, lab-unplug, lab-plug, lab-install, lab-list (docs/development/lab.md)""")
 
@@ -99,6 +100,13 @@ def clean() -> None:
     """Remove the leftovers of killed labs."""
     for path in leftovers.clean():
         click.echo(f"removed: {path}")
+
+
+@main.command()
+def rehearse() -> None:
+    """Prepare the formed cluster for trying an update, `stop` and `start`."""
+    service.send_request("rehearse")
+    click.echo("Each node has a running VM and a pending kernel update. Next, in a node: sh /root/update.sh")
 
 
 @main.command()

@@ -38,6 +38,7 @@ _UNIFIED = "[ ! -d /sys/fs/cgroup/unified ] || mount --bind /sys/fs/cgroup/unifi
 # Joins the control groups named before "--", then executes the command after it.
 _ENTER = 'while [ "$1" != -- ]; do echo $$ >"$1" || exit; shift; done; shift; exec "$@"'
 _POWER_OFF, _REBOOT = signal.SIGRTMIN + 4, signal.SIGRTMIN + 5
+_REBOOT_STATUS = 133  # with --keep-unit, systemd-nspawn leaves the restart to its caller
 
 
 class NodeFailed(AssertionError):
@@ -153,10 +154,10 @@ class Node(Machine):
             time.sleep(0.1)
 
     def until_usable(self) -> None:
-        """Waits until the boot has ended or has reached pve-guests, which waits for quorum and so for other nodes."""
+        """Waits until the boot has ended, or has reached a unit that waits for quorum and so for other nodes."""
         has_booted = "systemctl is-system-running | grep -q -x -e running -e degraded"
-        starts_guests = "systemctl is-active pve-guests | grep -q -x activating"
-        wait_until(lambda: self.run(f"{has_booted} || {starts_guests}").status == 0, f"{self.name} has booted", 180)
+        needs_quorum = "systemctl is-active pveproxy pve-guests | grep -q -x activating"
+        wait_until(lambda: self.run(f"{has_booted} || {needs_quorum}").status == 0, f"{self.name} has booted", 180)
 
     def until_settled(self, limit: float = 60) -> None:
         """Waits until no unit is starting, stopping or about to restart, and systemd has no queued jobs."""
@@ -188,9 +189,13 @@ class Node(Machine):
         self._release()
 
     def detect_shutdown(self) -> None:
-        """Marks the node as off if it was shut down from inside."""
-        if self._process is not None and self._process.poll() is not None:
-            self._release()
+        """Marks the node as off if it was shut down from inside, or starts it again if it was rebooted."""
+        if self._process is None or self._process.poll() is None:
+            return
+        is_reboot = self._process.returncode == _REBOOT_STATUS
+        self._release()
+        if is_reboot:
+            self.start(wait=False)
 
     def cut_power(self) -> None:
         """Ends every process of the node at once (facts: "Power cut: kill -9 of the node's PID 1")."""

@@ -3,12 +3,13 @@
 import contextlib
 import json
 import os
+import select
 import signal
 import socket
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +20,7 @@ from . import leftovers, states
 from .adapt import adapt_description
 from .cluster import Lab
 from .node import Node
+from .rehearsal import prepare_rehearsal
 
 _STARTING = 1800  # seconds: the root file system may have to be created, or a real cluster formed, first
 
@@ -48,7 +50,7 @@ def serve(file: Path, *, formed: bool) -> None:
     path = _get_socket_path()
     path.unlink(missing_ok=True)
     with Lab(text, state=states.state(text) if formed else None, password_login=True) as lab:
-        if formed:
+        if formed and lab.view.is_cluster:
             lab.until_whole()
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as listener:
             # A socket's name may have 107 bytes at most, and the folder's path may be longer.
@@ -68,9 +70,19 @@ def load_description_file(file: Path) -> str:
     return adapt_description(file.read_text("utf-8"))[0]
 
 
+def _wait_for_connection(lab: Lab, listener: socket.socket) -> socket.socket:
+    """Returns the next connection. Meanwhile it attends to the nodes that power off or reboot."""
+    while True:
+        readable, _, _ = select.select([listener], [], [], 0.5)
+        for node in lab.node.values():
+            node.detect_shutdown()
+        if readable:
+            return listener.accept()[0]
+
+
 def _handle_connection(lab: Lab, file: Path, listener: socket.socket) -> bool:
     """Handles the next request, and returns whether to keep serving."""
-    connection, _ = listener.accept()
+    connection = _wait_for_connection(lab, listener)
     with connection, contextlib.suppress(OSError, ValueError):
         asked = json.loads(connection.makefile().readline())
         try:
@@ -83,8 +95,6 @@ def _handle_connection(lab: Lab, file: Path, listener: socket.socket) -> bool:
 
 
 def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str = "eth0") -> dict[str, Any]:
-    for one in lab.node.values():
-        one.detect_shutdown()
     if what == "list":
         return {"nodes": [_describe_node(one) for one in lab.node.values()]}
     if what == "down":
@@ -92,6 +102,9 @@ def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str =
     if what == "shell":
         # No host name has an underscore, so this is not the folder of a node.
         return {"words": lab.connect_workstation(), "home": str(lab.folder / "workstation_home")}
+    if what == "rehearse":
+        prepare_rehearsal(lab)
+        return {}
     if what == "install":
         lab.reinstall(node, load_description_file(file))
         return {}
@@ -106,7 +119,7 @@ def _execute_request(lab: Lab, file: Path, what: str, node: str = "", nic: str =
         raise NoLab(f"{node} is on already")
     if what == "enter":
         return {"words": one.enter()}
-    acts = {
+    acts: dict[str, Callable[[], None]] = {
         "start": lambda: one.start(wait=False),
         "stop": one.stop,
         "reboot": lambda: one.reboot(wait=False),

@@ -70,7 +70,8 @@ def formed(lab: Lab) -> None:
     prepared(lab)
     for name in list(lab.node)[1:]:
         lab.join(name, lab.member(name))
-    lab.until_whole()
+    if lab.view.is_cluster:
+        lab.until_whole()
 
 
 @recipe(scripts=False)

@@ -8,6 +8,7 @@ from sandbox import workdir
 from sandbox.waiting import wait_until
 
 from .command_support import looks_for_leftovers, run_lab_command
+from .descriptions import description
 
 
 @looks_for_leftovers
@@ -63,3 +64,29 @@ def test_lab_commands_start_control_and_stop_nodes(lab_folder: Path) -> None:
     assert run_lab_command("down", lab=lab_folder).returncode == 0
     assert run_lab_command("list", lab=lab_folder).stdout == "no lab is up\n"
     wait_until(lambda: list((lab_folder / "nodes").iterdir()) == [], "the nodes' disks are gone")
+
+
+@looks_for_leftovers
+@pytest.mark.lab
+@pytest.mark.target("pve-9")
+def test_an_update_with_a_reboot_can_be_rehearsed(lab_folder: Path) -> None:
+    def run(*words: str) -> str:
+        done = run_lab_command(*words, lab=lab_folder, stdin="yes\n")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def has_rebooted() -> bool:
+        command = "test ! -e /run/reboot-required && systemctl is-active pve-guests"
+        return run_lab_command("enter", "pve1", "sh", "-c", command, lab=lab_folder).returncode == 0
+
+    file = lab_folder / "cluster.toml"
+    file.write_text(description("pve-9", 1))
+    run("up", "--formed", str(file))
+    run("rehearse")
+    assert run_lab_command("rehearse", lab=lab_folder).returncode == 1
+    for action in ("guests", "packages", "reboot"):
+        run("enter", "pve1", "sh", "/root/update.sh", action)
+    wait_until(has_rebooted, "pve1 has rebooted", 180)
+    assert run("enter", "pve1", "qm", "status", "9001") == "status: stopped\n"
+    run("enter", "pve1", "sh", "/root/update.sh", "back")
+    assert run("enter", "pve1", "qm", "status", "9001") == "status: running\n"

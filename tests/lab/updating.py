@@ -173,16 +173,21 @@ def alt(lab: Lab) -> None:
     states.formed(lab)
     number = int(lab.system.removeprefix("alt-p"))
     for node in lab.node.values():
-        _install_common_mocks(node)
-        node.run("mv /usr/bin/rpm /usr/bin/rpm.plain; rm -f /etc/apt/sources.list.d/*").check()
-        for name in (f"p{number}", f"p{number + 1}"):
-            _publish_branch(node, name)
-        node.run(f"cp /srv/branches/p{number}/packages /var/lib/standin/packages").check()
-        kernel = load_system(lab.system).settings["kernel"]
-        node.run(f"touch /boot/vmlinuz-{kernel} && ln -s vmlinuz-{kernel} /boot/vmlinuz").check()
-        node.put("/etc/apt/sources.list", format_alt_repository(f"p{number}"))
-        for path in ALT:
-            node.put(path, (HERE / "altpackages.py").read_bytes(), 0o755)
+        install_alt_packages(node, f"p{number}")
+        _publish_branch(node, f"p{number + 1}")
+
+
+def install_alt_packages(node: Node, branch: str) -> None:
+    """Sets up the mocks of APT and rpm with the packages of this branch, and a mirror of it."""
+    _install_common_mocks(node)
+    node.run("mv /usr/bin/rpm /usr/bin/rpm.plain; rm -f /etc/apt/sources.list.d/*").check()
+    _publish_branch(node, branch)
+    node.run(f"cp /srv/branches/{branch}/packages /var/lib/standin/packages").check()
+    kernel = load_system(f"alt-{branch}").settings["kernel"]
+    node.run(f"touch /boot/vmlinuz-{kernel} && ln -s vmlinuz-{kernel} /boot/vmlinuz").check()
+    node.put("/etc/apt/sources.list", format_alt_repository(branch))
+    for path in ALT:
+        node.put(path, (HERE / "altpackages.py").read_bytes(), 0o755)
 
 
 def _publish_branch(node: Node, name: str) -> None:
