@@ -22,8 +22,10 @@ from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
-from pvegen.output import Difference, Folder, collapsed, manifest, parts, uncommitted
+from pvegen.output import collapsed, manifest, ownership, parts, staleness, uncommitted
+from pvegen.output.folder import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
+from pvegen.output.staleness import Difference
 from pvegen.script import site_steps
 from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
@@ -242,9 +244,9 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     """
     with output.lock_for_reading(place):
         output.reject_files_not_from_build(place, folders)
-        stale_files = list(output.find_stale_files(place, folders))
-        others = output.find_other_cluster_folders(place, folders)
-        edited = [path for other in others for path in output.find_edited_files(Path(other))]
+        stale_files = list(staleness.find_stale_files(place, folders))
+        others = ownership.find_other_cluster_folders(place, folders)
+        edited = [path for other in others for path in ownership.find_edited_files(Path(other))]
     differences = [stale for stale in stale_files if not stale.is_local]
     for stale in differences:
         lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
@@ -280,7 +282,7 @@ def _report_wrongly_tracked_files(place: Path, folders: list[Folder]) -> bool:
     """Prints how to remove the files from git that `commit_scripts = false` excludes. Returns whether there are any."""
     has_any = False
     for folder in folders:
-        if tracked := output.find_wrongly_tracked_files(place, folder):
+        if tracked := ownership.find_wrongly_tracked_files(place, folder):
             path = shlex.quote((place / folder.name).as_posix())
             print(_format("wrongly_tracked", path=path, file=tracked[0]), file=sys.stderr)
             has_any = True

@@ -34,8 +34,8 @@ from pvegen.describe.load import DEFAULT, load_description
 from pvegen.describe.model.spelling import spell_last_key
 from pvegen.error_report import supports_colour
 from pvegen.messages import catalogue, errors
-from pvegen.output import is_abandoned_folder
 from pvegen.output.manifest import MANIFEST
+from pvegen.output.ownership import is_abandoned_folder
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT

@@ -7,7 +7,8 @@ import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
-from pvegen.output import Folder, lock, write_folders
+from pvegen.output import lock, write_folders
+from pvegen.output.folder import Folder
 
 
 class BuildBackup:

@@ -21,7 +21,8 @@ from helpers import workstation
 
 from pvegen import build, output
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
-from pvegen.output import Folder, lock
+from pvegen.output import lock, ownership, staleness
+from pvegen.output.folder import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.output.parts import REVIEW_NAMES
 
@@ -79,20 +80,20 @@ def test_an_unchanged_folder_is_not_rewritten(dist: Path) -> None:
 
 def test_the_script_of_a_removed_node_is_deleted(dist: Path) -> None:
     smaller = _make_folder("one", "a.sh")
-    assert output.find_files_not_from_build(dist, [smaller]) == []
+    assert ownership.find_files_not_from_build(dist, [smaller]) == []
     output.write_folders(dist, [smaller])
     assert sorted(os.listdir(dist / "one")) == ["SHA256SUMS", "a.sh", "manifest.toml"]
 
 
 def test_a_manually_edited_script_is_rebuilt(dist: Path) -> None:
     (dist / "one" / "a.sh").write_text("edited")
-    assert output.find_files_not_from_build(dist, OLD) == []
+    assert ownership.find_files_not_from_build(dist, OLD) == []
     output.write_folders(dist, OLD)
     assert _contains_exactly(dist, OLD)
 
 
 def test_folders_of_other_clusters_are_left_unchanged(dist: Path) -> None:
-    assert output.find_files_not_from_build(dist, [NEW[0]]) == []
+    assert ownership.find_files_not_from_build(dist, [NEW[0]]) == []
     output.write_folders(dist, [NEW[0]])
     assert _contains_exactly(dist, [NEW[0], OLD[1]])
 
@@ -132,7 +133,7 @@ def test_file_permissions_follow_the_umask(tmp_path: Path) -> None:
 )  # fmt: skip
 def test_files_that_no_build_created_are_detected(dist: Path, make: object, found: str | None) -> None:
     make(dist)  # type: ignore[operator]
-    assert output.find_files_not_from_build(dist, NEW) == (
+    assert ownership.find_files_not_from_build(dist, NEW) == (
         [str(dist / found) + "/" * found.endswith("/")] if found else []
     )
 
@@ -422,7 +423,9 @@ def test_check_reports_stale_files_and_writes_nothing(tmp_path: Path) -> None:
 def test_differences_in_invisible_characters_are_shown(dist: Path, old: bytes, shown: str) -> None:
     (dist / "one" / "a.sh").write_bytes(old)
     assert any(
-        line.startswith(shown) for one in output.find_stale_files(dist, [NEW[0]]) for line in one.format_unified_diff()
+        line.startswith(shown)
+        for one in staleness.find_stale_files(dist, [NEW[0]])
+        for line in one.format_unified_diff()
     )
 
 
@@ -438,7 +441,7 @@ def test_the_stale_message_comes_last_when_stdout_and_stderr_are_merged(tmp_path
 def test_a_script_that_is_no_longer_described_is_stale(dist: Path) -> None:
     lines = [
         line
-        for one in output.find_stale_files(dist, [_make_folder("one", "a.sh", text="old")])
+        for one in staleness.find_stale_files(dist, [_make_folder("one", "a.sh", text="old")])
         for line in one.format_unified_diff()
     ]
     assert f"--- {dist}/one/b.sh" in lines and "+++ /dev/null" in lines
@@ -482,4 +485,4 @@ def test_an_unreadable_output_folder_is_reported_with_a_fix(dist: Path, monkeypa
 
 def test_an_unreadable_folder_of_another_cluster_is_ignored(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     _deny_access(monkeypatch, dist / "two")
-    assert output.find_files_not_from_build(dist, NEW[:1]) == []
+    assert ownership.find_files_not_from_build(dist, NEW[:1]) == []

@@ -11,7 +11,8 @@ from helpers import workstation
 
 from pvegen import output
 from pvegen.messages.errors import UserError
-from pvegen.output import Folder
+from pvegen.output import staleness
+from pvegen.output.folder import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
 
 
@@ -56,6 +57,6 @@ def test_an_unchanged_build_succeeds_on_a_read_only_disk(small_disk: Path) -> No
     output.write_folders(small_disk, folders)
     subprocess.run(["mount", "-o", "remount,ro", str(small_disk)], check=True)
     output.write_folders(small_disk, folders)
-    assert list(output.find_stale_files(small_disk, folders)) == []
+    assert list(staleness.find_stale_files(small_disk, folders)) == []
     with pytest.raises(UserError, match="Read-only"):
         output.write_folders(small_disk, NEW)

@@ -12,8 +12,9 @@ import pytest
 from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 
-from pvegen import __version__, output
+from pvegen import __version__
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
+from pvegen.output import ownership
 from pvegen.output.parts import assemble_script, is_script_part_file, split_scripts_into_part_files
 
 pytestmark = pytest.mark.not_quick
@@ -91,7 +92,7 @@ def test_shared_code_with_text_of_the_site_stays_visible(repository: Repository)
         assert re.search(r"^# [A-Z]+ .*[0-9a-f]{64}$", (repository.place / "dist/small" / name).read_text(), re.M)
     assert len(visible) <= 4
     assert repository.run(read_documented_command("cmp")) == "OK\n"
-    assert output.find_edited_files(repository.place / "dist/small") == []
+    assert ownership.find_edited_files(repository.place / "dist/small") == []
 
 
 @pytest.mark.not_quick

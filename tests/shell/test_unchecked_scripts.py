@@ -11,8 +11,8 @@ from helpers import workstation
 from helpers.repository_support import Repository, read_documented_command
 from history import LAST_RELEASE, get_release_sources
 
-from pvegen import output
 from pvegen.messages.errors import EXIT_CHANGES
+from pvegen.output import ownership
 
 CHECK = ("build", "--no-lint", "--check")
 
@@ -68,7 +68,7 @@ def test_check_fails_on_an_edited_script_of_a_renamed_cluster(renamed: Repositor
 def test_an_edited_or_added_file_is_found(old_folder: Path, name: str) -> None:
     with (old_folder / name).open("a") as file:
         file.write("added\n")
-    assert output.find_edited_files(old_folder) == [old_folder / name]
+    assert ownership.find_edited_files(old_folder) == [old_folder / name]
 
 
 def test_a_script_must_match_its_parts_even_if_the_manifest_is_adjusted(old_folder: Path) -> None:
@@ -76,17 +76,17 @@ def test_a_script_must_match_its_parts_even_if_the_manifest_is_adjusted(old_fold
     before = hashlib.sha256(script.read_bytes()).hexdigest()
     script.write_text("edited\n")
     manifest.write_text(manifest.read_text().replace(before, hashlib.sha256(b"edited\n").hexdigest()))
-    assert output.find_edited_files(old_folder) == [script]
+    assert ownership.find_edited_files(old_folder) == [script]
     shutil.rmtree(old_folder / "parts")
-    assert script in output.find_edited_files(old_folder)
+    assert script in ownership.find_edited_files(old_folder)
 
 
 def test_builds_without_scripts_or_without_parts_pass(old_folder: Path) -> None:
     (old_folder / "pve1.sh").unlink()
-    assert output.find_edited_files(old_folder) == []
+    assert ownership.find_edited_files(old_folder) == []
     shutil.rmtree(old_folder / "parts")
     (old_folder / ".gitattributes").unlink()
-    assert output.find_edited_files(old_folder) == []
+    assert ownership.find_edited_files(old_folder) == []
 
 
 @pytest.mark.not_quick
@@ -95,9 +95,9 @@ def test_an_edited_shared_part_or_list_is_found_without_the_scripts(old_folder: 
         script.unlink()
     names = (old_folder / "parts/pve2.list").read_text().split()
     (old_folder / "parts/pve2.list").write_text("\n".join(names[:-1]))
-    assert output.find_edited_files(old_folder) == [old_folder / "parts/pve2.list"]
+    assert ownership.find_edited_files(old_folder) == [old_folder / "parts/pve2.list"]
     (old_folder / "parts" / names[-1]).write_text("edited\n")
-    assert old_folder / "parts/VERSION" in output.find_edited_files(old_folder)
+    assert old_folder / "parts/VERSION" in ownership.find_edited_files(old_folder)
 
 
 @pytest.mark.not_quick
@@ -107,4 +107,4 @@ def test_a_folder_of_the_last_release_passes_both_checks(tmp_path: Path) -> None
     repository.build_with_sources(get_release_sources(LAST_RELEASE))
     repository.commit()
     assert repository.run(read_documented_command("cmp")) == "OK\n"
-    assert output.find_edited_files(repository.place / "dist/small") == []
+    assert ownership.find_edited_files(repository.place / "dist/small") == []

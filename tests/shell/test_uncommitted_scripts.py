@@ -13,10 +13,11 @@ from helpers import workstation
 from helpers.messages import has_command_message
 from helpers.repository_support import Repository
 
-from pvegen import __version__, output
+from pvegen import __version__
 from pvegen.describe.writing.starter import InitAnswers, render_starter_description
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.node_output.built import load_build
+from pvegen.output import ownership
 from pvegen.output.backup import BuildBackup
 from pvegen.output.uncommitted import list_local_files
 
@@ -72,7 +73,7 @@ def test_a_fresh_clone_has_only_the_visible_files_and_passes_the_check(repositor
     assert has_command_message(repository.pvegen(*CHECK), "build", "current")
     repository.pvegen("diff", "--exit-code", "--since", "HEAD")
     assert load_build(folder) == build
-    assert output.find_edited_files(folder) == []
+    assert ownership.find_edited_files(folder) == []
     assert_scripts_are_refused(repository)
     traced = repository.pvegen("trace", "dist/small/pve1.sh:1", status=EXIT_FAILURE)
     assert has_command_message(traced, "review", "script_not_built")
@@ -86,7 +87,7 @@ def test_the_scripts_of_another_branch_are_ignored_and_replaced(repository: Repo
     assert has_command_message(repository.pvegen(*CHECK), "build", "current_in_git")
     repository.pvegen("diff", "--exit-code")
     assert load_build(folder) == build
-    assert output.find_edited_files(folder) == []
+    assert ownership.find_edited_files(folder) == []
     assert_scripts_are_refused(repository)
 
     repository.run("cd dist/small && cp pve2.sh copy.sh && echo : >>pve2.sh && touch parts/node-mine.sh")
@@ -118,7 +119,7 @@ def test_the_cluster_of_another_branch_is_ignored_and_removed(repository: Reposi
     assert workstation.read_tree(folder) == files
 
     (folder / "notes").touch()
-    assert output.find_files_not_from_build(folder.parent, []) == [f"{folder}/"]
+    assert ownership.find_files_not_from_build(folder.parent, []) == [f"{folder}/"]
     (folder / "notes").unlink()
     repository.pvegen(*BUILD)
     assert repository.run("ls -A dist") == "small\n"
@@ -141,7 +142,7 @@ def test_a_file_that_is_forced_into_git_is_shown_and_fails_the_check(repository:
 def test_the_key_can_be_deleted_and_added_and_changes_no_script(repository: Repository) -> None:
     folder = repository.place / "dist/small"
     checksums = (folder / "SHA256SUMS").read_bytes()
-    assert not output.is_built_with_parts_only(folder)
+    assert not ownership.is_built_with_parts_only(folder)
     rebuild(repository, describe().replace(KEY, ""))
     repository.commit()
     assert list_tracked_files(repository) == set(workstation.read_tree(folder))

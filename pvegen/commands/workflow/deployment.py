@@ -22,8 +22,8 @@ from pvegen.messages.catalogue import escape_unprintable
 from pvegen.messages.errors import UserError
 from pvegen.node_output.built import get_build_folder, load_build
 from pvegen.node_output.plans.parser import SavedPlan
-from pvegen.output import is_built_with_parts_only
 from pvegen.output.manifest import hash_description
+from pvegen.output.ownership import is_built_with_parts_only
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
