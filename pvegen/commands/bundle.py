@@ -14,7 +14,7 @@ from pvegen.bundle import archive, file, format_bundle_message, make_bundle_erro
 from pvegen.bundle.contents import Bundle, create_bundle_from_folder
 from pvegen.bundle.iso import pack_iso
 from pvegen.bundle.next_steps import format_next_steps
-from pvegen.bundle.signers import create_signature_files
+from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
 from pvegen.commands.sign import write_signature
 from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
@@ -84,7 +84,7 @@ def write_bundles(
         print(format_bundle_message("made", path=path, count=len(bundle.files), digest=digest))
         if signature:
             write_signature(bundle, path, data, signature)
-        else:
+        elif not list_signers(bundle):  # otherwise the nodes need the signature, and `sign` prints these steps
             print(format_next_steps(bundle, path.name, data))
     if not key:
         print(format_bundle_message("sign_next", path=" ".join(str(output.path) for output in outputs)))

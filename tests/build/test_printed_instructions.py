@@ -16,6 +16,7 @@ from helpers.runbook_support import extract_section
 from pvegen.build import build_clusters
 from pvegen.bundle.archive import unpack_tar
 from pvegen.bundle.contents import START
+from pvegen.bundle.next_steps import format_next_steps
 from pvegen.main import run
 from pvegen.runbook.change import MARKDOWN, render_change_runbook
 from pvegen.targets import load_builtin_target
@@ -39,9 +40,12 @@ def test_forming_three_nodes_takes_three_visits_and_400_keys(
     view = workstation.load_view_from_text(describe_cluster(1, 2, 3, more=tables), tmp_path)
     build_clusters([view], tmp_path / "dist", check=False, lint=False, snippets=None, stream=io.StringIO())
     assert run(["bundle", str(tmp_path / "dist/mypve"), "-o", str(tmp_path)]) == 0
-    printed = re.findall(r"(?m)^  (.+)", capsys.readouterr().out)
     data = (tmp_path / "mypve.tar").read_bytes()
-    files = unpack_tar("mypve.tar", data).files
+    bundle = unpack_tar("mypve.tar", data)
+    files, next_steps = bundle.files, format_next_steps(bundle, "mypve.tar", data)
+    # With signers, the bundle must be signed first.
+    assert (next_steps in capsys.readouterr().out) == (not tables)
+    printed = re.findall(r"(?m)^  (.+)", next_steps)
     start_page, runbook = files[START].decode(), files["RUNBOOK.md"].decode()
 
     _mount, copy, check, enter, *applies = printed
@@ -77,3 +81,14 @@ def test_adding_a_node_takes_three_visits(tmp_path: Path, old_tables: str, apply
     assert member == "pve1" and preparation.index(apply_all) < preparation.index("sh pve1.sh admit")
     assert join == ("pve4", ["sh pve4.sh apply --ask"])
     assert finish == ("pve1", ["sh pve1.sh close", apply_all])
+
+
+def test_a_standalone_node_creates_the_cluster_before_another_joins(tmp_path: Path) -> None:
+    old = workstation.load_view_from_text(describe_cluster(1, more=SIGNERS), tmp_path)
+    new = workstation.load_view_from_text(describe_cluster(1, 2, more=SIGNERS), tmp_path)
+    runbook = render_change_runbook(old, new, load_builtin_target("pve-9"), ["pve1", "pve2"], [], {})[MARKDOWN]
+    (member, preparation), join, finish = list_visits(runbook)
+    assert member == "pve1" and preparation[:3] == ["cd /root", "sh mypve/pve1.sh apply --ask", "cp mypve/change.sh ."]
+    assert "sh pve1.sh admit" in preparation
+    assert join == ("pve2", ["sh pve2.sh apply --ask"])
+    assert finish == ("pve1", ["sh pve1.sh close", "pvegen-bundle /usb/mypve.tar"])

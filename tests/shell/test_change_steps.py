@@ -321,7 +321,7 @@ def test_an_outdated_node_script_is_recognized_by_its_digest(tmp_path: Path) -> 
     (tmp_path / "new.toml").write_text(new)
     workstation.run_pvegen("diff", "new.toml", "--against", "old.toml", "--runbook", "change", cwd=tmp_path)
     pve = MockCluster(tmp_path, (tmp_path / "change" / SCRIPT).read_text(), 2)
-    advice = "pve1 does not have 10.1.0.1 yet. Run there: sh pve1.sh apply --only bridge"
+    advice = "pve1 does not have 10.1.0.1 yet. Run there: sh pve1.sh apply --ask --only bridge"
     for name, is_old in (("old", True), ("new", False)):
         workstation.run_pvegen("build", f"{name}.toml", cwd=tmp_path)
         (tmp_path / "pve1.sh").write_bytes((tmp_path / "dist/mypve/pve1.sh").read_bytes())
@@ -365,7 +365,7 @@ def test_a_second_link_is_added_once_all_nodes_have_its_address_and_ha_is_disarm
     status, out = pve.call("pve1")
     assert (
         status == 2
-        and "pve2 does not have 10.1.0.2 yet. Run there: sh pve2.sh apply --only bridge" in out
+        and "pve2 does not have 10.1.0.2 yet. Run there: sh pve2.sh apply --ask --only bridge" in out
         and "pve1 does not have" not in out
     )
     assert pve.call("pve1", "3")[0] == 78

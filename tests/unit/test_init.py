@@ -60,7 +60,9 @@ def test_options_are_written_to_the_description(capsys: pytest.CaptureFixture[st
     text = Path("new.toml").read_text("utf-8")
     assert 'gateway = "192.168.7.1"' in text and 'nic = "ens18"' in text and 'timezone = "Asia/Omsk"' in text
     assert "pvegen check new.toml" in text
-    assert "  2. Run `pvegen apply new.toml`. " in capsys.readouterr().out
+    printed = capsys.readouterr().out
+    assert "  2. Run `pvegen apply new.toml`. " in printed
+    assert "[bundle]" in printed and "--key" in printed
 
 
 @pytest.mark.not_quick

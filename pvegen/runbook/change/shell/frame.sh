@@ -181,7 +181,7 @@ pick_other_node() {
 # the node still has its own /etc/pve.
 print_join_recovery() {
     echo "On another node: pvecm delnode $1. Then on $1: systemctl stop corosync;" \
-        "mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf; sh $1.sh apply"
+        "mv /etc/corosync/authkey /root/; rm -f /etc/corosync/corosync.conf; sh $1.sh apply --ask"
 }
 
 # list_offline_nodes NODE: prints the offline members other than NODE. If corosync.conf changes meanwhile, corosync

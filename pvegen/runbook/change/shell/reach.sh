@@ -8,7 +8,8 @@ list_blockers_reach() {
         address=${word#*=} address=${address%=*}
         is_address_taken "$address" ||
             {
-                echo "${word%%=*} does not have $address yet. Run there: sh ${word%%=*}.sh apply --only ${word##*=}"
+                echo "${word%%=*} does not have $address yet." \
+                    "Run there: sh ${word%%=*}.sh apply --ask --only ${word##*=}"
                 warn_if_script_outdated "${word%%=*}"
             }
     done
