@@ -21,6 +21,7 @@ from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
 from pvegen.node_output.receipts.html_report import format_summary_html
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt, parse_receipt
 from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
+from pvegen.runbook.bundle_commands import format_all_nodes_command
 
 
 @click.command("receipts")
@@ -65,7 +66,7 @@ def show_receipts(
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
     typed = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
-    good, complaints = _load_receipts([path for path in paths if str(path) not in typed], form)
+    good, complaints, has_report = _load_receipts([path for path in paths if str(path) not in typed], form)
     known = builds.load_build(built) if built else None
     cluster = known.cluster if known else good[0].cluster if good else ""
     ours = [receipt for receipt in good if receipt.cluster == cluster]
@@ -85,6 +86,8 @@ def show_receipts(
     picture = summarize_receipts(
         ours, known, ignored=complaints, find_past_build=lambda receipt: _find_build_date(receipt, built, known)
     )
+    if has_report and known:
+        picture = picture._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=known.has_signers))
     print(
         json_report.format_summary_json(picture, known)
         if form == "json"
@@ -101,9 +104,10 @@ def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) 
     return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
 
 
-def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark]]:
-    """Returns the readable receipts, and a remark for each file that could not be read."""
+def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark], bool]:
+    """Returns the readable receipts, a remark for each unreadable file, and whether any file is a report."""
     good, complaints = [], []
+    has_report = False
     for path in paths:
         reported = read_report_files(path, "receipt", form)
         for source, data in reported:
@@ -112,6 +116,7 @@ def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], lis
             except BrokenReceipt as broken:
                 complaints.append(Remark(broken.reason, {"path": source}))
         if reported:
+            has_report = True
             continue
         try:
             good.append(load_receipt(path))
@@ -119,7 +124,7 @@ def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], lis
             complaints.append(Remark(broken.reason, {"path": str(path)}))
         except OSError as error:
             complaints.append(Remark("unreadable", {"path": str(path), "why": error.strerror or str(error)}))
-    return good, complaints
+    return good, complaints, has_report
 
 
 def _check_user_entered_checksum(text: str, ours: Sequence[Receipt]) -> list[Remark]:

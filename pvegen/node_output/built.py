@@ -31,7 +31,8 @@ def load_build(folder: Path) -> Build:
             raise make_bundle_error("not_as_built", path=folder, file=script.file)
         digests[script.node] = found[1].decode()
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
-    return Build(manifest.cluster, [file.removesuffix(".sh") for file in manifest.order], digests, joins)
+    order = [file.removesuffix(".sh") for file in manifest.order]
+    return Build(manifest.cluster, order, digests, joins, has_signers=manifest.has_signers)
 
 
 def _read_script_or_title(folder: Path, files: dict[str, bytes], script: Script) -> bytes:

@@ -18,7 +18,8 @@ from helpers.saved_plan_support import build_plan
 from pvegen.commands.workflow import pulling
 from pvegen.main import run
 from pvegen.messages.errors import UserError
-from pvegen.node_output import cluster_report
+from pvegen.node_output import built, cluster_report
+from pvegen.node_output.receipts.summary import Build
 
 Capture = pytest.CaptureFixture[str]
 HEADER = b"pvegen-report 1\ncluster mypve\ncall plan\nnode pve2\nended 1795623992 2026-11-25T16:26:32Z\n"
@@ -114,3 +115,21 @@ def test_a_truncated_or_changed_report_never_loses_a_file_silently() -> None:
 def test_a_member_may_end_anywhere_in_a_block(size: int) -> None:
     files = {"pve1.plan": b"x" * size, "pve2.plan": b"next"}
     assert cluster_report.parse_report("report", pack(files)).files == files
+
+
+@pytest.mark.parametrize(
+    ("has_signers", "command"), [(True, "pvegen-bundle /usb/mypve.tar"), (False, "sh all_nodes.sh apply")]
+)
+@pytest.mark.parametrize("form", ["text", "json"])
+def test_the_advice_for_a_report_names_the_bundle_command(
+    has_signers: bool, command: str, form: str, monkeypatch: pytest.MonkeyPatch, capsys: Capture
+) -> None:
+    nodes = ["pve1", "pve2"]
+    other_build = Build("mypve", nodes, dict.fromkeys(nodes, "b" * 64), {}, has_signers=has_signers)
+    monkeypatch.setattr(built, "find_build", lambda cluster: other_build)
+    monkeypatch.setattr("pvegen.commands.receipts.find_edited_description", lambda folder: "")
+    monkeypatch.setattr("pvegen.commands.receipts.find_build_in_history", lambda *arguments: None)
+    for file, right, wrong in (("mypve.report", command, "sh pve1.sh"), ("pve1.receipt", "sh pve1.sh", command)):
+        assert run(["receipts", file, "--format", form]) == 1
+        advice = " ".join(capsys.readouterr().out.split())
+        assert right in advice and wrong not in advice

@@ -48,7 +48,7 @@ def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:
         {
             "code": remark.code,
             "advice": advice.code,
-            "text": text_report.format_report_message(advice),
+            "text": text_report.format_report_message(advice, bundle_command=summary.bundle_command),
             **remark.facts,
             **advice.facts,
         }

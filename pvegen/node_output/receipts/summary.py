@@ -30,6 +30,7 @@ class Build(NamedTuple):
     - `digests`: the checksum of each node's script.
     - `joins`: the cluster member through which each node joins.
     - `edited_description`: the description's file, if it is known to have changed since the build.
+    - `has_signers`: whether the nodes get the command pvegen-bundle.
     """
 
     cluster: str
@@ -37,6 +38,7 @@ class Build(NamedTuple):
     digests: dict[str, str]
     joins: dict[str, str]
     edited_description: str = ""
+    has_signers: bool = False
 
 
 class Remark(NamedTuple):
@@ -54,6 +56,7 @@ class Summary(NamedTuple):
     - `ignored`: the files and checksums that were not used, with the reason.
     - `past_builds`: the script version that a node ran, if it is not the local one and Git knows it.
     - `ages`: the age of the receipt in seconds, for nodes with a scheduled check.
+    - `bundle_command`: the command that applies a bundle to all members, if the receipts are from its report.
     """
 
     cluster: str
@@ -66,6 +69,7 @@ class Summary(NamedTuple):
     complete: bool
     past_builds: Mapping[str, PastBuild]
     ages: Mapping[str, float]
+    bundle_command: str = ""
 
 
 def summarize_receipts(

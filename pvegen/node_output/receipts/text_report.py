@@ -44,14 +44,17 @@ def load_receipt_messages() -> dict[str, str]:
     return catalogue.load_catalogue().get_message_section("receipts")
 
 
-def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
+def format_report_message(remark: Remark, run: RemoteRun | None = None, bundle_command: str = "") -> str:
     """Format one line of the cluster status report. Values are truncated, and control characters are escaped.
 
     With `run`, advice refers to `pvegen run`. The result is "" if that command prints the same advice itself.
+    With `bundle_command`, advice refers to that command instead of a node's script.
     """
     facts = {name: catalogue.escape_unprintable(fact[:_MAX_VALUE_LENGTH]) for name, fact in remark.facts.items()}
     messages, code = load_receipt_messages(), remark.code.removesuffix("_shared")
     text = messages[remark.code]
+    if bundle_command and f"{code}_by_bundle" in messages:
+        return messages[f"{code}_by_bundle"].format(**facts, apply=catalogue.escape_unprintable(bundle_command))
     if run is None:
         return text.format(**facts)
     if code not in _ADVISED_BY_RUN or run.call in _ADVISED_BY_RUN[code]:
@@ -64,7 +67,8 @@ def format_report_message(remark: Remark, run: RemoteRun | None = None) -> str:
 def format_remarks(remarks: Sequence[Remark], summary: Summary, run: RemoteRun | None = None) -> list[str]:
     """Return the items of one list of the report. The advice fits the cause, and a shared remark appears once."""
     refined = refine_advice(remarks, summary, run.unreachable if run else ())
-    texts = [format_report_message(remark, run) for remark in merge_shared_remarks(refined, load_receipt_messages())]
+    merged = merge_shared_remarks(refined, load_receipt_messages())
+    texts = [format_report_message(remark, run, summary.bundle_command) for remark in merged]
     return [text for text in texts if text]
 
 
