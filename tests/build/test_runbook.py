@@ -24,6 +24,7 @@ from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View, sort_nodes_in_run_order
 from pvegen.runbook import HTML, MARKDOWN, render_runbook
+from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.content import build_runbook_values
 from pvegen.runbook.diagram import CHAR, Tile, draw_cluster_diagram
 from pvegen.runbook.renderer import PageRenderer
@@ -167,12 +168,19 @@ def parse_usage(script: str) -> tuple[set[str], set[str]]:
     )
 
 
+def assert_valid_commands(typed: list[str], view: View, scripts: dict[str, str]) -> None:
+    """Asserts that the commands open and apply the bundle, and that all others are valid for a node script."""
+    cluster = view.description.cluster.name
+    apply_all = format_all_nodes_command(cluster, has_launcher=bool(view.description.bundle.signers))
+    bundle_commands = {MOUNT, *list_unpack_commands(cluster), apply_all}
+    assert bundle_commands <= set(typed)
+    for command in set(typed) - bundle_commands:
+        assert_valid_command(command, scripts)
+
+
 def assert_valid_command(command: str, scripts: dict[str, str]) -> None:
     """Asserts that the command runs an existing script with an action and options from its usage text."""
     words = shlex.split(command)
-    # test_printed_instructions.py and the air-gapped guide cover the commands that open and apply a bundle.
-    if words[0] in ("mkdir", "cp", "sha256sum", "cd", "pvegen-bundle") or command == "sh all_nodes.sh apply":
-        return
     assert words[0] == "sh" and words[1] in scripts, command
     calls, options = parse_usage(scripts[words[1]])
     assert words[2:3] == [] or words[2] in calls, command
@@ -185,8 +193,7 @@ def test_every_command_is_in_the_usage_of_its_script(path: Path) -> None:
     one = load_runbook(path)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
     typed = list_commands(get_markdown(one))
-    for command in typed:
-        assert_valid_command(command, scripts)
+    assert_valid_commands(typed, one.view, scripts)
     for name in scripts:
         assert f"sh {name} apply --ask" in {one.partition(" --fingerprint")[0] for one in typed}
     explained = re.findall(
@@ -311,8 +318,7 @@ def test_the_runbook_is_complete_and_well_formed_for_any_description(
     one = build_runbook(workstation.load_view_from_text(tomli_w.dumps(data), tmp_path_factory.mktemp("any")))
     text = get_markdown(one)
     scripts = {f"{script.node}.sh": script.text for script in one.scripts}
-    for command in list_commands(text):
-        assert_valid_command(command, scripts)
+    assert_valid_commands(list_commands(text), one.view, scripts)
     for node in one.view.nodes:
         assert f"\n`{node.name}`\n" in text
         for interface in node.interfaces:
