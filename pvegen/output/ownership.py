@@ -7,7 +7,6 @@ from pathlib import Path
 from pvegen.output import collapsed, integrity, lock, parts, uncommitted
 from pvegen.output.folder import Folder, list_folder_entries
 from pvegen.output.manifest import MANIFEST, list_built_files
-from pvegen.support.git import list_tracked_files
 
 
 def find_files_not_from_build(output: Path, folders: list[Folder]) -> list[str]:
@@ -60,7 +59,7 @@ def find_wrongly_tracked_files(output: Path, folder: Folder) -> list[str]:
     """Returns the files that git tracks in spite of `commit_scripts = false`. A .gitignore has no effect on them."""
     if not collapsed.commits_only_visible_files(folder.files):
         return []
-    tracked = list_tracked_files(output / folder.name) or set()
+    tracked = uncommitted.list_tracked_files(output / folder.name) or set()
     return sorted(tracked.intersection(folder.ignored))
 
 
@@ -103,7 +102,7 @@ def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> lis
 
 def _filter_built_parts(place: Path, part_files: set[str], built_files: set[str]) -> set[str]:
     """Returns the parts that are in git or belong to a built script. Outside a repository, their names must suffice."""
-    found = list_tracked_files(place)
+    found = uncommitted.list_tracked_files(place)
     if found is None:
         return part_files
     for script in built_files:

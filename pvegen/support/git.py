@@ -28,17 +28,6 @@ def run_git(folder: Path, *arguments: str, stdin: bytes = b"") -> subprocess.Com
     )
 
 
-def list_tracked_files(folder: Path) -> set[str] | None:
-    """Returns the relative paths below a folder that are in git's index, or None if git cannot list them."""
-    try:
-        listed = run_git(folder, "ls-files", "-z")
-    except (OSError, subprocess.TimeoutExpired):
-        return None
-    if listed.returncode != 0:
-        return None
-    return {os.fsdecode(path) for path in listed.stdout.split(b"\0")[:-1]}
-
-
 def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
     """Returns {relative path: content} for the files below a folder at a git revision, or {} if it has none.
 
