@@ -376,3 +376,10 @@ def test_stop_keeps_a_foreign_update_script(node: ScriptedNode) -> None:
 def test_stop_names_each_node_that_it_checks(node: ScriptedNode) -> None:
     done = node.run("PVEGEN_MARKERS=yes; stop_cluster")
     assert re.findall(r"pvegen-progress (\w+):", done.stderr) == ["pve1", "pve2", "pve3"]
+
+
+def test_start_names_each_node_and_asks_once_for_its_tasks(node: ScriptedNode) -> None:
+    node.write(CLUSTER_NOTES, STOPPED)
+    done = node.run("PVEGEN_MARKERS=yes; start_cluster")
+    assert re.findall(r"pvegen-progress (\w+):", done.stderr) == ["pve1", "pve2", "pve3"]
+    assert len(node.list_calls("pvesh .*/tasks.*")) == 3
