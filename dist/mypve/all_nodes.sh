@@ -219,6 +219,7 @@ format_same_command() {
 # --- The bundle's signed date, and the cluster's record of the last applied one. No node's clock is used
 
 date_record=/etc/pve/pvegen-bundle
+printed_mount_point=/usb # the printed instructions unpack a copy, and leave the signature there
 time_pattern='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z'
 
 # check_bundle_date: shows the date, and refuses to change nodes with an older bundle than the last applied one.
@@ -247,15 +248,21 @@ find_signed_archive() {
         # Every released launcher keeps its verified copies here.
         signed_archive=$folder/../.tar signature_file=$folder/../.sig
     else
-        signed_archive=$(print_bundle_folder)/$cluster.tar
+        signed_archive=$(print_archive_in "$(print_bundle_folder)" || print_archive_in "$printed_mount_point") ||
+            return 1
         signature_file=$signed_archive.sig
-        is_safe_for_report "$(print_bundle_folder)" || return 1
-        tar -x -O -f "$signed_archive" "$cluster/SHA256SUMS" 2>/dev/null |
-            (cd "$folder" && sha256sum -c --status 2>/dev/null) || return 1
     fi
     [ -f "$signature_file" ] || return 1
     # An editor or a mail program may have changed the encoding, the line endings or the spacing.
     tr '\r' '\n' <"$signature_file" | tr -c -d '\n -~' | awk 'NF { $1 = $1; print }' >"$results/archive.sig"
+}
+
+# print_archive_in FOLDER: prints the path of its signed archive. Fails unless that has these scripts.
+print_archive_in() {
+    [ -f "$1/$cluster.tar.sig" ] && is_safe_for_report "$1" || return 1
+    tar -x -O -f "$1/$cluster.tar" "$cluster/SHA256SUMS" 2>/dev/null |
+        (cd "$folder" && sha256sum -c --status 2>/dev/null) || return 1
+    printf '%s\n' "$1/$cluster.tar"
 }
 
 # read_signed_date: sets $signed_time, $signer and $date_notice if the signature has a date. It refuses a damaged one.
@@ -326,8 +333,8 @@ format_time() {
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
-    # The script of a single node starts pve-cluster itself.
-    if ! member_records=$(read_members) && [ -n "$is_cluster" ]; then
+    # The script of a single node starts pve-cluster itself. But an unfinished update is recorded only in /etc/pve.
+    if ! member_records=$(read_members) && { [ -n "$is_cluster" ] || [ "$call" = update ]; }; then
         refuse "pve-cluster is not running on $here." "$(advise_own_script)"
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')

@@ -156,8 +156,13 @@ run_back() {
     if has_ceph && has_changed noout; then
         run call_ceph osd unset noout || say 'Could not unset the noout flag. Run later: ceph osd unset noout'
     fi
-    wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
-        fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
+    # A failed installation may have broken pvesh.
+    if wait_for 60 'the task list' list_running_tasks; then
+        wait_for 3600 'migrations and shutdowns to end' have_guest_tasks_ended ||
+            fail "$(describe_running_tasks "$here")" "When they have ended, run: $(format_command back)"
+    elif [ -z "$force" ]; then
+        fail "$(describe_running_tasks "$here")" "To return the guests anyway: $(format_command 'back force')"
+    fi
     # These need no other node, and may be the router or the DNS server that the checks below depend on.
     start_local_guests
     if ! wait_for 30 'the other nodes' are_all_nodes_online; then
@@ -543,6 +548,10 @@ take_stop_lock() {
 # save_script: this script may be on a medium or in a temporary folder, which "start" would not find after the boot.
 save_script() {
     cmp -s "$0" "$saved_script" && return 0
+    if [ -s "$saved_script" ] && ! is_update_script "$saved_script"; then
+        say "pvegen did not write $saved_script, so that file is kept as $saved_script.save."
+        mv --backup=numbered "$saved_script" "$saved_script.save" || refuse "cannot rename $saved_script."
+    fi
     { cp "$0" "$saved_script.new" && mv "$saved_script.new" "$saved_script"; } || refuse "cannot write $saved_script."
 }
 
@@ -999,8 +1008,11 @@ download_packages() {
     add_notes downloaded "${source_dir:-system}"
 }
 
-# record_medium_state: saves $state for the time when the medium is gone.
-record_medium_state() {
+# read_package_state: sets $state to the output of describe_packages, and $kind to its first word. With a medium, it
+# saves the state for the time when that is gone.
+read_package_state() {
+    state=$(describe_packages)
+    kind=${state%% *}
     if [ -n "$source_dir" ] && ! lacks_medium; then
         say "$medium_id $(get_major_version) $state" >"$medium_record.$$" && mv "$medium_record.$$" "$medium_record"
     fi
@@ -1424,10 +1436,15 @@ require_other_nodes() {
     fi
 }
 
+# query_major_version NODE
+query_major_version() {
+    on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1
+}
+
 # list_major_versions: prints the major version of Proxmox VE of each node that answers.
 list_major_versions() {
     list_nodes online | while read -r member; do
-        on_node "$member" sh -s major <"$0" 2>/dev/null | tail -n 1
+        query_major_version "$member"
     done | grep -x '[0-9][0-9]*'
 }
 
@@ -2649,13 +2666,6 @@ confirm_unfinished_installation() {
     confirm 'The guests will return to it.'
 }
 
-# read_package_state: sets $state to the output of describe_packages, and $kind to its first word.
-read_package_state() {
-    state=$(describe_packages)
-    kind=${state%% *}
-    record_medium_state
-}
-
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
 #   -          nothing
 #   small      updates that can be installed while the guests run
@@ -2875,10 +2885,12 @@ select_medium() {
     fi
     [ -n "$source_dir" ] || return 0
     if has_medium_sources; then
-        medium_id=${medium_id:-$(identify_medium)}
+        medium_id=$(identify_medium)
     elif [ -n "$noted_medium" ]; then
         read -r medium_id _ <"$medium_record"
-    elif [ "$action" != due ]; then
+    elif [ "$action" = due ]; then
+        medium_id=$wanted_medium
+    else
         refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
     fi
 }
@@ -2911,11 +2923,16 @@ get_medium_sources() {
     fi
 }
 
-# lacks_medium: whether this run is for a medium, and this node has none or another one.
+# lacks_medium: whether this run is for a medium, and this node has none, or it was replaced during the run.
 lacks_medium() {
     [ -n "$source_dir" ] || return 1
     has_medium_sources || return 0
     [ -n "$medium_id" ] && [ "$medium_id" != "$(identify_medium)" ]
+}
+
+# describe_other_medium: prints a notice if this node answers from its own medium, which may be an outdated copy.
+describe_other_medium() {
+    [ "${wanted_medium:-$medium_id}" = "$medium_id" ] || say '; it has a different medium mounted'
 }
 
 # identify_medium: prints a checksum that changes with any package, or "unknown" unless all repositories are on it.
@@ -3543,6 +3560,8 @@ survey_nodes() {
 $(say "$answers" | sort)
 END
     next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
+    # This node's error may be a fault of the medium, which would then be carried from node to node forever.
+    if [ "$kind" = ! ] && [ "${next#* }" = mount ] && [ ! -e "$lock_dir/${next% *}" ]; then next="$here !"; fi
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
 }
 
@@ -3550,7 +3569,7 @@ END
 has_older_release() {
     case $2 in
         *-first | upgrade) true ;;
-        medium) [ "$(on_node "$1" sh -s major <"$0" 2>/dev/null | tail -n 1)" = $(($(get_major_version) - 1)) ] ;;
+        medium) [ "$(query_major_version "$1")" = $(($(get_major_version) - 1)) ] ;;
         *) false ;;
     esac
 }
@@ -3593,7 +3612,6 @@ print_next_command() {
 
 # report_progress: after an action, shows this node's state, or that of all nodes once this one is done.
 report_progress() {
-    read_package_state
     if holds_update_lock; then
         print_node_state "$here" "${state#* }"
         next="$here $(select_next_action "$kind")"
@@ -3658,9 +3676,9 @@ report_guest_locations() (
     report_noted_guests query_guest_state
 )
 
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $medium_id and $stop_node.
+# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $wanted_medium and $stop_node.
 read_arguments() {
-    action=status off='' force='' source_dir='' stop_node='' scope_count=0
+    action=status off='' force='' source_dir='' wanted_medium='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do
         case $1 in
             /*) source_dir=$1 ;;
@@ -3675,7 +3693,7 @@ read_arguments() {
             guests | packages | reboot | back | stop | start) action=$1 ;;
             # The script itself calls these on the other nodes, and the last two in its systemd units.
             due | major | assessment | running | failures | resume | install | shutdown) action=$1 ;;
-            medium=*) medium_id=${1#*=} ;;
+            medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
             *) exit_with_usage "Unknown argument: $1" ;;
@@ -3768,7 +3786,7 @@ main() {
     fi
     [ "$action" = due ] || remove_stale_marker
     case $action in
-        due) say "$(select_next_action "$kind") $state" ;;
+        due) say "$(select_next_action "$kind") $state$(describe_other_medium)" ;;
         status)
             survey_nodes
             print_next_command
@@ -3777,6 +3795,7 @@ main() {
         *)
             require_due_action
             run_exclusively "run_$action"
+            read_package_state
             report_progress
             ;;
     esac
@@ -4919,5 +4938,10 @@ awk_tap='
         else match_tap("version", "^TAP version ")
     }
 '
+
+# is_update_script FILE: returns whether it is the update.sh of any pvegen release.
+is_update_script() {
+    [ -f "$1" ] && grep -q -e '^cluster=' "$1" && grep -q -x -E -e '(lock_dir|turn)=/etc/pve/pvegen-update' "$1"
+}
 
 main "$@"
