@@ -61,6 +61,14 @@ def test_the_others_get_their_scripts_first_and_no_command_names_an_old_one(tmp_
     assert re.findall(r"sh (\S+) apply --ask", output) == ["/root/pve2.sh", "office/pve3.sh"]
 
 
+@pytest.mark.parametrize(("setup", "asks"), [("", False), ("echo change join cluster office >pve2.plan", True)])
+def test_the_next_console_is_bound_to_its_reviewed_plan_unless_it_joins(tmp_path: Path, setup: str, asks: bool) -> None:
+    commands = f"{CONSOLE}{setup}\nreviewed_report=/usb/office.report; find_console_node; stop_at_console_node"
+    output = run_all_nodes(tmp_path, "has_current_copy() { true; }\n" + commands, PLANS).stdout
+    assert output.count("--plan /usb/office.report") == 1
+    assert ("apply --ask" in output) == asks
+
+
 def test_a_trial_is_explained_before_the_question(tmp_path: Path) -> None:
     done = run_all_nodes(tmp_path, f"{CONSOLE}find_console_node; list_plan_notices", PLANS | {"pve1.plan": TRIAL})
     assert has_script_message(done.stdout, "ask.firewall_trial") and "sh /root/pve1.sh confirm" in done.stdout
