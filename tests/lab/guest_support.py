@@ -24,20 +24,29 @@ DROP_INS = {
     "[Service]\nExecStart=\nExecStart=/usr/sbin/pve-ha-lrm\nKillMode=mixed\nTimeoutStopSec=infinity\n",
     "pve-guests": "[Service]\nExecStart=-/usr/lib/standin/startall\n",
 }
-# The operating system of a real test VM: it sleeps, and powers off when the ACPI power button is pressed.
-BOOT_SECTOR = (
-    bytes.fromhex(
+
+
+def _build_boot_disk(shutdown_seconds: int) -> bytes:
+    """Returns the system of a real test VM: it sleeps, and powers off that long after the ACPI power button."""
+    ticks = (1 + round(18.2 * shutdown_seconds)).to_bytes(2, "little")
+    code = bytes.fromhex(
         "ba0206 b80001 ef"  # enable the power button event: out 0x602, 0x100
         "fb f4"  # sti; hlt until the next timer tick
         "ba0006 ed f6c401 74f5"  # in 0x600; back to hlt unless the button was pressed
+        f"b9{ticks.hex()} f4 e2fd"  # mov cx, ticks; hlt; loop
         "ba0406 b80020 ef ebfe"  # power off: out 0x604, 0x2000
-    ).ljust(510, b"\0")
-    + b"\x55\xaa"
-)
-BOOT_DISK = "/var/lib/lab-guest.raw"
-BOOT_ARGUMENTS = (
-    f"-drive file={BOOT_DISK},format=raw,if=none,id=lab,readonly=on -device virtio-blk-pci,drive=lab,bootindex=1"
-)
+    )
+    sector = code.ljust(510, b"\0") + b"\x55\xaa"
+    return sector.ljust(1 << 20, b"\0")  # SeaBIOS does not boot a single sector
+
+
+def install_boot_disk(lab: Lab, shutdown_seconds: int = 0) -> str:
+    """Puts that system on all real nodes, and returns the value of a VM's option `args` that boots it."""
+    path = f"/var/lib/lab-guest-{shutdown_seconds}.raw"
+    for node in _list_powered(lab):
+        if not node.exists(path):
+            node.put(path, _build_boot_disk(shutdown_seconds))
+    return f"-drive file={path},format=raw,if=none,id=lab,readonly=on -device virtio-blk-pci,drive=lab,bootindex=1"
 
 
 def stand_in(lab: Lab) -> None:
@@ -82,11 +91,8 @@ def guest(
     if not lab.is_real:
         config, text = config + text, ""
     elif tool == "qm":
-        for one in _list_powered(lab):
-            if not one.exists(BOOT_DISK):
-                one.put(BOOT_DISK, BOOT_SECTOR.ljust(1 << 20, b"\0"))  # SeaBIOS does not boot a single sector
         config += "kvm: 0\nvga: none\ntablet: 0\nballoon: 0\n" + (
-            "" if "# deaf" in text else f"args: {BOOT_ARGUMENTS}\n"
+            "" if "# deaf" in text else f"args: {install_boot_disk(lab)}\n"
         )
     here.run(f"mkdir -p {path.rpartition('/')[0]} && cat >{path}", stdin=config).check()
     if start:

@@ -34,11 +34,11 @@ def create_key(path: Path) -> str:
     return path.with_suffix(".pub").read_text().strip()
 
 
-class Medium:
-    """Carries files between the workstation's folder and the node with the console."""
+class Workstation:
+    """A folder with a signing key, in which pvegen runs."""
 
-    def __init__(self, console: Machine, folder: Path) -> None:
-        self.console, self.folder = console, folder
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
         self._env = {**os.environ, "PYTHONPATH": str(ROOT)}
         self.signer = create_key(folder / "signer")
 
@@ -49,6 +49,14 @@ class Medium:
         )  # fmt: skip
         assert done.returncode == status, done.stdout
         return done.stdout
+
+
+class Medium(Workstation):
+    """Carries files between the workstation's folder and the node with the console."""
+
+    def __init__(self, console: Machine, folder: Path) -> None:
+        super().__init__(folder)
+        self.console = console
 
     def carry(self, text: str, *, with_runbook: bool = False) -> None:
         """Puts the signed bundle of this description on the medium, and also unpacks it there."""

@@ -1,0 +1,104 @@
+"""An administrator who walks from console to console with one stick, and counts the visits and the typed keys."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from helpers.terminal import Terminal
+from scripts.nodes import PASSWORD
+
+from .node import Node
+
+MOUNT = "/usb"
+SHELL_PROMPT = r"\[status (\d+)\]# $"
+_ANSWERS = {
+    "cancel -- $": "",
+    "Type yes[^:\n]*: $": "yes",
+    r"\(yes/no.*\? $": "yes",
+    "password: $": PASSWORD,
+}
+
+
+class Console(Terminal):
+    """Root's interactive shell on a node. keys: the typed keys, with Enter, but without passwords and page turns."""
+
+    def __init__(self, node: Node) -> None:
+        # The shell's session must be inside the node's PID namespace, for job control and for Proxmox VE's workers.
+        shell = ["env", "--chdir=/root", "PS1=[status $?]# ", "setsid", "--ctty", "--wait", "bash", "--norc"]
+        super().__init__([*node.enter(), *shell, "--noediting"], Path("/"), os.environ, timeout=300)
+        self.keys = 0
+        self._command_line = 0
+        self.answer(SHELL_PROMPT, "")
+
+    @property
+    def status(self) -> int | None:
+        """The exit status in the shell's prompt, or None while a command runs."""
+        prompt = re.search(SHELL_PROMPT, self.lines[-1])
+        return int(prompt[1]) if prompt else None
+
+    def run(self, command: str, status: int = 0) -> str:
+        """Types a command, answers its questions, and returns its output."""
+        self.begin(command)
+        return self.wait_for_status(status)
+
+    def begin(self, command: str) -> None:
+        self._command_line = len(self.lines)
+        self.keys += len(command) + 1
+        self.answer("", f"{command}\n")
+
+    def wait_for(self, pattern: str = SHELL_PROMPT) -> str:
+        """Answers the questions of the running command until it prints this text, and returns its output."""
+        while True:
+            self.answer("|".join([pattern, SHELL_PROMPT, *_ANSWERS]), "")
+            answers = [answer for prompt, answer in _ANSWERS.items() if re.search(prompt, self.lines[-1])]
+            if not answers:
+                break
+            if answers[0] not in ("", PASSWORD):
+                self.keys += len(answers[0]) + 1
+            self.answer("", f"{answers[0]}\n")
+        output = "\n".join(self.lines[self._command_line :])
+        assert re.search(pattern, output), f"the command has ended without printing: {pattern}"
+        return re.sub(r"\x1b\[[0-9;]*[mK]", "", output)
+
+    def wait_for_status(self, *statuses: int) -> str:
+        output = self.wait_for()
+        assert self.status in statuses
+        return output
+
+    def log_out(self) -> None:
+        """Ends the shell after the running command. It would block a shutdown, because nsenter stops with it."""
+        self.answer("", "exit\n")
+
+
+class Administrator:
+    """stick: the folder with the stick's files. visits: the names of the visited nodes, in order."""
+
+    def __init__(self, stick: Path) -> None:
+        self.stick = stick
+        self.visits: list[str] = []
+        self.keys = 0
+
+    @contextmanager
+    def visit(self, node: Node) -> Iterator[Console]:
+        """Logs in. A further login on the same node, as after its reboot, belongs to the same visit."""
+        if self.visits[-1:] != [node.name]:
+            self.visits.append(node.name)
+        console = Console(node)
+        with console:
+            yield console
+        self.keys += console.keys
+
+    @contextmanager
+    def mount_stick(self, node: Node) -> Iterator[None]:
+        """Gives the node the stick's files on a tmpfs, and takes back any report. No other node has them meanwhile."""
+        node.run(f"mkdir -p {MOUNT} && mount -t tmpfs -o mode=755 stick {MOUNT}").check()
+        for path in filter(Path.is_file, self.stick.rglob("*")):
+            node.put(f"{MOUNT}/{path.relative_to(self.stick)}", path.read_bytes())
+        yield
+        for name in node.run("ls *.report", cwd=MOUNT).stdout.split():
+            (self.stick / name).write_bytes(node.root.read(f"{MOUNT}/{name}"))
+        node.run(f"umount {MOUNT}").check()
