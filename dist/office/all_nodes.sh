@@ -553,8 +553,13 @@ supply_waiting_nodes() {
 # stop_at_console_node: the findings of verify are expected now, so they are only in the report.
 stop_at_console_node() {
     supply_waiting_nodes
-    conclude 4 "Stopped before $console_node, because its step $console_step needs that node's console." \
-        "$(list_console_commands)" \
+    stop_reason="Stopped before $console_node, because its step $console_step needs that node's console."
+    # "apply --ask" would make a new plan, which nobody has reviewed.
+    if [ -n "$reviewed_report" ] && is_safe_to_drive console <"$results/$console_node.plan" >/dev/null; then
+        conclude 4 "$stop_reason" "Take the bundle and the report along. On $console_node, run:" \
+            "  $(format_same_command)"
+    fi
+    conclude 4 "$stop_reason" "$(list_console_commands)" \
         "Then finish with this bundle, on ${console_nodes##* } or any other member:" "  $(format_same_command)"
 }
 

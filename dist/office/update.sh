@@ -1409,6 +1409,8 @@ wait_for_guest_tasks() {
     task_timeout=3600
     [ -z "$force" ] || task_timeout=60
     for busy_node in $1; do
+        announce_step "$busy_node" 'checking for running tasks'
+        if have_guest_tasks_ended "$busy_node"; then continue; fi
         wait_for 60 "the task list of $busy_node" list_running_tasks "$busy_node" &&
             wait_for "$task_timeout" "migrations and shutdowns on $busy_node" have_guest_tasks_ended "$busy_node" &&
             continue
