@@ -102,7 +102,9 @@ def test_all_nodes_stops_and_pauses_by_the_marks(tmp_path: Path) -> None:
         has_terminal() {{ true; }}
         print_wrapped() {{ true; }}
         ask_yes() {{ printf 'pause '; }}
+        supply_waiting_nodes() {{ true; }}
         yes='' exposed_nodes=''
+        here=pve3 # the console belongs to neither of the planned nodes
         for number in $(seq {len(CHANGES)}); do
             tee pve1.plan <"$number" >pve2.plan
             find_console_node
