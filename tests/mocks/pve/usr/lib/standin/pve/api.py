@@ -15,6 +15,7 @@ import secrets
 import signal
 import ssl
 import sys
+import threading
 import time
 from pathlib import Path
 from typing import Any
@@ -27,6 +28,7 @@ from .settings import Failure, complain, era, nodename, seconds, setting
 
 PORT = 8006
 _tickets: set[str] = set()
+_crypt_lock = threading.Lock()  # crypt(3) has one buffer for all threads
 
 
 def is_root_password(password: str) -> bool:
@@ -36,7 +38,9 @@ def is_root_password(password: str) -> bool:
         if name == "root" and secret.startswith("$"):
             crypt = ctypes.CDLL("libcrypt.so.1").crypt
             crypt.restype = ctypes.c_char_p
-            return secrets.compare_digest(crypt(password.encode(), secret.encode()) or b"", secret.encode())
+            with _crypt_lock:
+                hashed = crypt(password.encode(), secret.encode())
+            return secrets.compare_digest(hashed or b"", secret.encode())
     return False
 
 
