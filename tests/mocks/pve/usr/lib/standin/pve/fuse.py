@@ -82,10 +82,11 @@ class Server:
         self._paths = {1: ""}
         self._ids = {"": 1}
         self._next = 2
+        # Like pmxcfs (fuse_ops in pmxcfs.c), this has no FLUSH (25), so the kernel stops sending it.
         self._answers: dict[int, Callable[[int, bytes], bytes]] = {
             1: self._lookup, 3: self._getattr, 4: self._setattr, 5: self._readlink, 8: self._mknod, 9: self._mkdir,
             10: self._unlink, 11: self._rmdir, 12: self._rename, 14: self._open, 15: self._read, 16: self._write,
-            17: self._statfs, 18: self._acknowledge, 20: self._acknowledge, 25: self._acknowledge, 26: self._init,
+            17: self._statfs, 18: self._acknowledge, 20: self._acknowledge, 26: self._init,
             27: self._open, 28: self._readdir, 29: self._acknowledge, 30: self._acknowledge, 35: self._create,
             45: self._rename2,
         }  # fmt: skip
