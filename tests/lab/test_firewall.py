@@ -139,7 +139,7 @@ def test_a_change_that_cuts_corosync_is_reverted_although_the_script_was_killed(
     first.run(f"{ON_TRIAL}; systemctl kill -s KILL applying", timeout=300).check()
     for node in site.nodes.node.values():
         # Tracked connections would pass.
-        node.run("conntrack -D -p udp")
+        node.run("conntrack -D -p udp").check()
     opened = "iptables -S INPUT | grep -q 5404:5412"
     first.run(f"until {opened}; do sleep 1; done", timeout=60).check()
     for node in site.nodes.node.values():
