@@ -128,6 +128,11 @@ class Switch:
         if commands:
             self.ip(*commands)
 
+    def set_port_mtu(self, mtu: int) -> None:
+        """Sets the MTU of all present ports. The gateway keeps the default of 1500."""
+        ports = [word.partition("@")[0] for word in self.ip("link show master sw0").split() if "@" in word]
+        self.ip(*(f"link set {port} mtu {mtu}" for port in ports), "link set sw0 mtu 1500")
+
     def unplug(self, node: str) -> None:
         """Removes the cables of a node that is powered off. The kernel would do so too, but later."""
         if self._holder is None:

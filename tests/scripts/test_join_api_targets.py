@@ -71,6 +71,7 @@ def test_three_nodes_join_through_the_api_and_pass_verify(target: str, shell: st
         more_nics=get_extra_nics(3),
         held=["pve-cluster", "pveproxy"],
     ) as nodes:
+        nodes.switch.set_port_mtu(9000)
         assert nodes["pve2"].system.settings["pve-cluster"] == PVE_CLUSTER_VERSIONS[target]
         second = nodes["pve2"]
         second.put(support.PLACE, nodes.scripts["pve2"])  # where units() looks for their names
@@ -107,6 +108,7 @@ def test_a_join_with_two_links_succeeds_on_pve_cluster_6_1_4() -> None:
         cluster=BY_API,
     )
     with Nodes(text, more_nics=get_extra_nics(3), settings={"pve-cluster": "6.1-4"}) as nodes:
+        nodes.switch.set_port_mtu(9000)
         nodes.apply("pve1").expect(0)
         join(nodes, "pve2").expect(0)
         nodes.agree()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.messages import has_script_message
 
 from scripts.join_storages_support import LOCAL, LVM, ZFS, list_notes
 
@@ -44,6 +45,8 @@ def test_apply_names_the_storages_that_differ_before_it_joins(join: str, own: st
             option = ["--fingerprint", read_fingerprint(nodes)]
             joined = nodes.apply("pve2", *option, answers={"assword": PASSWORD}).expect(0)
         notes = list_notes(joined.stdout.partition("pvecm add")[0])
+        if join == "api":
+            assert has_script_message(notes.pop(0), "join.untested_api")
         if own == LVM:
             assert notes == []
         else:

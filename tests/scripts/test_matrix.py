@@ -64,6 +64,7 @@ def test_a_standalone_node_is_applied_verified_and_rolled_back(target: str, size
 def test_a_cluster_is_formed_verified_and_rolled_back(target: str, size: int, shell: str) -> None:
     require_system(target)
     with Nodes(build_description(target, size), more_nics=get_extra_nics(size)) as nodes:
+        nodes.switch.set_port_mtu(9000)
         nodes.form(shell)
         nodes.assert_healthy(shell)
         nodes.roll_back(shell)

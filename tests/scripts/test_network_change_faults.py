@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from helpers.messages import has_failure
 from sandbox import diff_trees
 
 from scripts import support
@@ -58,7 +59,7 @@ def test_a_different_script_fully_reverts_the_network_change_of_a_killed_run() -
 
 @pytest.mark.weekly
 def test_a_network_change_started_under_another_cluster_name_is_reverted() -> None:
-    """The earlier change is resolved first, because both use the same units and files."""
+    """The earlier change is resolved before the script refuses the new name."""
     with boot_node_for_change("reload", silent=True) as nodes:
         box = nodes["pve1"]
         before, disk = read_network_state(box), snapshot_etc(box)
@@ -67,7 +68,9 @@ def test_a_network_change_started_under_another_cluster_name_is_reverted() -> No
             box.run(f"pkill -KILL -f {RUN}; systemctl kill --signal=KILL pvegen-switch")
         wait(box, "flock -n /run/pvegen/lock true", 10)
         nodes.rebuild(support.replace_each(nodes.text, ('name = "mypve"', 'name = "ours"')))
-        assert "tried to change the network" in run_network_change(nodes, "--confirm-within", "3").expect(1).stdout
+        refused = run_network_change(nodes, "--confirm-within", "3").expect(78)
+        assert "the old one is restored" in refused.stdout
+        assert has_failure(refused.stdout, "store.renamed")
         assert read_network_state(box) == before
         assert [str(c) for c in diff_trees(disk, snapshot_etc(box))] == []
 

@@ -152,8 +152,7 @@ class Site:
 
     def _configure_ports(self) -> None:
         """Sets the MTUs and the filters. A node has no program that would show the rules in its namespace."""
-        ports = [line.partition("@")[0] for line in self.switch.ip("link show master sw0").split() if "@" in line]
-        self.switch.ip(*(f"link set {port} mtu {get_mtu(self.spec)}" for port in ports), "link set sw0 mtu 1500")
+        self.switch.set_port_mtu(get_mtu(self.spec))
         for name, node in self.running.items():
             # Otherwise several TCP segments travel as one packet of any size.
             node.run(["ip", "link", "set", next(iter(node.nics)), "gso_max_segs", "1"]).check()
