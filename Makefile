@@ -31,7 +31,7 @@ snapshot:
 bench:
 	$(dir $(PYTEST))python tests/bench/run.py
 properties:
-	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/shell/test_properties.py
+	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/shell/compose/test_properties.py
 
 # Seeded nodes, whose configuration must survive the scripts. make nodes COUNT=500 SEED=1; or NODE=... for one.
 # With PLAN=yes, each node is planned first and applied with --plan.
@@ -56,7 +56,7 @@ faults:
 # Every target by clusters of one, two and three nodes in dash, bash and busybox, and by joins through the API: hours. The tiers
 # have three of them.
 matrix:
-	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/test_matrix.py tests/scripts/test_join_api_targets.py
+	PVEGEN_EVERY=1 $(PYTEST) -q -n auto tests/scripts/compose/test_matrix.py tests/scripts/membership/test_join_api_targets.py
 
 # Regenerates the table in docs/development/tested.md.
 table:
@@ -101,7 +101,7 @@ ifeq ($(origin ETCNET),command line)
 export PVEGEN_ETCNET = $(if $(filter-out /%,$(firstword $(ETCNET))),$(CALLER)/)$(ETCNET)
 endif
 etcnet-check:
-	$(PYTEST) -q tests/contracts/in_sandbox/test_etcnet.py tests/scripts/test_wiki_cluster.py
+	$(PYTEST) -q tests/contracts/in_sandbox/test_etcnet.py tests/scripts/compose/test_wiki_cluster.py
 
 # Every network and cluster of the virtual machine (docs/development/lab-vm.md), for changes to bonds and VLANs: hours, in no tier.
 lab-networks:

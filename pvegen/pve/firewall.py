@@ -1,6 +1,6 @@
 """Facts about the firewall of Proxmox VE: the names that it accepts, and the versions that introduced them.
 
-tests/lab/test_firewall.py compares them with PVE::Firewall.
+tests/lab/firewall/test_firewall.py compares them with PVE::Firewall.
 """
 
 from __future__ import annotations

@@ -26,7 +26,7 @@ ADDRESS = "2: ens3    inet 10.0.0.5/24 brd 10.0.0.255 scope global ens3\\       
 SIMULATION = "Remv ifupdown [0.8]\nInst proxmox-ve (9.0 pve [all])\nInst lvm2 [2.03] (2.03-pmx pve [amd64])\n"
 _TOOLS = """awk base64 cat chmod cmp cp cut diff find fold grep ls mkdir mktemp mv od paste readlink rm sed sha256sum sort
     rmdir tail tee touch tr uniq wc"""
-# tests/shell/test_kernel_trial.py tests the real functions.
+# tests/shell/install/test_kernel_trial.py tests the real functions.
 _BOOT_FUNCTIONS = """
 list_boot_obstacles() { grub obstacles; }
 pin_running_kernel() { grub pin; }

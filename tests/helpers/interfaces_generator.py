@@ -213,7 +213,7 @@ class _Generator:
             changed = line.replace("add 10.8.0.0/16 via 10.0.0.2", "replace 10.8.0.0/16 via 10.0.0.3")
             groups.append([self._keep(name, line, changed if "10.8.0.0/16" in sample.description else line)])
         self._random.shuffle(groups)
-        # No hook may depend on one that moves, or it would move too (tests/shell/test_hook_order.py).
+        # No hook may depend on one that moves, or it would move too (tests/shell/network/test_hook_order.py).
         groups.sort(key=lambda group: bool(re.search(r"[.]sh |txqueuelen \d+ &&", group[0])) - ("dummy" in group[0]))
         text = self._format_stanza(name, "inet static", [line for group in groups for line in group])
         if self._chance(0.2):

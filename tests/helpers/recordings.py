@@ -1,4 +1,4 @@
-"""The results of node scripts in tests/fixtures/recordings. tests/scripts/test_recordings.py checks and renews them."""
+"""The results of node scripts in tests/fixtures/recordings. tests/scripts/workflow/test_recordings.py checks and renews them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pvegen.node_output.digest import compute_short_digest
 FOLDER = ROOT / "tests/fixtures/recordings"
 NODES = ("pve1", "pve2")
 SECRET = "file/etc/site-secret"
-_HEADING = "# Written by: pytest tests/scripts/test_recordings.py --renew\n"
+_HEADING = "# Written by: pytest tests/scripts/workflow/test_recordings.py --renew\n"
 # Passed checks, and the lines that differ in every recording.
 _OMITTED = re.compile(
     r"^((    ok \d+|point ok) - (?!changed: )|(began|ended|clock|kernel|machine|script|code|digest) ).*\n", re.MULTILINE

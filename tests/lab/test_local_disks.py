@@ -1,6 +1,6 @@
 """Pools on local disks, with real Proxmox VE, ZFS, LVM and udev in a virtual machine (docs/development/lab-vm.md).
 
-The tests run in order on one node. tests/scripts/test_local_disks.py has most of the same cases on mocks.
+The tests run in order on one node. tests/scripts/disks/test_local_disks.py has most of the same cases on mocks.
 """
 
 from __future__ import annotations

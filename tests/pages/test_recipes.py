@@ -19,7 +19,7 @@ node = [{ name = "pve1", address = "10.0.0.251/24" }]
 ```
 <!-- test: ssh -->
 """
-# The sandbox has no Postfix. tests/lab/test_debian_services.py sets up a relay with the real one.
+# The sandbox has no Postfix. tests/lab/files/test_debian_services.py sets up a relay with the real one.
 MOCK_POSTFIX = """set -e
 mkdir -p /etc/postfix
 printf 'myhostname=pve1.example.org\\nrelayhost =\\n' >/etc/postfix/main.cf

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from sandbox import Sandbox
 
-from .test_host_files import HEAD, format_file
+from .files.test_host_files import HEAD, format_file
 
 UNIT = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart={0}\nExecReload={0}\n[Install]\nWantedBy=multi-user.target\n"
 UNITS = "daemon spare blocked own"

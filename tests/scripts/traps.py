@@ -25,7 +25,7 @@ def _find_tests() -> dict[str, list[ast.expr]]:
     """Returns {FILE::NAME of a test: its decorators}."""
     return {
         f"{path.name}::{node.name}": node.decorator_list
-        for path in sorted(HERE.glob("test_*.py"))
+        for path in sorted(HERE.rglob("test_*.py"))
         for node in ast.parse(path.read_text("utf-8")).body
         if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")
     }

@@ -15,12 +15,12 @@ def read_rows(heading: str) -> list[list[str]]:
     return [[cell.strip() for cell in line.split("|")[1:-1]] for line in section.splitlines() if line.startswith("| ")]
 
 
-@pytest.mark.parametrize(
-    ("heading", "pattern"), [("Features", "lab/test_*.py"), ("Contracts", "contracts/*/test_*.py")]
-)
-def test_the_tables_name_each_test_file(heading: str, pattern: str) -> None:
+@pytest.mark.parametrize(("heading", "folder"), [("Features", "lab"), ("Contracts", "contracts")])
+def test_the_tables_name_each_test_file(heading: str, folder: str) -> None:
     listed = [name for *_, files in read_rows(heading) for name in re.findall(r"`(test_\w+\.py)`", files)]
-    assert sorted(listed) == sorted(path.name for path in (ROOT / "tests").glob(pattern))
+    paths = (ROOT / "tests" / folder).rglob("test_*.py")
+    # lab-vm.md describes the tests that run inside the virtual machine.
+    assert sorted(listed) == sorted(path.name for path in paths if path.parent.name != "inside")
 
 
 @pytest.mark.parametrize("heading", ["Features", "Contracts"])

@@ -1,7 +1,7 @@
 """Mock of ACME in pve-manager: PVE::API2::ACMEAccount, PVE::API2::ACME and the options of PVE::NodeConfig.
 
 It opens no connection. The setting `acme-meta` is the server's metadata, and the failures `acme-unreachable`,
-`acme-untrusted`, `acme-register` and `acme-challenge` are its faults. tests/lab/test_acme.py runs the real programs.
+`acme-untrusted`, `acme-register` and `acme-challenge` are its faults. tests/lab/acme/test_acme.py runs the real programs.
 """
 
 import base64

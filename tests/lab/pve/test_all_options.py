@@ -1,0 +1,102 @@
+"""Every declared option, and the encryption key of a backup storage, on a real Proxmox VE node."""
+
+from __future__ import annotations
+
+import json
+import tomllib
+
+import pytest
+from helpers import all_options
+from scripts.import_cluster_support import PROBE
+
+from lab.cluster import Lab
+from lab.descriptions import description
+from pvegen.describe.writing import commented_toml
+from pvegen.probe.cluster import import_cluster
+from pvegen.probe.facts import parse_facts
+from pvegen.pve.options import load_options
+from pvegen.targets import get_builtin_targets
+
+pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target("pve-9")]
+
+USERS = """\
+[[user]]
+name = "tool@pve"
+needs_password = false
+expire = 0
+"""
+TABLES = all_options.format_tables().replace("max_protected_backups = 10", "max_protected_backups = -1", 1) + USERS
+PBS = """\
+[[storage]]
+id = "{name}"
+type = "pbs"
+server = "127.0.0.1"
+datastore = "{name}"
+username = "pve@pbs"
+disable = true
+encrypt = true
+"""
+FINGERPRINT = ":".join(["ab"] * 32)
+KEY = json.dumps({"kdf": None, "data": "S0VZMQ==", "fingerprint": FINGERPRINT})
+
+
+def assert_nothing_to_do(nodes: Lab, *commands: str) -> None:
+    for command in commands:
+        nodes.call("pve1", command).expect(0)
+
+
+def test_all_options_are_applied_once_changed_and_imported() -> None:
+    head = description("pve-9", 1)
+    with Lab(head + TABLES) as nodes:
+        node = nodes["pve1"]
+        node.run("mkdir -p /var/tmp/pve/dumps /var/tmp/images").check()
+        assert_nothing_to_do(nodes, "apply")
+        nodes.call("pve1", "secret", "storage/esxi", "--password-fd", "0", stdin="word\n").expect(0)
+        stamp = "stat -c %y /etc/pve/*.cfg"
+        before = node.run(stamp).stdout
+        assert_nothing_to_do(nodes, "apply", "verify")
+        assert node.run(stamp).stdout == before
+
+        # An update keeps the parts that are not described, and Proxmox VE rewrites the other property strings.
+        changed = TABLES.replace("performance_max_workers = 8\n", "").replace("= 2097152", "= 4194304")
+        changed = changed.replace("*.tmp", "*.bak").replace("tfa_digits = 8", "tfa_digits = 7")
+        changed = changed.replace('"full"', '"dense"').replace("bwlimit_move = 51200", "bwlimit_move = 0", 2)
+        nodes.rebuild(head + changed)
+        assert_nothing_to_do(nodes, "apply", "check")
+        assert "max-workers=8,pbs-entries-max=4194304" in node.read("/etc/pve/jobs.cfg")
+
+        check_encryption_keys(nodes, head)
+
+        facts = parse_facts("pve1", node.run(PROBE, timeout=120).check().stdout.encode())
+        data, notes = import_cluster([facts], get_builtin_targets())
+        text = commented_toml.dump_commented_toml(data, notes)
+        assert "S0VZ" not in text and text.count("encrypt = true") == 2
+        lines = {line.partition(" = ")[0] for line in text.splitlines()}
+        assert {key for options in load_options().values() for key in options} - lines == set(), text
+        assert data["datacenter"]["consent_text"] == tomllib.loads(TABLES)["datacenter"]["consent_text"]
+        nodes.rebuild(text)
+        assert_nothing_to_do(nodes, "check", "verify")
+
+
+def check_encryption_keys(nodes: Lab, head: str) -> None:
+    """A new storage gets its key first, an existing one gets it later, and neither gets a second one."""
+    node = nodes["pve1"]
+    node.run(
+        "echo word | pvesm add pbs old --server 127.0.0.1 --datastore old --username pve@pbs --disable 1 --password"
+    ).check()
+    node.put("/root/key", KEY)
+    node.put("/root/other", KEY.replace("S0VZMQ", "S0VZMg"))
+    nodes.rebuild(head + PBS.format(name="new") + PBS.format(name="old"))
+    for arguments, status in (
+        (["storage/new", "--password-fd", "0"], 78),
+        (["storage-key/new", "--data-file", "/root/key"], 0),
+        (["storage/new", "--password-fd", "0"], 0),
+        (["storage-key/old", "--data-file", "/root/key"], 0),
+        (["storage-key/old", "--data-file", "/root/other"], 78),
+    ):
+        run = nodes.call("pve1", "secret", *arguments, stdin="word\n")
+        assert run.status == status and "S0VZ" not in str(run), run
+    assert node.run("ls /etc/pve/priv/storage").stdout.split() == ["esxi.pw", "new.enc", "new.pw", "old.enc", "old.pw"]
+    assert node.run("cat /etc/pve/priv/storage/*.enc").stdout.split("\n\n")[:2] == [KEY, KEY]
+    assert node.read("/etc/pve/storage.cfg").count(f"encryption-key {FINGERPRINT}") == 2
+    assert node.run("grep -r -l S0VZ /var/log").stdout == ""

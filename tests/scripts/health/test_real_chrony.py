@@ -1,0 +1,149 @@
+"""The test of the time source, and nodes that serve the time, with the real chrony."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+from helpers.account_support import format_table
+from helpers.messages import has_script_message
+from sandbox import Sandbox, Switch
+from sandbox.real_chrony import start_real_chrony
+from sandbox.waiting import wait_until
+
+from scripts import plan_support, support
+
+pytestmark = pytest.mark.sandbox
+
+ADDRESSES = {"pve1": "10.0.0.251", "pve2": "10.0.0.252"}
+HEAD = 'format = 3\n[cluster]\nname = "site"\ntarget = "pve-9"\ndomain = "example.org"\n' + "".join(
+    format_table("[[node]]", name=name, address=f"{address}/24") for name, address in ADDRESSES.items()
+)
+CHRONY, SITE_FILE = "/etc/chrony/chrony.conf", "/etc/chrony/conf.d/site.conf"
+OWN_CLOCK = "7F7F0101"
+Pair = tuple[Sandbox, Sandbox]
+
+
+@contextmanager
+def boot(name: str, switch: Switch) -> Iterator[Sandbox]:
+    nics, files = {"eth0": [f"{ADDRESSES[name]}/24"]}, {"/etc/resolv.conf": ""}
+    with Sandbox("pve-9", name, nics, switch=switch, files=files, held=["pve-cluster", "pveproxy"]) as box:
+        start_real_chrony(box)
+        yield box
+
+
+@pytest.fixture
+def pair() -> Iterator[Pair]:
+    with Switch("10.0.0.1/24") as switch, boot("pve1", switch) as first, boot("pve2", switch) as second:
+        yield first, second
+
+
+def apply_time(box: Sandbox, **keys: object) -> str:
+    """Applies the step "time" by a plan, and returns the output of the planning."""
+    box.put(support.PLACE, support.build(HEAD + format_table("[time]", **keys))[box.hostname])
+    planning = support.run(box, "plan", plan_support.PLAN, "--only", "time").expect(2)
+    plan_support.apply_exactly(box, "--only", "time")
+    return planning.stdout
+
+
+def is_healthy(box: Sandbox) -> bool:
+    run = support.run(box, "verify", "--only", "health")
+    if run.status:
+        assert run.failure_ids == ["health.time"], str(run)
+    else:
+        assert has_script_message(run.stdout, "health.time"), str(run)
+    return run.status == 0
+
+
+def query(box: Sandbox, report: str) -> list[str]:
+    return box.run(f"chronyc -c -n {report}").check().stdout.strip().split(",")
+
+
+def serves(box: Sandbox, address: str) -> bool:
+    return "Access allowed" in box.run(f"chronyc accheck {address}").stdout
+
+
+def test_a_named_node_serves_its_own_clock_to_the_cluster_until_the_table_is_deleted(pair: Pair) -> None:
+    server, client = pair
+    original = server.read(CHRONY)
+    assert has_script_message(apply_time(server, servers=["pve1"]), "time.own_clock", name="pve1")
+    assert not has_script_message(apply_time(client, servers=["pve1"]), "time.own_clock")
+    assert is_healthy(server) and query(server, "tracking")[0] == OWN_CLOCK
+    assert is_healthy(client) and query(client, "tracking")[1] == "10.0.0.251"
+    assert not serves(server, "10.0.0.9") and not serves(client, "10.0.0.251")
+
+    apply_time(server)
+    assert not serves(server, "10.0.0.252") and server.read(CHRONY).startswith(original)
+
+
+@pytest.mark.weekly
+def test_a_dead_server_fails_verify_until_it_answers(pair: Pair) -> None:
+    server, client = pair
+    apply_time(client, servers=["10.0.0.251"])
+    assert has_script_message(support.apply(client, "--only", "health").expect(0).stdout, "health.time_failed")
+    assert not is_healthy(client)
+    apply_time(server, servers=["10.0.0.251"])
+    assert is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_a_name_that_resolves_only_after_the_start_of_chrony_is_no_alarm(pair: Pair) -> None:
+    server, client = pair
+    apply_time(server, servers=["pve1"])
+    apply_time(client, servers=["ntp.example.org"])
+    client.run("echo '10.0.0.251 ntp.example.org' >>/etc/hosts").check()
+    assert is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_a_silent_dns_server_that_delays_the_start_of_chrony_is_no_alarm(pair: Pair) -> None:
+    _, client = pair
+    client.run("ip neighbour add 10.0.0.53 lladdr 02:00:00:00:00:99 dev vmbr0").check()
+    client.put("/etc/resolv.conf", "search example.org\nnameserver 10.0.0.53\n")
+    for box in pair:
+        apply_time(box, servers=["pve1"])
+    assert is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_a_server_that_stops_answering_fails_verify_only_after_a_while(pair: Pair) -> None:
+    server, client = pair
+    # With one poll each second, the server counts for 64 seconds instead of an hour.
+    client.put(SITE_FILE, "server 10.0.0.251 minpoll 0 maxpoll 0\n")
+    for box in pair:
+        apply_time(box, servers=["10.0.0.251"])
+    assert is_healthy(client)
+    server.run("systemctl stop chrony").check()
+    wait_until(lambda: query(client, "sources")[5] == "0", "the server is unreachable", every=1)
+    assert is_healthy(client)
+    wait_until(lambda: int(query(client, "sources")[6]) > 64, "the last sample is old", 90, every=3)
+    assert query(client, "tracking")[-1] == "Normal" and not is_healthy(client)
+
+
+@pytest.mark.weekly
+def test_two_serving_nodes_elect_one_clock(pair: Pair) -> None:
+    for box in pair:
+        apply_time(box, servers=list(ADDRESSES.values()), disable_other_servers=True)
+    first, second = pair
+    wait_until(lambda: query(second, "tracking")[1] == "10.0.0.251", "pve2 follows pve1", every=1)
+    assert query(first, "tracking")[0] == OWN_CLOCK and is_healthy(first) and is_healthy(second)
+
+
+@pytest.mark.weekly
+def test_beside_an_external_server_a_node_serves_no_own_clock_and_deleting_its_name_ends_serving(pair: Pair) -> None:
+    server, _ = pair
+    assert not has_script_message(apply_time(server, servers=["10.0.0.1", "10.0.0.251"]), "time.own_clock")
+    assert serves(server, "10.0.0.252") and not is_healthy(server)
+    apply_time(server, servers=["10.0.0.1"])
+    assert not serves(server, "10.0.0.252")
+
+
+@pytest.mark.weekly
+@pytest.mark.parametrize("path", [CHRONY, SITE_FILE])
+def test_the_local_line_of_a_site_wins(pair: Pair, path: str) -> None:
+    server, _ = pair
+    server.run(f"echo 'local stratum 7' >>{path}").check()
+    apply_time(server, servers=["pve1"])
+    reference, _name, stratum = query(server, "tracking")[:3]
+    assert (reference, stratum) == (OWN_CLOCK, "7") and is_healthy(server)

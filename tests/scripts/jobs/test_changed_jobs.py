@@ -1,0 +1,47 @@
+"""Changed and deleted keys of a backup job. PVE accepts some keys only together with others."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from scripts import support
+from scripts.conftest import Make
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
+
+JOB = """
+[[backup]]
+id = "nightly"
+storage = "local"
+time = "21:05"
+mode = "stop"
+keep_last = 7
+"""
+
+
+@pytest.mark.parametrize("pve", ["7.1-5", "7.4-3"])
+def test_apply_corrects_a_changed_key_of_a_backup_job(make: Make, pve: str) -> None:
+    notes = 'notes_template = "{{guestname}}"\n' if pve == "7.4-3" else ""
+    box = make(support.ONE.format(target="pve-7") + JOB + notes)
+    box.set_pve_version(pve)
+    support.apply(box).expect(0)
+    box.run("sed -i 's/mode stop/mode suspend/; s/{{guestname}}/{{node}}/' /etc/pve/jobs.cfg").check()
+    support.apply(box).expect(0)
+    assert "\tmode stop\n" in box.read("/etc/pve/jobs.cfg")
+    assert support.check(box).expect(0).changes == 0
+
+
+def test_a_plan_unsets_deleted_keys_and_widens_the_job(make: Make) -> None:
+    head = support.ONE.format(target="pve-9")
+    box = make(head + JOB + '[datacenter]\nkeyboard = "de"\nlanguage = "de"\n')
+    support.apply(box).expect(0)
+    box.run("pvesh set /cluster/backup/nightly --vmid 100").check()
+    box.put(support.PLACE, support.build(head + JOB.replace('mode = "stop"\n', ""))["pve1"])
+    support.run(box, "plan", "/root/plan").expect(2)
+    assert "\nchange backup removal job/nightly/guest-selection\n" in box.read("/root/plan")
+    support.apply(box, "--plan", "/root/plan").expect(0)
+    options = box.read("/etc/pve/jobs.cfg") + box.read("/etc/pve/datacenter.cfg")
+    assert "\tall 1\n" in options and not re.search("vmid|mode|keyboard|language", options)
+    assert "key " not in box.read("/etc/pve/pvegen-described")

@@ -1,0 +1,72 @@
+"""The generated pages in docs/ match the model and the catalogue."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from pvegen import reference
+from pvegen.shell import documented_functions
+from pvegen.shell.documented_functions import find_shell_command_names, load_documented_functions
+from pvegen.shell.snippets import read_builtin_file
+
+ROOT = Path(__file__).parents[3]
+DOCS = ROOT / reference.FOLDER
+PAGES = reference.render_reference_pages(ROOT)
+
+
+@pytest.mark.parametrize("name", PAGES)
+def test_page_is_current(name: str) -> None:
+    page = DOCS / name
+    assert page.read_text("utf-8") == reference.replace_generated_part(page, PAGES[name]), (
+        "stale: renew it by `python -m pvegen.reference`"
+    )
+
+
+def test_regenerating_a_page_keeps_the_text_around_the_generated_part() -> None:
+    for name, manual in {"description.md": "# The description\n", "description/file.md": "\n## Details\n"}.items():
+        text = reference.replace_generated_part(DOCS / name, "New rows\n")
+        assert manual in text and "New rows\n" in text and "| Key | Type |" not in text
+
+
+def test_description_in_the_introduction_has_no_errors(tmp_path: Path) -> None:
+    from pvegen.describe.load import load_description
+
+    path = tmp_path / "x.toml"
+    path.write_text(
+        (DOCS / "description.md").read_text("utf-8").split("```toml\n")[1].split("```")[0], encoding="utf-8"
+    )
+    assert load_description(path).diagnostics == []
+
+
+def test_every_step_function_and_message_is_fully_explained() -> None:
+    rows = [line for name in ("words.md", "messages.md") for line in PAGES[name].splitlines() if line.startswith("| ")]
+    assert [row for row in rows if row.endswith("|  |")] == []
+    # A placeholder is separated from the preceding word.
+    assert [row for row in rows if re.search(r"[a-z]:?[A-Z]{4}", row)] == []
+
+
+def test_recipes_teach_exactly_the_functions_that_are_not_listed_as_internal() -> None:
+    recipes = "".join(re.findall(r"(?ms)^```sh\n(.*?)^```$", (ROOT / "docs" / "steps.md").read_text("utf-8")))
+    functions = load_documented_functions().keys()
+    taught = functions & set(find_shell_command_names(recipes))
+    assert taught == set(reference.GUIDE_FUNCTIONS)
+    assert set(re.findall(r"`(\w+)`", PAGES["words.md"].partition("## Internal functions")[2])) == functions - taught
+
+
+def test_a_call_in_a_built_in_step_does_not_document_a_function(monkeypatch: pytest.MonkeyPatch) -> None:
+    additions = {"units/units.sh": b"\nwant_example() {\n    :\n}\n", "units/units.step.sh": b"\nwant_example\n"}
+    promised = load_documented_functions().keys()
+    assert all(map(read_builtin_file, additions))
+    monkeypatch.setattr(
+        documented_functions, "read_builtin_file", lambda path: read_builtin_file(path) + additions.get(path, b"")
+    )
+    assert load_documented_functions.__wrapped__().keys() == promised
+
+
+def test_no_page_is_left_from_a_removed_table() -> None:
+    assert reference.find_obsolete_pages(DOCS, PAGES) == []
+    without_time = {name: text for name, text in PAGES.items() if name != "description/time.md"}
+    assert reference.find_obsolete_pages(DOCS, without_time) == [DOCS / "description/time.md"]
