@@ -24,6 +24,7 @@ RELEASED_VERSIONS = {
     "f806bde4": "0.8.0",
     "92457771": "0.9.0",
     "2902bdbf": "0.10.0",
+    "82f7c57ef": "0.11.0",
 }
 """Every released commit, oldest first, with the version that its runtime states."""
 RELEASES = tuple(RELEASED_VERSIONS)

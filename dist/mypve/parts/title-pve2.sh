@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a4739531766baa86a14503af24d7f325f3423bca58cf6e494370f750607df652'
+digest='022cd7add0c14cf0edd6eb9dde2e66ad931f0003c01496ec003dd114315e0bfd'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

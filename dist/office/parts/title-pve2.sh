@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b03c4d33c7f0e07c895a02cc72fa33f62826f852a1e85b6e5037e937b1043319'
+digest='c595687b1c39047f1acbd28daa47160395eeb51e34fe7ac1c395430121d58a07'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
