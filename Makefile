@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-core check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
@@ -9,8 +9,13 @@ RUN_TIERS = $(PYTEST) -n auto --dist loadgroup --durations 25 tests
 quick:
 	$(PYTEST)
 
-# The check before a commit.
-check: quick
+# The check before a commit: the quick tests, and the tests of the changed subjects (tests/subjects.toml).
+# SINCE=COMMIT takes all changes since then, SUBJECT=firewall names the subject, and WEEKLY=1 adds its weekly tests.
+check:
+	@$(dir $(PYTEST))python tests/check.py --pytest $(PYTEST) --since "$(SINCE)" --subject "$(SUBJECT)" $(if $(WEEKLY),--weekly)
+
+# The main tests of every subject.
+check-core: quick
 	$(RUN_TIERS) --tier core
 
 # The tests of .ci/run.

@@ -2,10 +2,11 @@
 
 quick   Needs only Python, git and /bin/sh. `pytest` without arguments runs it.
 core    The variants that are marked `core`, all variants of the quick tier's tests that are marked `not_quick`, and
-        unmarked tests outside the quick tier's folders. With the quick tier, it is the check before a commit.
+        unmarked tests outside the quick tier's folders.
 ci      One variant of every other test function, unless it needs a booted lab or is marked `weekly`.
 weekly  All remaining tests.
 
+`make check` runs the quick tier, and the core and ci tests of the changed subjects (check.py).
 Tests with the marker `vm` (docs/development/lab-vm.md) are in no tier: they run only when their path is given.
 """
 

@@ -2,7 +2,7 @@
 
     python tests/bench/under_load.py [-n RUNS] [-b BUSY] [COMMAND...]
 
-The default is ten runs of `make check` beside two busy processes. Prints the duration and pytest's summary of
+The default is ten runs of the quick and core tiers beside two busy processes. Prints the duration and pytest's summary of
 each run, and keeps the output of failed runs. The exit status is 1 if any run failed.
 """
 
@@ -45,7 +45,7 @@ def main() -> int:
     parser.add_argument("-b", type=int, default=2, metavar="BUSY")
     parser.add_argument("command", nargs=argparse.REMAINDER, metavar="COMMAND")
     called = parser.parse_args()
-    command = called.command or ["make", "check"]
+    command = called.command or ["make", "check-core"]
     folder = Path(tempfile.mkdtemp(prefix="pvegen-under-load-"))
     failed = 0
     with generate_load(called.b):
