@@ -38,6 +38,7 @@ results=/run/pvegen/all-nodes
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
     has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
+    signed_commit=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -1063,7 +1064,7 @@ write_report() {
         cp "$results"/reviewed/*.plan "$results/"
     fi
     printf '%s\n' 'pvegen-report 1' "cluster $cluster" "call $call" "node $here" \
-        "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" >"$results/report"
+        "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" ${signed_commit:+"commit $signed_commit"} >"$results/report"
     bundle_folder=$(print_bundle_folder)
     if save_report "$bundle_folder" 2>/dev/null; then
         print_wrapped "Report: $report_path"

@@ -19,24 +19,30 @@ _HEADER_FILE = "report"
 # A tar archive starts with the name of its first member, and ends with two empty blocks.
 _START = f"{_HEADER_FILE}\0".encode()
 _END = bytes(2 * tarfile.BLOCKSIZE)
+_COMMIT_ID = re.compile("[0-9a-f]{40,64}")
 
 _make_error = partial(catalogue.make_user_error, "cluster_report")
 
 
 class ClusterReport(NamedTuple):
-    """One run of all_nodes.sh. `call` is its command, `node` has run it, and `ended` is by that node's clock."""
+    """One run of all_nodes.sh. `call` is its command, `node` has run it, and `ended` is by that node's clock.
+
+    `commit` is the ID in the bundle's signature, or "" if that names none.
+    """
 
     source: str
     call: str
     node: str
     ended: datetime
     files: dict[str, bytes]
+    commit: str = ""
 
     def format_heading(self) -> str:
         """Returns the line that says where and when the report was written."""
         time = self.ended.strftime("%Y-%m-%d %H:%M UTC")
+        key = "heading_with_commit" if self.commit else "heading"
         return catalogue.format_message(
-            "cluster_report", "heading", path=self.source, call=self.call, node=self.node, time=time
+            "cluster_report", key, path=self.source, call=self.call, node=self.node, time=time, commit=self.commit[:12]
         )
 
     def list_files(self, kind: FileKind) -> list[tuple[str, bytes]]:
@@ -75,7 +81,8 @@ def parse_report(source: str, data: bytes) -> ClusterReport:
         if int(header["pvegen-report"]) > 1:
             raise _make_error("newer", path=source)
         ended = datetime.fromtimestamp(int(header["ended"]), UTC)
-        return ClusterReport(source, header["call"], header["node"], ended, files)
+        commit = header["commit"] if _COMMIT_ID.fullmatch(header.get("commit", "")) else ""
+        return ClusterReport(source, header["call"], header["node"], ended, files, commit)
     except (tarfile.TarError, KeyError, ValueError, OverflowError, OSError):
         raise _make_error("damaged", path=source) from None
 

@@ -24,7 +24,7 @@ write_report() {
         cp "$results"/reviewed/*.plan "$results/"
     fi
     printf '%s\n' 'pvegen-report 1' "cluster $cluster" "call $call" "node $here" \
-        "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" >"$results/report"
+        "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')" ${signed_commit:+"commit $signed_commit"} >"$results/report"
     bundle_folder=$(print_bundle_folder)
     if save_report "$bundle_folder" 2>/dev/null; then
         print_wrapped "Report: $report_path"

@@ -14,6 +14,7 @@ from pvegen.bundle import date, signature
 from pvegen.bundle.archive import pack_tar
 from pvegen.bundle.contents import Bundle
 from pvegen.messages.errors import UserError
+from pvegen.node_output.cluster_report import load_report
 from pvegen.output.manifest import compute_sha256sums
 from pvegen.runbook.bundle_commands import MEDIUM
 
@@ -41,8 +42,8 @@ class Console:
         self.dated = self.undated + self.sign_date("anna", ARCHIVE)
         (folder / ".tar").write_bytes(ARCHIVE)
 
-    def sign_date(self, key: str, data: bytes) -> bytes:
-        line = f"pvegen-date 1 {hashlib.sha256(data).hexdigest()} {SIGNED} uncommitted\n".encode()
+    def sign_date(self, key: str, data: bytes, commit: str = "uncommitted") -> bytes:
+        line = f"pvegen-date 1 {hashlib.sha256(data).hexdigest()} {SIGNED} {commit}\n".encode()
         return line + signature.create_signatures([line], self.folder / key)[0]
 
     def run(self, content: bytes, recorded: str = EARLIER, setup: str = "") -> tuple[int, str]:
@@ -97,6 +98,23 @@ def test_an_older_bundle_is_refused_when_unpacked_as_printed(console: Console) -
     """
     assert console.run(console.dated, LATER, unpacked) == (1, LATER) and OTHER_SIGNER in console.output
     assert run_all_nodes(console.folder, 'echo "$printed_mount_point"').stdout == f"{MEDIUM}\n"
+
+
+def test_the_report_carries_the_signed_commit(console: Console) -> None:
+    write_report = """
+        signed_commit='' is_interrupted=yes progress_width=''
+        save_report() { report_path=office.report; pack_report >"$report_path"; }
+        print_progress_line() { :; }
+        trap write_report EXIT
+    """
+    commit = "a1" * 20
+    for content, expected in (
+        (console.undated + console.sign_date("anna", ARCHIVE, commit), commit),
+        (console.undated, ""),
+    ):
+        assert console.run(content, setup=write_report)[0] == 0
+        report = load_report(console.folder / "office.report")
+        assert report and report.commit == expected
 
 
 def test_a_signature_saved_by_an_editor_has_the_same_date(console: Console) -> None:

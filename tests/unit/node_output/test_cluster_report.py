@@ -59,6 +59,12 @@ def test_a_report_gives_its_date_and_the_output_of_its_files(command: str, kind:
     assert json.loads(output.out)["cluster"] == "mypve" and DATE in output.err
 
 
+@pytest.mark.parametrize(("signed", "commit"), [("a1" * 20, "a1" * 20), ("uncommitted", ""), ("--all", "")])
+def test_a_report_names_only_a_commit_id(signed: str, commit: str) -> None:
+    report = cluster_report.parse_report("file", pack({}, HEADER + f"commit {signed}\n".encode()))
+    assert report.commit == commit and report.format_heading().endswith(commit[:12] or DATE)
+
+
 @pytest.mark.not_quick
 def test_pull_names_a_described_user_that_the_report_lacks(monkeypatch: pytest.MonkeyPatch, capsys: Capture) -> None:
     monkeypatch.setattr(pulling, "can_ask", lambda: True)
