@@ -102,7 +102,7 @@ def test_an_older_bundle_is_refused_when_unpacked_as_printed(console: Console) -
 
 def test_the_report_carries_the_signed_commit(console: Console) -> None:
     write_report = """
-        signed_commit='' is_interrupted=yes progress_width=''
+        signed_commit='' is_interrupted=yes reviewed_report=''
         save_report() { report_path=office.report; pack_report >"$report_path"; }
         print_progress_line() { :; }
         trap write_report EXIT
