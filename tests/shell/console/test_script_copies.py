@@ -14,6 +14,8 @@ UPDATE = "cluster='office'\nlock_dir=/etc/pve/pvegen-update\nmain \"$@\"\n"
 OLD = {"root/pve1.sh": f"{NODE}# old\n", "root/update.sh": f"# old\n{UPDATE}"}
 LOCK = {"pve/pvegen-update/pve2": ""}
 UPGRADE = {"pve/pvegen-upgrade": "", "root/pve1.sh": NODE.replace("pve-9", "pve-10")}
+# This one field of stat differs between files, and all others are real. Only root could give a file another owner.
+VARYING_STAT = 'stat() {{ if [ "$2" = {field} ]; then echo "$3"; else command stat "$@"; fi; }}'
 # The files, shell commands, the scripts that are current afterwards, and the message.
 CASES = {
     "first copy": ({}, "", "pve1 update", ""),
@@ -27,7 +29,8 @@ CASES = {
     "no source": ({}, "rm medium/update.sh", "pve1", ""),
     "truncated source": ({"medium/update.sh": UPDATE[:-5]}, "", "pve1", ""),
     "source of another cluster": ({}, "cluster=other", "pve1", ""),
-    "source of another owner": ({}, 'stat() { echo "$3"; }', "pve1", ""),
+    "source of another owner": ({}, VARYING_STAT.format(field="%u"), "pve1", ""),
+    "source of another group": ({}, VARYING_STAT.format(field="%g"), "pve1 update", ""),
     "full disk": (OLD, "flush() { false; }", "", "not_written"),
 }
 

@@ -34,6 +34,16 @@ def test_kept_lists_may_be_larger_than_an_environment_variable(tmp_path: Path) -
     assert run_with_store(tmp_path, commands) == ["/gone found", "path - /gone"]
 
 
+def test_an_entry_keeps_its_record_until_its_undo_has_succeeded(tmp_path: Path) -> None:
+    commands = """
+        printf 'files %s found\\n' /stuck /undone >"$state_dir/entries"
+        undo_unless_stuck() { [ "$1" != /stuck ]; }
+        undo_entries undo_unless_stuck
+        cat "$state_dir/entries"
+    """
+    assert run_with_store(tmp_path, commands) == ["files /stuck found"]
+
+
 @pytest.mark.parametrize(
     "commands",
     [

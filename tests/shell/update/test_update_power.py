@@ -337,6 +337,12 @@ def test_a_shutdown_is_pending_until_its_process_has_ended(node: ScriptedNode, c
     assert node.run(f"{change}; list_pending_shutdowns").stdout == pending
 
 
+def test_an_ha_guest_has_no_pending_shutdown(node: ScriptedNode) -> None:
+    node.set_ha("vm: 100\n\tstate started\n")
+    request_slow_shutdown(node, LOCK)
+    assert node.call("have_shutdowns_ended").returncode == 0
+
+
 def test_a_locked_guest_has_no_pending_shutdown(node: ScriptedNode) -> None:
     request_slow_shutdown(node, LOCK, config="lock: backup\n")
     assert node.call("have_shutdowns_ended").returncode == 0
