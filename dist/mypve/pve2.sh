@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='022cd7add0c14cf0edd6eb9dde2e66ad931f0003c01496ec003dd114315e0bfd'
+digest='f21a9e6cb185c1f0ce0674367ee45c58f62bc5d806892fad2c84038c18ad4b32'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3733,7 +3733,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet fdf5f5172949bc3d89723e6b454649b7607718e0f8aa446ab342934489b1d796
+# RUNTIME 0.12.0 etcnet 3ec32fffb59d5ee99491db0ebc5c0d5698a3db1012f8062daafa0bbcb1a2a9f2
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -10399,15 +10399,17 @@ function ensure_method(want,    name, method) {
     return ensure_setting(want)
 }
 
-# Each described server that the file lacks replaces the first one that is not yet accounted for,
-# so that the described servers are asked first.
-function ensure_name_server(want,    have, lines, count, i) {
+# Each described server takes the place of the first one that is not yet accounted for, so that the described servers
+# are asked first. If the file has it further down, the two change places.
+function ensure_name_server(want,    have, lines, count, i, text) {
     have = find_line_with_value(want)
-    if (have) return have
     count = select_lines(Line[want, "interface"], "resolv.conf", "nameserver", lines)
     for (i = 1; i <= count; i++) {
+        if (lines[i] == have) return have
         if (Line[lines[i], "is_described"]) continue
-        parse_line(lines[i], Line[want, "text"])
+        text = Line[have ? have : want, "text"]
+        if (have) parse_line(have, Line[lines[i], "text"])
+        parse_line(lines[i], text)
         return lines[i]
     }
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])

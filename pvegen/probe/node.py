@@ -94,7 +94,7 @@ def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, 
     if not servers and "/etc/altlinux-release" not in facts.release:
         import_resolv_conf(facts, made, keeps_other_servers=True)
         return
-    if "name-servers" in facts.one and not {*servers} <= {*facts.one["name-servers"].split()}:
+    if "name-servers" in facts.one and facts.one["name-servers"].split()[: len(servers)] != servers:
         made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
         return
     made.table |= {"nameservers": servers} if servers else {}
@@ -108,6 +108,7 @@ def import_resolv_conf(facts: Facts, made: ImportedNode, *, keeps_other_servers:
     """Import the DNS servers that respond and the search domains, unless a program generates /etc/resolv.conf.
 
     Without `keeps_other_servers`, the node's script would rewrite a file that has more than the described servers.
+    With it, the script keeps those that follow them.
     """
     servers, search = (facts.one.get(key, "").split() for key in ("name-servers", "search-domains"))
     if facts.one.get("resolver") != "static" or not servers:
@@ -118,7 +119,8 @@ def import_resolv_conf(facts: Facts, made: ImportedNode, *, keeps_other_servers:
     responding = [server for server in servers if server not in silent]
     if not responding:
         return
-    if not all(map(_is_canonical_address, responding)) or (silent and not keeps_other_servers):
+    can_omit_silent = keeps_other_servers and servers[: len(responding)] == responding
+    if not all(map(_is_canonical_address, responding)) or (silent and not can_omit_silent):
         made.add_note((), "resolver_kept", values=", ".join(servers))
         return
     made.table["nameservers"] = responding

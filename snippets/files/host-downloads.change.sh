@@ -43,7 +43,7 @@ fetch_host_file() {
 # described proxy comes first, because a later step sets it. The present one may have a password, so it is no argument.
 with_download_proxy() {
     (
-        http_proxy=${described_proxy:-$(sed -n 's/^http_proxy: *//p' "$(existing /etc/pve/datacenter.cfg)")}
+        http_proxy=${described_proxy:-$(read_datacenter_proxy)}
         export http_proxy https_proxy="$http_proxy"
         exec "$@"
     )

@@ -6,12 +6,14 @@ sources_dir=/etc/apt/sources.list.d
 call_apt() {
     program=apt-$1
     shift
-    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
-    [ -z "$apt_proxy" ] || set -- -o "Acquire::http::Proxy=$apt_proxy" "$@"
-    "$program" -q -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$work_dir/sources" \
+    # The proxy may have a password, so it is no argument.
+    proxy_option=$(print_apt_proxy_option "${described_proxy:-}" /etc/apt)
+    [ -z "$proxy_option" ] || set -- -c /dev/stdin "$@"
+    printf '%s' "$proxy_option" | "$program" -q \
+        -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$work_dir/sources" \
         -o "Dir::State::Lists=$work_dir/lists" -o "Dir::Cache::pkgcache=$work_dir/cache" -o Dir::Cache::srcpkgcache= \
         -o APT::Install-Recommends=false -o APT::Get::AutomaticRemove=false -o DPkg::Lock::Timeout=600 \
-        -o DPkg::Use-Pty=0 -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@" </dev/null
+        -o DPkg::Use-Pty=0 -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@"
 }
 
 # prepare_apt: reads the described repositories, and the node's own ones of other kinds, except for CD-ROMs.

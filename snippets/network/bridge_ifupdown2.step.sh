@@ -11,6 +11,7 @@ step_bridge() {
 {% endif %}
 {% if nameservers %}
     prepare_resolvconf_for {{ nameservers }}
+    prepare_resolvconf_order {{ bridge }} {{ nameservers | join(" ") | string }}
 {% endif %}
 {% for name in made %}
     need_free {{ name }} {{ uppers | string }}

@@ -5,6 +5,9 @@
 {% for server in nameservers %}
     expect_nameserver {{ server }}
 {% endfor %}
+{% if nameservers %}
+    expect_nameservers_first {{ bridge }} {{ nameservers }}
+{% endif %}
 {% if nameservers and search %}
     expect_search_domains {{ search | string }}
 {% endif %}

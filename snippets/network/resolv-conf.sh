@@ -14,30 +14,29 @@ want_resolv_conf() {
         provide network "$step"
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
-        need_failed {{ fault("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }}
+        need_failed {{ fault("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }} \
+            '' "$(locate_configured_nameservers "$(list_nameservers_before "$1")")"
     elif is_changing; then
         stop {{ m("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }}
     fi
 }
 
 # want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
-# has resolvconf. A file that has them all and that we have never written is left unchanged, unless it lacks a search
-# domain and no program generates it.
+# has resolvconf. A file that lists them first and that we have never written is left unchanged, unless it lacks a
+# search domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
     if has_resolvconf; then return 0; fi
     if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then
         # shellcheck disable=SC2086 # split into words
-        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then return 0; fi
+        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers_first $1; then return 0; fi
     fi
     on_change ''
     want_resolv_conf "$@"
 }
 
-# uses_nameservers ADDRESS...: returns whether /etc/resolv.conf lists all of these DNS servers.
-uses_nameservers() {
-    for name_server in "$@"; do
-        uses_nameserver "$name_server" || return 1
-    done
+# uses_nameservers_first ADDRESS...: returns whether /etc/resolv.conf begins with these DNS servers, in this order.
+uses_nameservers_first() {
+    uses_nameservers "$@" && [ -z "$(list_nameservers_before "$*")" ]
 }
 
 # has_resolver_settings SERVERS SEARCH: returns whether the file has these servers, and these search domains unless

@@ -4,6 +4,8 @@ pass_on_name_servers() {
     save_resolver first
     if [ -x /sbin/resolvconf ]; then
         /sbin/resolvconf -a "$1" <"$2"
+        # openresolv does not rewrite an edited /etc/resolv.conf if the interface's record is unchanged.
+        /sbin/resolvconf -u
     else
         install -m 644 "$2" /etc/resolv.conf
     fi

@@ -14,11 +14,18 @@ want_resolver() {
         conditionally differs /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
         return 0
     fi
-    case $(name_servers /etc/resolv.conf) in
-        "$(with_planned_file "$resolver_file" name_servers)"*) if uses_search_domains "${2:-}"; then return 0; fi ;;
-    esac
+    wanted_servers=$(with_planned_file "$resolver_file" name_servers)
+    if are_servers_passed_on "$1" "${wanted_servers% }" && uses_search_domains "${2:-}"; then return 0; fi
     differs {{ fault("net.resolver_differs") }} \
         /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
+}
+
+# are_servers_passed_on INTERFACE SERVERS: returns whether the servers are in effect, as far as the interface can
+# achieve that. Others that resolvconf puts first are reported by expect_nameservers_first.
+are_servers_passed_on() {
+    # shellcheck disable=SC2086 # split into words
+    uses_nameservers $2 || return 1
+    [ -z "$(list_nameservers_before "$2")" ] || has_resolvconf_record "$1" "$2"
 }
 
 # name_servers FILE: prints the DNS servers in a resolv.conf file, on one line.
@@ -39,6 +46,7 @@ describe_pass_on_name_servers() {
     printf 'file /etc/resolv.conf\n'
     if [ -x /sbin/resolvconf ]; then
         printf 'run resolvconf -a %s <%s\n' "$1" "$2"
+        print_plan_command run resolvconf -u
     else
         print_plan_command run install -m 644 "$2" /etc/resolv.conf
     fi

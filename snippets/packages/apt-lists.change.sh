@@ -33,8 +33,9 @@ copy_apt_configuration() {
 # write_apt_options: writes a file that APT reads before the node's configuration, and one that it reads after it.
 write_apt_options() {
     printf 'Dir::Etc "%s/etc/";\n' "$apt_dir" >"$apt_dir/first.conf" || return 1
-    apt_proxy=$(select_apt_proxy "${described_proxy:-}" "$apt_dir/etc") proxy_option=''
-    if [ -n "$apt_proxy" ]; then proxy_option="Acquire::http::Proxy \"$apt_proxy\";"; fi
+    proxy_option=$(print_apt_proxy_option "${described_proxy:-}" "$apt_dir/etc")
+    other_apt_proxy=$(locate_undescribed_apt_proxy "${described_proxy:-}" "$apt_dir/etc")
+    (umask 077 && true >"$apt_dir/apt.conf") || return 1 # the proxy may have a password
     # The hooks of "update" would change the node. By default, a simulation writes to /var/log/apt.
     cat >"$apt_dir/apt.conf" <<END
 Dir::Etc::SourceList "$apt_dir/etc/sources.list";

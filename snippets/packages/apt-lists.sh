@@ -43,12 +43,22 @@ is_dns_silent() {
 # print_apt_advice ERRORS GENERAL-ADVICE: prints the advice for the errors of a download.
 print_apt_advice() {
     node_time=$(date -u '+%Y-%m-%d %H:%M UTC')
-    case $(classify_apt_errors "$1"):${apt_proxy:-} in
-        future:*) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
-        expired:*) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
-        http:?*) printf '%s %s\n' {{ m("packages.proxy_do", proxy=v("$apt_proxy")) }} "$(print_network_advice)$2" ;;
+    case $(classify_apt_errors "$1") in
+        future) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
+        expired) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
+        http) printf '%s\n' "$(print_proxy_advice)$(print_network_advice)$2" ;;
         *) printf '%s\n' "$(print_network_advice)$2" ;;
     esac
+}
+
+# print_proxy_advice: names the proxy that APT has used with the temporary lists, if any.
+print_proxy_advice() {
+    if [ -n "${other_apt_proxy:-}" ]; then
+        proxy_place=${other_apt_proxy%% *} proxy_url=${other_apt_proxy#* }
+        printf '%s ' {{ m("packages.other_proxy_do", proxy=v("$proxy_url"), place=v("$proxy_place")) }}
+    elif [ -n "${proxy_option:-}" ]; then
+        printf '%s ' {{ m("packages.proxy_do", proxy=v("$described_proxy")) }}
+    fi
 }
 
 # print_network_advice: prints the commands for the earlier steps that will change the network or the name resolution.

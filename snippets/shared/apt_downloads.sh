@@ -1,18 +1,33 @@
-# select_apt_proxy PROXY DIRECTORY: prints the described proxy, unless APT's configuration in DIRECTORY has its own. A
-# setting for a single host does not count, because APT prefers it anyway (HttpServerState::Open in http.cc).
+# select_apt_proxy PROXY DIRECTORY: prints the described proxy, or else the datacenter's present one, unless APT's
+# configuration in DIRECTORY has its own. The result may have a password, so never make it an argument of a program.
 select_apt_proxy() {
-    if [ -z "$1" ]; then return 0; fi
-    if ! print_site_apt_configuration "$2" | apt-config dump -c /dev/stdin 2>/dev/null |
-        grep -q -i -E -e '^Acquire::https?::Proxy(-?Auto-?Detect)? "[^"]'; then
-        printf '%s\n' "$1"
-    fi
+    selected_proxy=${1:-$(read_datacenter_proxy)}
+    if [ -n "$selected_proxy" ] && [ -z "$(read_site_apt_proxy "$2")" ]; then printf '%s\n' "$selected_proxy"; fi
 }
 
-# print_site_apt_configuration DIRECTORY: prints directives that replace APT's download options by those of the files in
-# DIRECTORY, without 76pveproxy. Proxmox VE copies the datacenter's proxy to that file, but only once a day
-# (update_database in PVE::API2::APT).
-print_site_apt_configuration() {
-    echo '#clear Acquire;'
+# print_apt_proxy_option PROXY DIRECTORY: prints the selected proxy as a line of APT's configuration, if there is one.
+print_apt_proxy_option() {
+    select_apt_proxy "$1" "$2" | sed 's/"/%22/g; s/.*/Acquire::http::Proxy "&";/'
+}
+
+# read_datacenter_proxy: prints the proxy that is set in the web interface.
+read_datacenter_proxy() {
+    sed -n 's/^http_proxy: *//p' /etc/pve/datacenter.cfg 2>/dev/null
+}
+
+# read_site_apt_proxy DIRECTORY: prints the proxy of APT's own configuration. A setting for a single host does not
+# count, because APT prefers it anyway (HttpServerState::Open in http.cc).
+read_site_apt_proxy() {
+    {
+        echo '#clear Acquire;'
+        list_site_apt_files "$1" | sed 's/.*/#include "&";/'
+    } | apt-config dump -c /dev/stdin 2>/dev/null |
+        sed -n -E 's/^Acquire::https?::Proxy(-?Auto-?Detect)? "([^"]+)".*/\2/Ip' | sed -n 1p
+}
+
+# list_site_apt_files DIRECTORY: prints APT's configuration files in DIRECTORY, without 76pveproxy. Proxmox VE copies
+# the datacenter's proxy to that file, but only once a day (update_database in PVE::API2::APT).
+list_site_apt_files() {
     for apt_configuration_file in "$1"/apt.conf.d/* "$1/apt.conf"; do
         # APT ignores other characters and other extensions (GetListOfFilesInDir).
         case ${apt_configuration_file##*/} in
@@ -21,8 +36,36 @@ print_site_apt_configuration() {
             *.*) continue ;;
             *) ;;
         esac
-        if [ -f "$apt_configuration_file" ]; then printf '#include "%s";\n' "$apt_configuration_file"; fi
+        if [ -f "$apt_configuration_file" ]; then printf '%s\n' "$apt_configuration_file"; fi
     done
+}
+
+# locate_undescribed_apt_proxy PROXY DIRECTORY: prints "FILE:LINE URL", without credentials, if APT uses a proxy that
+# does not come from the description. DIRECTORY is /etc/apt, or a copy of it.
+locate_undescribed_apt_proxy() {
+    site_proxy=$(read_site_apt_proxy "$2")
+    if [ -n "$site_proxy" ]; then
+        [ "$site_proxy" != DIRECT ] || return 0
+        list_site_apt_files "$2"
+    elif [ -z "$1" ]; then
+        printf '%s\n' "$2/apt.conf.d/76pveproxy" /etc/pve/datacenter.cfg
+    fi | while read -r proxy_file; do
+        grep -s -H -n -i -E -e '^[^/#]*proxy(-?auto-?detect)?:?[[:blank:]]*("[^"]|http)' "$proxy_file"
+    done | awk -v directory="$2" '
+        # The last setting is the one in effect.
+        {
+            split($0, field, ":")
+            place = field[1] ":" field[2]
+            match(tolower($0), /proxy(-?auto-?detect)?:?[ \t]*("[^"]|http)/)
+            url = substr($0, RSTART)
+            sub(/^[A-Za-z-]*:?[ \t]*"?/, "", url)
+            sub(/:\/\/.*@/, "://(hidden)@", url)
+            sub(/".*/, "", url)
+        }
+        END {
+            if (index(place, directory "/") == 1) place = "/etc/apt" substr(place, length(directory) + 1)
+            if (place != "") print place, url
+        }'
 }
 
 # classify_apt_errors OUTPUT: prints why APT has rejected a repository, or nothing if the cause is another one:

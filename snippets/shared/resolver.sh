@@ -12,6 +12,47 @@ print_resolver_generator() {
     } | sed -n 1p
 }
 
+# list_preceding_nameservers SERVERS: reads a resolv.conf file, and prints the servers that are queried too early if
+# SERVERS should come first, in this order.
+list_preceding_nameservers() {
+    awk -v servers="$1" '
+        BEGIN { count = split(servers, server, " ") }
+        $1 != "nameserver" || matched == count || seen[$2]++ { next }
+        $2 == server[matched + 1] { matched++; next }
+        { print $2 }'
+}
+
+# locate_nameservers SERVERS FILE...: prints "FILE:LINE: TEXT" for each line that sets one of these DNS servers. It
+# knows the syntax of resolv.conf, resolvconf.conf and /etc/network/interfaces.
+locate_nameservers() {
+    located_servers=$(printf '%s' "$1" | tr '\n' ' ')
+    shift
+    grep -s -H -n -E -e '^[[:blank:]]*(dns-|prepend_)?name_?servers?[=[:blank:]]' "$@" |
+        awk -v servers=" $located_servers " '{
+            sub(/[ \t]*#.*/, "")
+            sub(/:[0-9]+:[ \t]*/, "& ")
+            $1 = $1
+            count = split($0, word, /[ ="\047]+/)
+            for (i = 2; i <= count; i++) if (word[i] != "" && index(servers, " " word[i] " ")) { print; next }
+        }'
+}
+
+# locate_prepended_nameservers SERVERS: prints the lines that put one of them before the servers of all interfaces
+# (make_vars and the subscriber libc in openresolv; update.d/libc in Debian's resolvconf).
+locate_prepended_nameservers() {
+    locate_nameservers "$1" /etc/resolvconf.conf /etc/resolv.conf.head /etc/resolvconf/resolv.conf.d/head
+}
+
+# locate_configured_nameservers SERVERS: prints the lines from which they get into a generated /etc/resolv.conf. If
+# there are none, it prints the lines of that file.
+locate_configured_nameservers() {
+    {
+        locate_prepended_nameservers "$1"
+        locate_nameservers "$1" /etc/resolvconf/resolv.conf.d/base /etc/net/ifaces/*/resolv.conf \
+            /etc/network/interfaces /etc/network/interfaces.d/* /run/resolvconf/interface*/*
+    } | grep . || locate_nameservers "$1" /etc/resolv.conf
+}
+
 # does_nameserver_respond ADDRESS: returns whether the DNS server responds within six seconds. An error counts as a
 # response, because the server of an air-gapped site resolves only the site's names. Such a server must not wait for
 # the internet, so the queries are for "localhost", and for the root zone without recursion (RFC 1035, 4.1). TCP is for

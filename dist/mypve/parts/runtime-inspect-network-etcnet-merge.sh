@@ -823,15 +823,17 @@ function ensure_method(want,    name, method) {
     return ensure_setting(want)
 }
 
-# Each described server that the file lacks replaces the first one that is not yet accounted for,
-# so that the described servers are asked first.
-function ensure_name_server(want,    have, lines, count, i) {
+# Each described server takes the place of the first one that is not yet accounted for, so that the described servers
+# are asked first. If the file has it further down, the two change places.
+function ensure_name_server(want,    have, lines, count, i, text) {
     have = find_line_with_value(want)
-    if (have) return have
     count = select_lines(Line[want, "interface"], "resolv.conf", "nameserver", lines)
     for (i = 1; i <= count; i++) {
+        if (lines[i] == have) return have
         if (Line[lines[i], "is_described"]) continue
-        parse_line(lines[i], Line[want, "text"])
+        text = Line[have ? have : want, "text"]
+        if (have) parse_line(have, Line[lines[i], "text"])
+        parse_line(lines[i], text)
         return lines[i]
     }
     return append_line(Line[want, "interface"], "resolv.conf", Line[want, "text"])

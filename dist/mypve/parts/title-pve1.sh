@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2864d17dfe3e04aabc5ac2f7b3ca093bd27feeb6c37e59debe3d931bd435235a'
+digest='48fba3f3e5381444c7a0d415d728f6fe64dc383175ec9e5779506c2b695aa11f'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,11 +1,64 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers 73f7b145ddd1e06d6f5462d4e0910be9eefb1a2861b0b4c8e40463492d7be308
+# CHAPTER nameservers 82a8d4d9c10376568e27626a1f0cd155169ab8d2e88e6102f3359790432754ed
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {
     expect --fault "net.nameserver|server=$1" "DNS server $1 is missing from /etc/resolv.conf" \
-        "DNS server $1 is in /etc/resolv.conf" "$limit_network" 'Find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' uses_nameserver "$1"
+        "DNS server $1 is in /etc/resolv.conf" "$limit_network" 'With resolvconf, another server may displace it: remove that one from the lines found, and run: resolvconf -u. Otherwise find out which program writes /etc/resolv.conf: ls -l /etc/resolv.conf; resolvconf -l' \
+        find_nameserver "$1"
+}
+
+# find_nameserver ADDRESS: works like uses_nameserver, and sets $actual to the lines that set the present servers.
+find_nameserver() {
+    if uses_nameserver "$1"; then return 0; fi
+    actual=$(locate_configured_nameservers "$(list_nameservers_before "$1")")
+    return 1
+}
+
+# list_nameservers_before SERVERS: prints the servers of /etc/resolv.conf that are queried before one of these.
+list_nameservers_before() {
+    list_preceding_nameservers "$1" <"$(existing /etc/resolv.conf)"
+}
+
+# expect_nameservers_first INTERFACE ADDRESS...: reports a manual task if resolvconf puts other DNS servers before
+# those of the interface. A missing server is left to expect_nameserver.
+expect_nameservers_first() {
+    if [ "$phase" != want ] || ! command -v resolvconf >/dev/null; then return 0; fi
+    resolver_interface=$1
+    shift
+    early_servers=$(list_nameservers_before "$*")
+    if [ "$call" = check ] && ! has_resolvconf_record "$resolver_interface" "$*"; then
+        # apply replaces the interface's present servers, so only the prepended ones are sure to stay first.
+        actual=$(locate_prepended_nameservers "$early_servers")
+    elif uses_nameservers "$@"; then
+        actual=$(locate_configured_nameservers "$early_servers")
+    else
+        return 0
+    fi
+    leave_to_people --fault "net.nameservers_first|servers=$*" "resolvconf does not put the DNS servers $* first in /etc/resolv.conf" \
+        "the DNS servers $* are queried first" 'remove the other DNS servers' \
+        'Remove the server from the lines found, and run: resolvconf -u. For a file in /run/resolvconf, run instead: resolvconf -d NAME. If the server is to stay first, put it first in nameservers.' test -z "$actual"
+}
+
+# read_resolvconf_record INTERFACE: prints what resolvconf has stored for the interface. etcnet passes the plain name,
+# and the hooks of ifupdown2 add the address family.
+read_resolvconf_record() {
+    cat /run/resolvconf/interface*/"$1" /run/resolvconf/interface*/"$1".inet* 2>/dev/null
+}
+
+# has_resolvconf_record INTERFACE SERVERS: returns whether resolvconf has got these servers for the interface.
+has_resolvconf_record() {
+    read_resolvconf_record "$1" | awk -v servers="$2 " '
+        $1 == "nameserver" { found = found $2 " " }
+        END { exit index(found, servers) != 1 }'
+}
+
+# uses_nameservers ADDRESS...: returns whether /etc/resolv.conf lists all of these DNS servers.
+uses_nameservers() {
+    for name_server in "$@"; do
+        uses_nameserver "$name_server" || return 1
+    done
 }
 
 # uses_nameserver ADDRESS: returns whether /etc/resolv.conf lists this DNS server.
@@ -34,6 +87,12 @@ uses_search_domains() {
 # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one.
 prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi
+}
+
+# prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order.
+prepare_resolvconf_order() {
+    if ! has_resolvconf || [ -z "$(list_nameservers_before "$2")" ]; then return 0; fi
+    if [ -n "$(read_resolvconf_record "$1" | list_preceding_nameservers "$2")" ]; then servers_lack=yes; fi
 }
 
 # takes_nameservers ADDRESS...: returns whether these DNS servers are in /etc/resolv.conf, or resolvconf will put them

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf f9a77a7e6d0e3a868ce7c5f88e3fc13dc54df5dee778c72866d0c8b747fd3b98
+# CHAPTER resolv-conf 2f7ef33eb1ce0884b5827a14f0875be8f25f4ec98b9a09267e0dd7d57434cce4
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
@@ -14,30 +14,29 @@ want_resolv_conf() {
         provide network "$step"
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
-        need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.'
+        need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.' \
+            '' "$(locate_configured_nameservers "$(list_nameservers_before "$1")")"
     elif is_changing; then
         stop "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.'
     fi
 }
 
 # want_resolv_conf_without_resolvconf SERVERS SEARCH DOMAIN: writes the DNS servers to /etc/resolv.conf, unless the node
-# has resolvconf. A file that has them all and that we have never written is left unchanged, unless it lacks a search
-# domain and no program generates it.
+# has resolvconf. A file that lists them first and that we have never written is left unchanged, unless it lacks a
+# search domain and no program generates it.
 want_resolv_conf_without_resolvconf() {
     if has_resolvconf; then return 0; fi
     if uses_search_domains "$2" || [ -n "$(print_resolver_generator)" ]; then
         # shellcheck disable=SC2086 # split into words
-        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers $1; then return 0; fi
+        if [ ! -e "$state_dir/written/etc/resolv.conf" ] && uses_nameservers_first $1; then return 0; fi
     fi
     on_change ''
     want_resolv_conf "$@"
 }
 
-# uses_nameservers ADDRESS...: returns whether /etc/resolv.conf lists all of these DNS servers.
-uses_nameservers() {
-    for name_server in "$@"; do
-        uses_nameserver "$name_server" || return 1
-    done
+# uses_nameservers_first ADDRESS...: returns whether /etc/resolv.conf begins with these DNS servers, in this order.
+uses_nameservers_first() {
+    uses_nameservers "$@" && [ -z "$(list_nameservers_before "$*")" ]
 }
 
 # has_resolver_settings SERVERS SEARCH: returns whether the file has these servers, and these search domains unless

@@ -86,6 +86,8 @@ step_bridge() {
     need_interface nic0 'vmbr0'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 192.168.10.1
+    # prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order
+    prepare_resolvconf_order vmbr0 '192.168.10.1'
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
     #   "ip address flush", "ip link set", "sysctl" and "resolvconf -d" clear the described interfaces that must change,
@@ -98,6 +100,9 @@ step_bridge() {
     want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org
     expect_gateway 192.168.10.1 # tests that the gateway responds
     expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf
+    # expect_nameservers_first INTERFACE ADDRESS...: reports a manual task if resolvconf puts other DNS servers before
+    # those of the interface
+    expect_nameservers_first vmbr0 192.168.10.1
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
     expect_nameservers_respond 192.168.10.1
     # want_units required|present run|boot UNIT...: runs "systemctl enable" and, with "run", "systemctl start" where

@@ -19,8 +19,9 @@ call_apt() {
     if [ -n "$sources" ]; then
         set -- -o Dir::Etc::SourceList=/dev/null -o "Dir::Etc::SourceParts=$sources" -o APT::Get::List-Cleanup=0 "$@"
     fi
-    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
-    [ -z "$apt_proxy" ] || set -- -o "Acquire::http::Proxy=$apt_proxy" "$@"
+    # The proxy may have a password, so it is no argument.
+    proxy_option=$(print_apt_proxy_option "${described_proxy:-}" /etc/apt)
+    [ -z "$proxy_option" ] || set -- -c /dev/stdin "$@"
     set -- "$program" -q "$@"
 {% if by_rpm %}
     # An upgrade that can still be cancelled gets its branch priority from ~/.rpmmacros, see stage_sources.
@@ -28,7 +29,7 @@ call_apt() {
         set -- env "HOME=$staged_sources" "$@"
     fi
 {% endif %}
-    flock /run/pvegen-apt.lock "$@" </dev/null
+    printf '%s' "$proxy_option" | flock /run/pvegen-apt.lock "$@"
 }
 
 # download_packages: runs while the guests do, since one of them may be this node's router, DNS server or mirror.

@@ -33,12 +33,13 @@ install_packages() {
 # sources and the proxy through APT_CONFIG. The subshell keeps that from apt-repo, which would edit the sources.
 update_kernel() (
     sources=$(get_other_sources)
-    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
-    if [ -n "$sources$apt_proxy" ]; then
+    proxy_option=$(print_apt_proxy_option "${described_proxy:-}" /etc/apt)
+    if [ -n "$sources$proxy_option" ]; then
         export APT_CONFIG=/run/pvegen-update.conf
+        true >"$APT_CONFIG" && chmod 600 "$APT_CONFIG" || exit 1 # the proxy may have a password
         {
             [ -z "$sources" ] || printf 'Dir::Etc::SourceList "/dev/null";\nDir::Etc::SourceParts "%s/";\n' "$sources"
-            [ -z "$apt_proxy" ] || printf 'Acquire::http::Proxy "%s";\n' "$apt_proxy"
+            [ -z "$proxy_option" ] || printf '%s\n' "$proxy_option"
         } >"$APT_CONFIG"
     fi
     find_newer_kernel | while read -r flavour _; do

@@ -113,18 +113,24 @@ describe_apt_error() {
 # print_download_advice OUTPUT: prints a space and the advice, if a date or the proxy may have caused APT's errors.
 print_download_advice() {
     node_time=$(date -u '+%Y-%m-%d %H:%M UTC')
-    apt_proxy=$(select_apt_proxy "${described_proxy:-}" /etc/apt)
-    case $(classify_apt_errors "$1"):$apt_proxy in
-        future:*)
+    case $(classify_apt_errors "$1") in
+        future)
             printf ' %s' "This node's clock is behind the date of the repository: it shows $node_time." \
                 'Set it: date -u -s "YYYY-MM-DD hh:mm" && hwclock --systohc'
             ;;
-        expired:*)
+        expired)
             printf ' %s' "The mirror's snapshot has expired, unless this node's clock is ahead: it shows $node_time." \
                 'Update the mirror, or put this line into /etc/apt/apt.conf.d/80snapshot:' \
                 'Acquire::Check-Valid-Until "false";'
             ;;
-        http:?*) printf ' %s' "Check the proxy $apt_proxy, from http_proxy in [datacenter]." ;;
+        http)
+            other_proxy=$(locate_undescribed_apt_proxy "${described_proxy:-}" /etc/apt)
+            if [ -n "$other_proxy" ]; then
+                printf ' %s' "Check the proxy ${other_proxy#* }, from ${other_proxy%% *}."
+            elif [ -n "$(select_apt_proxy "${described_proxy:-}" /etc/apt)" ]; then
+                printf ' %s' "Check the proxy $described_proxy, from http_proxy in [datacenter]."
+            fi
+            ;;
         *) ;;
     esac
 }

@@ -46,7 +46,6 @@ SOURCES = {
                 kernel/kernel-pin.sh kernel/undo-pin.host.change.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
-            "reads the proxy from that file": "files/host-downloads.change.sh",
             PRINTS: f"{CHANGE}/clean.sh",
             "tests whether HA's command queue is empty": "update/inspect/ha.sh",
             "searches all files for an address": "network/users.runtime.sh",

@@ -33,11 +33,29 @@ def test_dns_servers_without_resolvconf_are_written_to_the_file_and_rolled_back(
 
 
 @pytest.mark.weekly
-def test_a_file_that_has_the_dns_servers_among_others_is_left_unchanged(make: Make) -> None:
+def test_a_file_with_further_dns_servers_is_left_unchanged_only_if_they_come_last(make: Make) -> None:
     box = make(support.replace_each(support.ONE.format(target="pve-9"), SERVERS), system="pve-9", held=HELD)
+    box.put(RESOLVER, "nameserver 10.0.0.53\nnameserver 10.0.0.1\n")
+    support.apply(box, "--only", "bridge").expect(0)
+    assert box.read(RESOLVER) == "nameserver 10.0.0.53\nnameserver 10.0.0.1\n"
     box.put(RESOLVER, "nameserver 10.0.0.1\nnameserver 10.0.0.53\n")
     support.apply(box, "--only", "bridge").expect(0)
-    assert box.read(RESOLVER) == "nameserver 10.0.0.1\nnameserver 10.0.0.53\n"
+    assert box.read(RESOLVER) == "search example.org\nnameserver 10.0.0.53\n"
+
+
+def test_a_server_that_resolvconf_puts_first_is_named_with_its_line(make: Make) -> None:
+    box = make(support.replace_each(support.ONE.format(target="alt-p11"), SERVERS), held=HELD)
+    box.switch.serve_dns("10.0.0.53")
+    box.put("/etc/resolvconf.conf", "resolv_conf=/etc/resolv.conf\nname_servers=10.0.0.54\n")
+    box.run("resolvconf -u").check()
+    place = "/etc/resolvconf.conf:2: name_servers=10.0.0.54"
+    assert place in support.run(box, "check", "--only", "bridge").expect(2).stdout
+    support.apply(box, "--only", "bridge").expect(0)
+    verdict = support.run(box, "verify", "--only", "bridge").expect(1)
+    assert verdict.failure_ids == ["net.nameservers_first|servers=10.0.0.53"]
+    assert place in verdict.stdout
+    box.run("sed -i 2d /etc/resolvconf.conf && resolvconf -u").check()
+    support.run(box, "verify", "--only", "bridge").expect(0)
 
 
 @pytest.mark.weekly

@@ -38,7 +38,7 @@ def describe(proxy: str = PROXY) -> str:
     return (
         'format = 3\n[cluster]\nname = "site"\ntarget = "pve-9"\ndomain = "example.org"\n'
         + format_table("[[node]]", name="pve1", address="10.0.0.251/24")
-        + format_table("[datacenter]", http_proxy=proxy)
+        + (format_table("[datacenter]", http_proxy=proxy) if proxy else "")
         + format_table("[packages]", system=mirror, security=f"{mirror}-security", install=["tool"])
     )
 
@@ -101,6 +101,21 @@ def test_a_dead_proxy_is_named_unless_apt_gets_its_own(box: Sandbox) -> None:
     assert "http_proxy" in refresh_by_update_script(box, DEAD_PROXY)
     own = format_table("[[file]]", path="/etc/apt/apt.conf.d/80proxy", content=f'Acquire::http::Proxy "{PROXY}";')
     check(box, describe(DEAD_PROXY) + own).expect(2)
+
+
+@pytest.mark.weekly
+def test_the_proxy_of_the_web_interface_is_used_and_named_without_its_password(box: Sandbox) -> None:
+    def set_proxy(url: str) -> None:
+        box.run("cat >/etc/pve/datacenter.cfg", stdin=f"http_proxy: {url.replace('//', '//me:hunter2@')}\n").check()
+
+    box.run("systemctl start pve-cluster").check()
+    set_proxy(DEAD_PROXY)
+    for output in (check(box, describe("")).expect(78).stdout, refresh_by_update_script(box, "")):
+        assert "/etc/pve/datacenter.cfg:1" in output
+        assert "hunter2" not in output
+    set_proxy(PROXY)
+    check(box, describe("")).expect(2)
+    assert refresh_by_update_script(box, "") == ""
 
 
 @pytest.mark.weekly

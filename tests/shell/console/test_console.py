@@ -60,6 +60,7 @@ UNWRAPPED_MESSAGES = {
     "nic.subject",
     "packages.expired_do",
     "packages.future_do",
+    "packages.other_proxy_do",
     "packages.proxy_do",
     "plan.dropped",
     "plan.dropped_access",

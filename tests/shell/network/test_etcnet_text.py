@@ -180,6 +180,12 @@ CASES = {
         {"vmbr0/resolv.conf": "search lab.test\nnameserver 10.0.0.2\nnameserver 10.0.0.1\n"},
         network='nameservers = ["10.0.0.2", "10.0.0.1"]',
     ),
+    "a described name server behind another": Case(
+        ADDRESS,
+        {**BRIDGED, "vmbr0/resolv.conf": DNS + "nameserver 10.0.0.2\n"},
+        {"vmbr0/resolv.conf": "search lab.test\nnameserver 10.0.0.2\nnameserver 10.0.0.1\n"},
+        network='nameservers = ["10.0.0.2"]',
+    ),
     "a bond made by hand": Case(
         ADDRESS + BOND,
         {

@@ -42,3 +42,36 @@ skipped_sources=debian.sources
 read_package_lists file:/mirror && echo "skipped: $skipped_sources"
 """
     assert run_runtime(read_chapters("install") + commands) == "updated\nskipped: \n"
+
+
+WEB_PROXY = 'keyboard: de\nhttp_proxy: http://me:p"w @d@web.example.org:3128\n'
+STALE = {"apt/apt.conf.d/76pveproxy": OTHER}
+
+
+@pytest.mark.needs("apt-config")
+def test_apt_reads_the_proxy_of_the_web_interface_unless_one_is_described(tmp_path: Path) -> None:
+    write_files(tmp_path, {"datacenter.cfg": WEB_PROXY, **STALE})
+    query = f"{tmp_path}/apt | apt-config -c /dev/stdin shell proxy Acquire::http::Proxy"
+    present = run_library(f"print_apt_proxy_option '' {query}", pve=tmp_path)
+    assert present == ["proxy='http://me:p%22w @d@web.example.org:3128'"]
+    assert run_library(f"print_apt_proxy_option {DESCRIBED} {query}", pve=tmp_path) == [f"proxy='{DESCRIBED}'"]
+
+
+@pytest.mark.needs("apt-config")
+@pytest.mark.parametrize(
+    ("described", "files", "expected"),
+    [
+        ("", {"datacenter.cfg": WEB_PROXY, **STALE}, "datacenter.cfg:2 http://(hidden)@web.example.org:3128"),
+        ("", STALE, "/etc/apt/apt.conf.d/76pveproxy:1 http://other.example.org"),
+        ("", {"apt/apt.conf.d/76pveproxy": "// no proxy configured\n"}, ""),
+        ("", {"datacenter.cfg": WEB_PROXY, "apt/apt.conf": 'Acquire::http::Proxy "DIRECT";'}, ""),
+        (DESCRIBED, {"datacenter.cfg": WEB_PROXY, **STALE}, ""),
+        (DESCRIBED, {"apt/apt.conf": f"\n{OTHER}\n// {OTHER}\n"}, "/etc/apt/apt.conf:2 http://other.example.org"),
+    ],
+)
+def test_an_undescribed_proxy_is_located_without_its_password(
+    tmp_path: Path, described: str, files: dict[str, str], expected: str
+) -> None:
+    write_files(tmp_path, files)
+    lines = run_library(f"locate_undescribed_apt_proxy '{described}' {tmp_path}/apt", pve=tmp_path)
+    assert "".join(lines).removeprefix(f"{tmp_path}/") == expected

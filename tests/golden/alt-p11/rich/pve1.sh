@@ -92,6 +92,8 @@ step_bridge() {
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
+    # prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order
+    prepare_resolvconf_order vmbr0 '10.20.0.1 2001:db8:20::1'
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_free bond0.50 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -119,6 +121,9 @@ step_bridge() {
     expect_gateway 2001:db8:20::1
     expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf
     expect_nameserver 2001:db8:20::1
+    # expect_nameservers_first INTERFACE ADDRESS...: reports a manual task if resolvconf puts other DNS servers before
+    # those of the interface
+    expect_nameservers_first vmbr0 10.20.0.1 2001:db8:20::1
     # expect_search_domains DOMAINS: reports a manual task unless /etc/resolv.conf has these search domains
     expect_search_domains 'example.org example.net'
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond

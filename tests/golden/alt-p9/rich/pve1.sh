@@ -137,6 +137,9 @@ END
     expect_gateway 2001:db8:20::1
     expect_nameserver 10.20.0.1 # tests that the DNS server is in /etc/resolv.conf
     expect_nameserver 2001:db8:20::1
+    # expect_nameservers_first INTERFACE ADDRESS...: reports a manual task if resolvconf puts other DNS servers before
+    # those of the interface
+    expect_nameservers_first vmbr0 10.20.0.1 2001:db8:20::1
     # expect_search_domains DOMAINS: reports a manual task unless /etc/resolv.conf has these search domains
     expect_search_domains 'example.org example.net'
     # expect_nameservers_respond ADDRESS...: fails verify for each of these DNS servers that does not respond
