@@ -18,6 +18,7 @@ from pvegen.probe.node import ImportedNode, get_host_address, import_node
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.records import import_recorded_tables
 from pvegen.probe.tables import import_tables, make_import_context
+from pvegen.probe.time_servers import import_time_servers, list_manual_time_servers
 from pvegen.probe.validation import validate_imported_data
 from pvegen.pve.harmless import load_declaration
 from pvegen.targets import Targets
@@ -100,10 +101,7 @@ def _import_cluster(
     data: dict[str, Any] = {"format": 3, "cluster": {}, "network": {}}
     notes: Notes = {(): [import_message("head")]}
     data["cluster"] = _import_cluster_table(ordered, configuration, hosts, targets, notes)
-    if servers := ordered[0].lines["time-server"]:
-        data["time"] = {"servers": servers}
-        if all(facts.lines["other-time-servers"] for facts in ordered):
-            data["time"]["disable_other_servers"] = True
+    import_time_servers(ordered, data)
     if extra_hosts := ordered[0].lines["extra-host"]:
         data["network"]["extra_hosts"] = extra_hosts
     if all(facts.one.get("trust") == "keys" for facts in ordered):
@@ -130,6 +128,7 @@ def _import_cluster(
     notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in ordered[0].lines["other"]]
     import_tables("host", context, notes)
     import_recorded_tables(ordered, data)
+    notes[()] += list_manual_time_servers(ordered)
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
             add_cluster_addresses(facts, table, data)

@@ -209,6 +209,21 @@ print_managed_blocks() {
     done
 }
 
+# print_manual_time_servers: prints the time servers outside the blocks of node scripts, each with its file. It omits
+# the distributions' pools, and the servers that DHCP has put below /run.
+print_manual_time_servers() {
+    {
+        list_chrony_directives | awk '$3 == "site" && $1 !~ /^\/run\// && $4 ~ /^(server|pool|peer)$/ { print $5, $1 }'
+        for file in /etc/ntpd.conf /etc/ntp.conf /etc/ntpsec/ntp.conf /etc/openntpd/ntpd.conf \
+            /etc/systemd/timesyncd.conf /etc/systemd/timesyncd.conf.d/*.conf; do
+            [ ! -r "$file" ] || awk '
+                /^# BEGIN pvegen /, /^# END pvegen / { next }
+                $1 ~ /^(servers?|pool|peer)$/ { print $2, FILENAME }
+                sub(/^[ \t]*NTP[ \t]*=/, "") { for (i = 1; i <= NF; i++) print $i, FILENAME }' "$file"
+        done
+    } | awk 'NF == 2 && $1 !~ /^(([0-3][.]debian[.])?pool[.]ntp[.]org$|127[.]127[.])/ { print "manual-time-server", $0 }'
+}
+
 # print_corosync_conf: prints corosync.conf.
 print_corosync_conf() {
     for file in /etc/pve/corosync.conf /etc/corosync/corosync.conf; do
@@ -386,6 +401,7 @@ main() {
         print_resolver
         print_names
         print_managed_blocks
+        print_manual_time_servers
         print_records
         print_corosync_conf
         print_member_addresses
