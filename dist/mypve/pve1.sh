@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='48fba3f3e5381444c7a0d415d728f6fe64dc383175ec9e5779506c2b695aa11f'
+digest='f83da6282f27782c0b075f9bfcf2a6c510c05d75ce89d13ada1b36d70819a1aa'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -373,7 +373,7 @@ step_manager() {
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
-    expect_time_source chronyd undescribed # reports a clock that runs free
+    expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
 }
 
 # ===========================================================================
@@ -1825,7 +1825,7 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers fdd101766aa299c70804ca4ba5b38a0ade5ae864196bb7b5095c447cd40a8a56
+# CHAPTER peers 5ff0ef43280ab70b0f898ce5233ec00e69d125053450b203e89bbb69332bba2f
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
@@ -1857,7 +1857,7 @@ expect_logins() {
         "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
     expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
         'the clocks of the online members agree' 0 \
-        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc" do_clocks_agree
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes" do_clocks_agree
     if [ -z "$api_command" ]; then return 0; fi
     expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
         'the online members reach the API of this node' 0 \
@@ -2440,14 +2440,61 @@ is_as_packaged() {
 
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source 95b81167a175f8fa425b42c3a623a4f275f76e858a48488d19c5e3024aec6ccd
+# CHAPTER time-source e1e12f58278ccfa1630a5ed5b3ad1a4be380879d0f07ff6350b4be24b14b02fc
 
-# expect_time_source CHRONY-UNIT undescribed|client|server: reports a clock that runs free. Without described servers
-# that is only a note. A "server" is one of the described servers, so its own clock counts as a source.
+# shellcheck disable=SC2016 # for awk
+awk_time_rejections='
+# --- health/time_rejections.awk
+# Prints why chronyd does not use each of its sources, as "KIND SERVER [DETAIL]". The input is chronyc'\''s CSV reports,
+# each line after the name of its kind. See process_cmd_selectdata and process_cmd_ntpdata in chrony'\''s client.c.
+# chrony 3 has neither names nor selections.
+
+BEGIN {
+    # The legend of "chronyc selectdata -v".
+    Reason["N"] = "noselect"
+    Reason["M"] = "missing samples"
+    Reason["~"] = "jittery"
+    Reason["w"] = Reason["W"] = "waits for others"
+    Reason["S"] = "stale"
+    Reason["O"] = "orphan"
+    Reason["T"] = "not trusted"
+    Reason["x"] = "falseticker"
+    # chronyd keeps a source selected whose replies fail its tests, such as the one for a loop.
+    Reason["*"] = "no usable replies"
+}
+
+# Both reports list all sources in the same order.
+$1 == "name" { Name[++Names] = $4 }
+$1 == "selection" {
+    State[$3] = $2
+    Selections++
+    if ($3 ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
+}
+
+# The last valid reply. NTP tests 6 and 7 fail if the server says that it has no time (process_response in ntp_core.c).
+$1 == "reply" && $34 > 0 {
+    Distance[$2] = $15 / 2 + $16
+    IsUnsynchronized[$2] = $26 !~ /11$/
+}
+
+$1 == "source" { print_rejection($4, ($4 in State) ? State[$4] : $3, $7) }
+
+# The state "s" (unsynchronised) cannot be trusted: chrony 4.3 also gives it to a server that has never answered.
+function print_rejection(server, state, reach) {
+    if (IsUnsynchronized[server]) print "unsynchronized", server
+    else if (reach == 0) print "silent", server
+    else if (state == "d") printf "distance %s %.1f\n", server, Distance[server]
+    else print "other", server, ((state in Reason) ? Reason[state] : state)
+}
+'
+
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
+# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
+# source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
-    if [ "$time_role" = server ] && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
+    if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi
     look_at_unit "$1"
@@ -2455,13 +2502,26 @@ expect_time_source() {
         if [ "$time_role" != undescribed ]; then note "also: "'The time source is not tested, because that needs a running chrony.'; fi
     elif [ "$time_role" = undescribed ]; then
         has_time_source || note "also: "'chrony has no working time source. Name a time server, or in format 3 one of the nodes, in [time] servers.'
+        expect_corrected_clock
     elif has_time_source || wait_for_time_source; then
         same 'the node has a working time source'
+        expect_corrected_clock
+    elif [ "$time_role" = relay ] && may_serve_own_clock; then
+        note_warning 'chrony has no working time source, and serves its own clock because of a local directive.'" $(explain_missing_time_source "$1")"
     else
-        time_advice='Check that the servers in [time] answer on UDP port 123, and are synchronized themselves. A node among them serves once its script of format 3 is applied. If the site has no time server, name only nodes there. See: chronyc sources'
-        case $(list_time_sources) in *,x,*) time_advice='Its time servers disagree. Correct the wrong one, or remove it from [time]. See: chronyc sources' ;; esac
-        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$time_advice"
+        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$(explain_missing_time_source "$1")"
     fi
+}
+
+# expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first
+# updates it only slews the clock, which takes half a day for each hour. See process_cmd_tracking in chrony's client.c.
+expect_corrected_clock() {
+    clock_correction=$(read_time_tracking | awk -F , -v limit="$limit_clock" '
+        { seconds = $5 < 0 ? -$5 : $5 + 0 }
+        seconds > limit + 0 { printf "%.0f", seconds }')
+    if [ -z "$clock_correction" ]; then return 0; fi
+    fail_or_warn health --fault health.time 'the clock differs from its time source' '' \
+        "It is off by $clock_correction s, more than $limit_clock s (limits.clock), and chrony needs half a day to correct each hour. If the time server is right, let the clock jump to its time: chronyc makestep"
 }
 
 # wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
@@ -2488,13 +2548,31 @@ poll_time_sources() {
 }
 
 # has_time_source: returns whether chronyd follows a source. "tracking" alone cannot tell, because it stays "Normal"
-# after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+# after the last source has died.
 has_time_source() {
-    case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
-        *',Not synchronised') return 1 ;;
-        server:7F7F0101,*) return 0 ;;
-        *) list_time_sources | has_recent_time_sample ;;
+    if [ "$time_role" = server ] && may_serve_own_clock; then return 0; fi
+    is_chrony_synchronized && list_time_sources | has_recent_time_sample
+}
+
+# may_serve_own_clock: returns whether chronyd serves the time without a source. For days after its last source has
+# died, it still names that one instead of its own clock, 7F7F0101 (REF_GetReferenceParams in reference.c).
+may_serve_own_clock() {
+    case $(read_time_tracking) in
+        7F7F0101,*) return 0 ;;
+        *) is_chrony_synchronized && list_chrony_directives | awk '$4 == "local" { is_found = 1 } END { exit !is_found }' ;;
     esac
+}
+
+is_chrony_synchronized() {
+    case $(read_time_tracking) in
+        '' | *',Not synchronised') return 1 ;;
+        *) return 0 ;;
+    esac
+}
+
+# read_time_tracking: prints the state of the clock as one line of comma-separated values.
+read_time_tracking() {
+    timeout 10 chronyc -c -n tracking 2>/dev/null
 }
 
 # list_time_sources: prints one line of comma-separated values for each source whose address is known.
@@ -2514,6 +2592,36 @@ has_recent_time_sample() {
         reach != 0 && state == "*" { is_found = 1 }
         reach == 0 && sample_age <= 3600 { is_found = 1 }
         END { exit !is_found }'
+}
+
+# explain_missing_time_source CHRONY-UNIT: prints why chronyd rejects each source, and then the advice, on one line.
+explain_missing_time_source() {
+    time_rejections=$(list_time_rejections) advised_file=$(find_chrony_conf)
+    printf '%s\n' "$time_rejections" | while read -r rejection_kind rejected_server rejection_detail; do
+        case $rejection_kind in
+            unresolved) printf '%s ' "The name $rejected_server does not resolve." ;;
+            silent) printf '%s ' "$rejected_server does not answer." ;;
+            unsynchronized) printf '%s ' "$rejected_server has answered that it is not synchronized." ;;
+            distance) printf '%s ' "$rejected_server answers, but chrony rejects its root distance: the server states an error of $rejection_detail s." ;;
+            other) printf '%s ' "$rejected_server answers, but chrony does not use it: $rejection_detail." ;;
+            *) ;;
+        esac
+    done
+    case $time_rejections in
+        *' falseticker'*) printf '%s\n' 'Its time servers disagree. Correct the wrong one, or remove it from [time]. See: chronyc sources' ;;
+        *'distance '*) printf '%s\n' "A Windows domain controller often states 10 s. Give that server a better time source, or let chrony accept it: echo maxdistance 16 >>$advised_file && systemctl restart $1" ;;
+        *) printf '%s\n' 'Check that the servers in [time] answer on UDP port 123, and are synchronized themselves. A node among them serves once its script of format 3 is applied. If the site has no time server, name only nodes there. See: chronyc sources' ;;
+    esac
+}
+
+# list_time_rejections: prints "KIND SERVER [DETAIL]" for each source; see time_rejections.awk.
+list_time_rejections() {
+    {
+        timeout 10 chronyc -c -N sources -a | sed 's/^/name,/'
+        timeout 10 chronyc -c -n selectdata -a | sed 's/^/selection,/'
+        timeout 10 chronyc -c -n ntpdata | sed 's/^/reply,/'
+        list_time_sources | sed 's/^/source,/'
+    } 2>/dev/null | awk -F , "$awk_time_rejections"
 }
 
 # ---------------------------------------------------------------------------
@@ -3032,7 +3140,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 3ec32fffb59d5ee99491db0ebc5c0d5698a3db1012f8062daafa0bbcb1a2a9f2
+# RUNTIME 0.12.0 etcnet 742ab8c07344cfc74a60e161249e31b1c8f5cb382777a5530ec046343bd59d34
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4383,7 +4491,7 @@ print_with_block() {
         END {
             if (inside) exit 3
             if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
-            printf "%s", where != "first" && !stays ? rest want : before want rest
+            printf "%s", (where != "first" && !stays ? rest want : before want rest)
         }
     ' part=want - part=have "$3"
 }
@@ -12172,7 +12280,7 @@ need_clock() {
     last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
     if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
     need --fault 'need.clock' 'the system clock is set to a date in the past' \
-        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks, in UTC: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
+        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 
@@ -12635,17 +12743,15 @@ END
     want_time_serving "$1" "$time_file" "$2"
 }
 
-# want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE". They
-# are at the top of its file, so that a site's own "local" line overrides ours (parse_local in chrony's conf.c).
+# want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE".
 want_time_serving() {
     serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
     case $1:$serving_lines in
         *:) want_no_time_serving "$1" "$2" ;;
         chrony:* | chronyd:*)
             warn_of_own_clock "$2"
-            want_block "$2" 'time serving' first <<END
-$serving_lines
-END
+            if ! may_set_hardware_clock "$2"; then serving_lines=$(printf '%s\n' "$serving_lines" | sed '/^rtc/d'); fi
+            want_serving_block "$2" "$serving_lines"
             ;;
         *) if [ "$phase" = want ]; then note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $1 manually, or replace it with chrony."; fi ;;
     esac
@@ -12657,13 +12763,52 @@ warn_of_own_clock() {
     local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
     if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
     served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')
-    note_warning "$node will serve its own clock to the cluster. It shows $served_time. If that is wrong, set it there: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc"
+    note_warning "$node will serve its own clock to the cluster. It shows $served_time. If that is wrong, set it there: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes"
 }
 
-# want_no_time_serving UNIT FILE: removes the directives of want_time_serving.
+# want_no_time_serving UNIT FILE: removes the directives of want_time_serving, and restores "rtcsync".
 want_no_time_serving() {
     on_change "$1"
-    want_no_block "$2" 'time serving'
+    if grep -q -s -x -F -e "# BEGIN pvegen $cluster: time serving" "$2" || grep -q -s -e '^#pvegen-rtcfile ' "$2"; then
+        want_serving_block "$2" ''
+    fi
+}
+
+# want_serving_block FILE DIRECTIVES: ensures our block in chrony's FILE. It is at the top, so that a site's own "local"
+# line overrides ours (parse_local in chrony's conf.c). chronyd does not start with both "rtcfile" and "rtcsync"
+# (RTC_Initialise in rtc.c), so one write changes both.
+want_serving_block() {
+    rtcsync_state=on
+    case $2 in *rtcfile*) rtcsync_state=off ;; esac
+    if [ -n "$(locate_site_directive "$1" rtcfile)" ]; then rtcsync_state=off; fi
+    serving_content=$(printf '%s' "$2" | with_planned_file "$1" print_with_block 'time serving' first) &&
+        serving_content=$(printf '%s\n' "$serving_content" | set_rtcsync "$rtcsync_state" && printf x) ||
+        serving_content=''
+    want_content "$1" "$serving_content" '' edited
+}
+
+# set_rtcsync on|off <CONFIGURATION: prints it without or with a comment mark before "rtcsync".
+set_rtcsync() {
+    awk -v state="$1" '
+        { sub(/^#pvegen-rtcfile /, "") }
+        state == "off" && tolower($1) == "rtcsync" { $0 = "#pvegen-rtcfile " $0 }
+        { print }'
+}
+
+# may_set_hardware_clock FILE: returns whether $serving_lines have directives for the hardware clock, and the node can
+# use them. A site's own "rtcfile" replaces them. "rtcsync" in an included file, which we do not edit, gets a note.
+may_set_hardware_clock() {
+    case $serving_lines in *rtcfile*) ;; *) return 1 ;; esac
+    if [ ! -c /dev/rtc ] || [ -n "$(locate_site_directive "$1" rtcfile)" ]; then return 1; fi
+    included_rtcsync=$(locate_site_directive "$1" rtcsync | grep -v -F -e "$1:" | head -n 1)
+    if [ -z "$included_rtcsync" ]; then return 0; fi
+    if [ "$phase" = want ]; then note "also: ""chrony does not set the hardware clock while it serves its own clock, so a reboot shifts the time of the cluster. To correct that, delete rtcsync at $included_rtcsync, and apply again."; fi
+    return 1
+}
+
+# locate_site_directive FILE DIRECTIVE: prints "PATH:LINE" for each use of the directive outside our blocks.
+locate_site_directive() {
+    list_chrony_directives "$1" | awk -v directive="$2" '$3 == "site" && $4 == directive { print $1 ":" $2 }'
 }
 
 # --- A major upgrade, during which the nodes have different releases
@@ -13472,7 +13617,7 @@ function get_harmless_keywords(path) {
     if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
     if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
         return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
-            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile|local"
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile|local|rtc(file|autotrim|onutc)"
     if (path ~ /^\/etc\/(sysconfig|default)\//)
         return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
             "|pvegen-parameters"
@@ -13866,6 +14011,37 @@ clean_plan_text() {
 # get_account_field passwd|shadow NAME NUMBER: prints a field of the account. getent also reads ALT's /etc/tcb.
 get_account_field() {
     getent "$1" "$2" | cut -d : -f "$3"
+}
+
+# find_chrony_conf: prints the path of the main file, which is Debian's or ALT's.
+find_chrony_conf() {
+    if [ -f /etc/chrony/chrony.conf ]; then echo /etc/chrony/chrony.conf; else echo /etc/chrony.conf; fi
+}
+
+# list_chrony_directives [FILE [DEPTH]]: prints "PATH LINE-NUMBER pvegen|site DIRECTIVE ARGUMENT..." for the main file
+# and all that it includes. The directive is in lower case, and "pvegen" marks the lines of our blocks. See
+# parse_include, parse_confdir, reload_source_dirs and MAX_INCLUDE_LEVEL in chrony's conf.c.
+list_chrony_directives() {
+    parsed_file=${1:-$(find_chrony_conf)} include_depth=${2:-1}
+    if [ ! -f "$parsed_file" ] || [ "$include_depth" -gt 10 ]; then return 0; fi
+    awk '
+        /^# (BEGIN|END) pvegen / { is_ours = $2 == "BEGIN" }
+        { gsub(/\r/, " ") }
+        NF && $1 !~ /^[!;#%]/ { $1 = tolower($1); print FNR, (is_ours ? "pvegen" : "site"), $0 }' "$parsed_file" |
+        while read -r directive_line directive_owner directive_name directive_arguments; do
+            printf '%s\n' "$parsed_file $directive_line $directive_owner $directive_name${directive_arguments:+ $directive_arguments}"
+            case $directive_name in
+                include) included_suffix='' ;;
+                confdir) included_suffix='/*.conf' ;;
+                sourcedir) included_suffix='/*.sources' ;;
+                *) continue ;;
+            esac
+            for included_path in $directive_arguments; do
+                for included_file in ${included_path%/}$included_suffix; do
+                    (list_chrony_directives "$included_file" "$((include_depth + 1))")
+                done
+            done
+        done
 }
 
 # remove_blanks <TEXT: prints the text without spaces, tabs and carriage returns.

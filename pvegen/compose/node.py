@@ -16,6 +16,9 @@ from pvegen.script import Step
 from pvegen.targets import Target
 
 EPOCH = date(1970, 1, 1)
+# With "local", the kernel never sets the hardware clock, so chronyd must. Without "rtconutc" and /etc/adjtime it would
+# write the local time (setup_config in chrony's rtc_linux.c). "LOCAL" in that file still has priority.
+RTC_DIRECTIVES = ("rtcfile /var/lib/chrony/rtc", "rtcautotrim 1", "rtconutc")
 
 
 def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
@@ -69,9 +72,29 @@ def _format_serving_lines(view: View, node: NodeView) -> str:
         return ""
     directives = [f"allow {address}" for address in time_servers.list_client_addresses(view)]
     # Clients that see a real server and a differing own clock follow neither. With "orphan", several nodes elect one.
-    if not time_servers.has_external_server(view):
+    if not _has_external_source(view):
         directives.append("local stratum 10 orphan")
+        if not any(words[0] in ("rtcsync", "rtcfile") for words in _list_described_directives(view, node)):
+            directives += RTC_DIRECTIVES
     return "".join(f"serve {directive}\n" for directive in directives)
+
+
+def _has_external_source(view: View) -> bool:
+    """Return whether `servers`, or a described chrony file of a node that it names, has a source that is no node."""
+    for node in time_servers.list_named_nodes(view):
+        for directive, *arguments in _list_described_directives(view, node):
+            is_source = directive in ("server", "pool", "peer", "refclock") and "noselect" not in arguments
+            if is_source and arguments and time_servers.find_server_node(view, arguments[0]) is None:
+                return True
+    return time_servers.has_external_server(view)
+
+
+def _list_described_directives(view: View, node: NodeView) -> list[list[str]]:
+    if not view.description.file:
+        return []
+    from pvegen.tables.files.time_sources import list_chrony_directives
+
+    return list_chrony_directives(view, node)
 
 
 def _format_chrony_files(view: View, node: NodeView) -> str:
@@ -139,4 +162,6 @@ def _get_time_role(view: View, node: NodeView) -> str:
     """Return the node's role for the shell function expect_time_source."""
     if not view.description.time.servers:
         return "undescribed"
-    return "server" if node in time_servers.list_named_nodes(view) else "client"
+    if node not in time_servers.list_named_nodes(view):
+        return "client"
+    return "relay" if _has_external_source(view) else "server"

@@ -2,12 +2,16 @@
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
 # CHAPTER time-source {{ digest }}
 
-# expect_time_source CHRONY-UNIT undescribed|client|server: reports a clock that runs free. Without described servers
-# that is only a note. A "server" is one of the described servers, so its own clock counts as a source.
+# shellcheck disable=SC2016 # for awk
+awk_time_rejections={{ awk("health/time_rejections") }}
+
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
+# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
+# source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
-    if [ "$time_role" = server ] && [ -z "${undoes_deletions:-}" ]; then note "also: "{{ m("health.time_format") }}; fi
+    if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "{{ m("health.time_format") }}; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi
     look_at_unit "$1"
@@ -15,13 +19,26 @@ expect_time_source() {
         if [ "$time_role" != undescribed ]; then note "also: "{{ m("health.time_untested") }}; fi
     elif [ "$time_role" = undescribed ]; then
         has_time_source || note "also: "{{ m("health.time_undescribed") }}
+        expect_corrected_clock
     elif has_time_source || wait_for_time_source; then
         same {{ m("health.time") }}
+        expect_corrected_clock
+    elif [ "$time_role" = relay ] && may_serve_own_clock; then
+        note_warning {{ m("health.time_fallback") }}" $(explain_missing_time_source "$1")"
     else
-        time_advice={{ m("health.time_do") }}
-        case $(list_time_sources) in *,x,*) time_advice={{ m("health.time_disagree_do") }} ;; esac
-        fail_or_warn health {{ fault("health.time") }} '' "$time_advice"
+        fail_or_warn health {{ fault("health.time") }} '' "$(explain_missing_time_source "$1")"
     fi
+}
+
+# expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first
+# updates it only slews the clock, which takes half a day for each hour. See process_cmd_tracking in chrony's client.c.
+expect_corrected_clock() {
+    clock_correction=$(read_time_tracking | awk -F , -v limit="$limit_clock" '
+        { seconds = $5 < 0 ? -$5 : $5 + 0 }
+        seconds > limit + 0 { printf "%.0f", seconds }')
+    if [ -z "$clock_correction" ]; then return 0; fi
+    fail_or_warn health --fault health.time {{ m("health.time_offset") }} '' \
+        {{ m("health.time_offset_do", seconds=v("$clock_correction"), limit=v("$limit_clock")) }}
 }
 
 # wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
@@ -48,13 +65,31 @@ poll_time_sources() {
 }
 
 # has_time_source: returns whether chronyd follows a source. "tracking" alone cannot tell, because it stays "Normal"
-# after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+# after the last source has died.
 has_time_source() {
-    case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
-        *',Not synchronised') return 1 ;;
-        server:7F7F0101,*) return 0 ;;
-        *) list_time_sources | has_recent_time_sample ;;
+    if [ "$time_role" = server ] && may_serve_own_clock; then return 0; fi
+    is_chrony_synchronized && list_time_sources | has_recent_time_sample
+}
+
+# may_serve_own_clock: returns whether chronyd serves the time without a source. For days after its last source has
+# died, it still names that one instead of its own clock, 7F7F0101 (REF_GetReferenceParams in reference.c).
+may_serve_own_clock() {
+    case $(read_time_tracking) in
+        7F7F0101,*) return 0 ;;
+        *) is_chrony_synchronized && list_chrony_directives | awk '$4 == "local" { is_found = 1 } END { exit !is_found }' ;;
     esac
+}
+
+is_chrony_synchronized() {
+    case $(read_time_tracking) in
+        '' | *',Not synchronised') return 1 ;;
+        *) return 0 ;;
+    esac
+}
+
+# read_time_tracking: prints the state of the clock as one line of comma-separated values.
+read_time_tracking() {
+    timeout 10 chronyc -c -n tracking 2>/dev/null
 }
 
 # list_time_sources: prints one line of comma-separated values for each source whose address is known.
@@ -74,4 +109,34 @@ has_recent_time_sample() {
         reach != 0 && state == "*" { is_found = 1 }
         reach == 0 && sample_age <= 3600 { is_found = 1 }
         END { exit !is_found }'
+}
+
+# explain_missing_time_source CHRONY-UNIT: prints why chronyd rejects each source, and then the advice, on one line.
+explain_missing_time_source() {
+    time_rejections=$(list_time_rejections) advised_file=$(find_chrony_conf)
+    printf '%s\n' "$time_rejections" | while read -r rejection_kind rejected_server rejection_detail; do
+        case $rejection_kind in
+            unresolved) printf '%s ' {{ m("health.time_unresolved", server=v("$rejected_server")) }} ;;
+            silent) printf '%s ' {{ m("health.time_silent", server=v("$rejected_server")) }} ;;
+            unsynchronized) printf '%s ' {{ m("health.time_unsynchronized", server=v("$rejected_server")) }} ;;
+            distance) printf '%s ' {{ m("health.time_distance", server=v("$rejected_server"), seconds=v("$rejection_detail")) }} ;;
+            other) printf '%s ' {{ m("health.time_rejected", server=v("$rejected_server"), reason=v("$rejection_detail")) }} ;;
+            *) ;;
+        esac
+    done
+    case $time_rejections in
+        *' falseticker'*) printf '%s\n' {{ m("health.time_disagree_do") }} ;;
+        *'distance '*) printf '%s\n' {{ m("health.time_distance_do", path=v("$advised_file"), unit=v("$1")) }} ;;
+        *) printf '%s\n' {{ m("health.time_do") }} ;;
+    esac
+}
+
+# list_time_rejections: prints "KIND SERVER [DETAIL]" for each source; see time_rejections.awk.
+list_time_rejections() {
+    {
+        timeout 10 chronyc -c -N sources -a | sed 's/^/name,/'
+        timeout 10 chronyc -c -n selectdata -a | sed 's/^/selection,/'
+        timeout 10 chronyc -c -n ntpdata | sed 's/^/reply,/'
+        list_time_sources | sed 's/^/source,/'
+    } 2>/dev/null | awk -F , "$awk_time_rejections"
 }

@@ -18,7 +18,7 @@ function get_harmless_keywords(path) {
     if (path ~ /\/authorized_keys$/) return "ssh-(rsa|ed25519)|ecdsa-sha2-nistp[0-9]+"
     if (path ~ /^\/etc\/.*(chrony|ntp|timesyncd)/)
         return "servers?|pool|peer|(fallback)?ntp|allow|restrict|driftfile|makestep|rtcsync|(log|conf|source)dir" \
-            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile|local"
+            "|leapsectz|leapseclist|maxupdateskew|ntsdumpdir|keyfile|local|rtc(file|autotrim|onutc)"
     if (path ~ /^\/etc\/(sysconfig|default)\//)
         return "zone|utc|hostname|(allow|deny)-from|policy|listen-ip|ciphers|ciphersuites|disable-tls-1-[23]" \
             "|pvegen-parameters"

@@ -146,8 +146,7 @@ class Administrator:
             self._site.repair(obstacle.condition)
 
     def _type_on_last_node(self, command: str) -> None:
-        zone = "-u" if "date -u" in command else ""
-        now = self._site.nodes[self._site.last].run(f"date {zone} -d @{time.time():.0f} '+%F %T'").stdout.strip()
+        now = self._site.nodes[self._site.last].run(f"date -u -d @{time.time():.0f} '+%F %T'").stdout.strip()
         # The worst moment to type a time without seconds is the end of a minute.
         command = command.replace("YYYY-MM-DD hh:mm:ss", now).replace("YYYY-MM-DD hh:mm", f"{now} 59 seconds ago")
         if self._type(self._site.last, command).status != 0:

@@ -28,7 +28,7 @@ class Obstacle:
     is_recurring: bool = False
 
 
-_SET_CLOCK = r'(?P<command>date (-u )?-s "[^"]+" && hwclock --systohc)'
+_SET_CLOCK = r'(?P<command>timedatectl set-ntp no; timedatectl set-time "[^"]+"; timedatectl set-ntp yes)'
 _APPLY = r"(?P<step>(sh \S+|pvegen) apply( --(node|only) [\w-]+| --[a-z-]+)+)"
 _NO_MIRROR = ("packages.answers_failed", "packages.no_lists")
 OBSTACLES = (

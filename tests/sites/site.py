@@ -133,7 +133,6 @@ class Site:
             offset = 3600 if self.spec["clock"] == "ahead" else YEAR_2010 - int(time.time())
             node.setting("clock-offset", f"{offset}\n")
             node.put("/usr/sbin/date", (MOCKS / "date").read_text(), 0o755)
-            node.put("/usr/sbin/hwclock", "#!/bin/sh\n", 0o755)
         if name == self.first == node.hostname and node.exists("/etc/pve/local"):
             node.run(f"echo 'name: web' >{GUEST}").check()
 

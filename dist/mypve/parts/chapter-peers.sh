@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers fdd101766aa299c70804ca4ba5b38a0ade5ae864196bb7b5095c447cd40a8a56
+# CHAPTER peers 5ff0ef43280ab70b0f898ce5233ec00e69d125053450b203e89bbb69332bba2f
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
@@ -32,7 +32,7 @@ expect_logins() {
         "A node with another key drops out of the cluster when its corosync restarts, so repair this before any reboot. Find the file that has changed: ls -lc /etc/corosync/authkey, on each node. Replace it with the file of an unchanged node (mode 400). Earlier copies are in $state_dir/copies." test -z "$peers_with_other_key"
     expect --fault 'peers.clock' "the clock differs between this node and: ${peers_with_other_time# }" \
         'the clocks of the online members agree' 0 \
-        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc" do_clocks_agree
+        "The difference exceeds $limit_clock s (limits.clock). Proxmox VE then rejects console and login tickets of other nodes. Find the wrong clock, and repair its time service. See on each node: date -u; timedatectl. Without a time server, set it: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes" do_clocks_agree
     if [ -z "$api_command" ]; then return 0; fi
     expect --fault 'peers.api' "the API of this node is not reachable from: ${locked_out_peers# }" \
         'the online members reach the API of this node' 0 \

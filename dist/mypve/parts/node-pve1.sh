@@ -281,7 +281,7 @@ step_manager() {
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
-    expect_time_source chronyd undescribed # reports a clock that runs free
+    expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
 }
 
 # ===========================================================================

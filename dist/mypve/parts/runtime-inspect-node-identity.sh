@@ -20,7 +20,7 @@ need_clock() {
     last_run=$(stat -c %Y "/var/log/pvegen/$cluster.log" 2>/dev/null)
     if [ "$((${last_run:-0} - 86400))" -gt "$earliest" ]; then earliest=$((last_run - 86400)); fi
     need --fault 'need.clock' 'the system clock is set to a date in the past' \
-        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks, in UTC: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
+        'the clock shows a plausible date' "The date is earlier than the release of this Proxmox VE version, or than the last run of this script. Set the system and hardware clocks: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. If the clock is correct now and was wrong during the last run: touch /var/log/pvegen/$cluster.log" \
         test "$(date +%s)" -ge "$earliest" 2>/dev/null
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f21a9e6cb185c1f0ce0674367ee45c58f62bc5d806892fad2c84038c18ad4b32'
+digest='6bbd35557326d269d9bd4df84b81e20ac4b6f2479c6006af7675abb076333b21'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

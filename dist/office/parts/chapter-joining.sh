@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 0fc190303b8cb67ce36c9d8379b0e98c64714cecfbdde525e4be02ccbdc0b8eb
+# CHAPTER joining dff6afc8dc4b6d20b9005a5e373673158d40b2fc9afb171473a379b4daed1929
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -204,7 +204,7 @@ judge_member() {
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
     elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc. Or, if [time] has servers, let them set it: sh $again apply --only time"
+        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     fi

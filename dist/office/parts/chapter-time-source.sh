@@ -1,13 +1,60 @@
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source 95b81167a175f8fa425b42c3a623a4f275f76e858a48488d19c5e3024aec6ccd
+# CHAPTER time-source e1e12f58278ccfa1630a5ed5b3ad1a4be380879d0f07ff6350b4be24b14b02fc
 
-# expect_time_source CHRONY-UNIT undescribed|client|server: reports a clock that runs free. Without described servers
-# that is only a note. A "server" is one of the described servers, so its own clock counts as a source.
+# shellcheck disable=SC2016 # for awk
+awk_time_rejections='
+# --- health/time_rejections.awk
+# Prints why chronyd does not use each of its sources, as "KIND SERVER [DETAIL]". The input is chronyc'\''s CSV reports,
+# each line after the name of its kind. See process_cmd_selectdata and process_cmd_ntpdata in chrony'\''s client.c.
+# chrony 3 has neither names nor selections.
+
+BEGIN {
+    # The legend of "chronyc selectdata -v".
+    Reason["N"] = "noselect"
+    Reason["M"] = "missing samples"
+    Reason["~"] = "jittery"
+    Reason["w"] = Reason["W"] = "waits for others"
+    Reason["S"] = "stale"
+    Reason["O"] = "orphan"
+    Reason["T"] = "not trusted"
+    Reason["x"] = "falseticker"
+    # chronyd keeps a source selected whose replies fail its tests, such as the one for a loop.
+    Reason["*"] = "no usable replies"
+}
+
+# Both reports list all sources in the same order.
+$1 == "name" { Name[++Names] = $4 }
+$1 == "selection" {
+    State[$3] = $2
+    Selections++
+    if ($3 ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
+}
+
+# The last valid reply. NTP tests 6 and 7 fail if the server says that it has no time (process_response in ntp_core.c).
+$1 == "reply" && $34 > 0 {
+    Distance[$2] = $15 / 2 + $16
+    IsUnsynchronized[$2] = $26 !~ /11$/
+}
+
+$1 == "source" { print_rejection($4, ($4 in State) ? State[$4] : $3, $7) }
+
+# The state "s" (unsynchronised) cannot be trusted: chrony 4.3 also gives it to a server that has never answered.
+function print_rejection(server, state, reach) {
+    if (IsUnsynchronized[server]) print "unsynchronized", server
+    else if (reach == 0) print "silent", server
+    else if (state == "d") printf "distance %s %.1f\n", server, Distance[server]
+    else print "other", server, ((state in Reason) ? Reason[state] : state)
+}
+'
+
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
+# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
+# source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
-    if [ "$time_role" = server ] && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
+    if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi
     look_at_unit "$1"
@@ -15,13 +62,26 @@ expect_time_source() {
         if [ "$time_role" != undescribed ]; then note "also: "'The time source is not tested, because that needs a running chrony.'; fi
     elif [ "$time_role" = undescribed ]; then
         has_time_source || note "also: "'chrony has no working time source. Name a time server, or in format 3 one of the nodes, in [time] servers.'
+        expect_corrected_clock
     elif has_time_source || wait_for_time_source; then
         same 'the node has a working time source'
+        expect_corrected_clock
+    elif [ "$time_role" = relay ] && may_serve_own_clock; then
+        note_warning 'chrony has no working time source, and serves its own clock because of a local directive.'" $(explain_missing_time_source "$1")"
     else
-        time_advice='Check that the servers in [time] answer on UDP port 123, and are synchronized themselves. A node among them serves once its script of format 3 is applied. If the site has no time server, name only nodes there. See: chronyc sources'
-        case $(list_time_sources) in *,x,*) time_advice='Its time servers disagree. Correct the wrong one, or remove it from [time]. See: chronyc sources' ;; esac
-        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$time_advice"
+        fail_or_warn health --fault 'health.time' 'the node has no working time source, so its clock is not synchronized' '' "$(explain_missing_time_source "$1")"
     fi
+}
+
+# expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first
+# updates it only slews the clock, which takes half a day for each hour. See process_cmd_tracking in chrony's client.c.
+expect_corrected_clock() {
+    clock_correction=$(read_time_tracking | awk -F , -v limit="$limit_clock" '
+        { seconds = $5 < 0 ? -$5 : $5 + 0 }
+        seconds > limit + 0 { printf "%.0f", seconds }')
+    if [ -z "$clock_correction" ]; then return 0; fi
+    fail_or_warn health --fault health.time 'the clock differs from its time source' '' \
+        "It is off by $clock_correction s, more than $limit_clock s (limits.clock), and chrony needs half a day to correct each hour. If the time server is right, let the clock jump to its time: chronyc makestep"
 }
 
 # wait_for_time_source: makes chronyd resolve and query its servers now, and waits for the result. After failed attempts
@@ -48,13 +108,31 @@ poll_time_sources() {
 }
 
 # has_time_source: returns whether chronyd follows a source. "tracking" alone cannot tell, because it stays "Normal"
-# after the last source has died. 7F7F0101 is the node's own clock (NTP_REFID_LOCAL).
+# after the last source has died.
 has_time_source() {
-    case $time_role:$(timeout 10 chronyc -c -n tracking 2>/dev/null) in
-        *',Not synchronised') return 1 ;;
-        server:7F7F0101,*) return 0 ;;
-        *) list_time_sources | has_recent_time_sample ;;
+    if [ "$time_role" = server ] && may_serve_own_clock; then return 0; fi
+    is_chrony_synchronized && list_time_sources | has_recent_time_sample
+}
+
+# may_serve_own_clock: returns whether chronyd serves the time without a source. For days after its last source has
+# died, it still names that one instead of its own clock, 7F7F0101 (REF_GetReferenceParams in reference.c).
+may_serve_own_clock() {
+    case $(read_time_tracking) in
+        7F7F0101,*) return 0 ;;
+        *) is_chrony_synchronized && list_chrony_directives | awk '$4 == "local" { is_found = 1 } END { exit !is_found }' ;;
     esac
+}
+
+is_chrony_synchronized() {
+    case $(read_time_tracking) in
+        '' | *',Not synchronised') return 1 ;;
+        *) return 0 ;;
+    esac
+}
+
+# read_time_tracking: prints the state of the clock as one line of comma-separated values.
+read_time_tracking() {
+    timeout 10 chronyc -c -n tracking 2>/dev/null
 }
 
 # list_time_sources: prints one line of comma-separated values for each source whose address is known.
@@ -74,5 +152,35 @@ has_recent_time_sample() {
         reach != 0 && state == "*" { is_found = 1 }
         reach == 0 && sample_age <= 3600 { is_found = 1 }
         END { exit !is_found }'
+}
+
+# explain_missing_time_source CHRONY-UNIT: prints why chronyd rejects each source, and then the advice, on one line.
+explain_missing_time_source() {
+    time_rejections=$(list_time_rejections) advised_file=$(find_chrony_conf)
+    printf '%s\n' "$time_rejections" | while read -r rejection_kind rejected_server rejection_detail; do
+        case $rejection_kind in
+            unresolved) printf '%s ' "The name $rejected_server does not resolve." ;;
+            silent) printf '%s ' "$rejected_server does not answer." ;;
+            unsynchronized) printf '%s ' "$rejected_server has answered that it is not synchronized." ;;
+            distance) printf '%s ' "$rejected_server answers, but chrony rejects its root distance: the server states an error of $rejection_detail s." ;;
+            other) printf '%s ' "$rejected_server answers, but chrony does not use it: $rejection_detail." ;;
+            *) ;;
+        esac
+    done
+    case $time_rejections in
+        *' falseticker'*) printf '%s\n' 'Its time servers disagree. Correct the wrong one, or remove it from [time]. See: chronyc sources' ;;
+        *'distance '*) printf '%s\n' "A Windows domain controller often states 10 s. Give that server a better time source, or let chrony accept it: echo maxdistance 16 >>$advised_file && systemctl restart $1" ;;
+        *) printf '%s\n' 'Check that the servers in [time] answer on UDP port 123, and are synchronized themselves. A node among them serves once its script of format 3 is applied. If the site has no time server, name only nodes there. See: chronyc sources' ;;
+    esac
+}
+
+# list_time_rejections: prints "KIND SERVER [DETAIL]" for each source; see time_rejections.awk.
+list_time_rejections() {
+    {
+        timeout 10 chronyc -c -N sources -a | sed 's/^/name,/'
+        timeout 10 chronyc -c -n selectdata -a | sed 's/^/selection,/'
+        timeout 10 chronyc -c -n ntpdata | sed 's/^/reply,/'
+        list_time_sources | sed 's/^/source,/'
+    } 2>/dev/null | awk -F , "$awk_time_rejections"
 }
 

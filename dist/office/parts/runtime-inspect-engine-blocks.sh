@@ -43,7 +43,7 @@ print_with_block() {
         END {
             if (inside) exit 3
             if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
-            printf "%s", where != "first" && !stays ? rest want : before want rest
+            printf "%s", (where != "first" && !stays ? rest want : before want rest)
         }
     ' part=want - part=have "$3"
 }

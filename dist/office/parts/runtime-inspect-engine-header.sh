@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 ifupdown2 dca759a2fa6d0f4745d92fac5d1cbfcf9959cd13043f18a1c3d5237781768b1d
+# RUNTIME 0.12.0 ifupdown2 a6126a3aef01e22db23b228e0548f1cdc08c3419f300f48e952eb84b8595e064
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

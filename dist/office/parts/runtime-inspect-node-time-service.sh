@@ -56,34 +56,3 @@ END
     want_time_serving "$1" "$time_file" "$2"
 }
 
-# want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE". They
-# are at the top of its file, so that a site's own "local" line overrides ours (parse_local in chrony's conf.c).
-want_time_serving() {
-    serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
-    case $1:$serving_lines in
-        *:) want_no_time_serving "$1" "$2" ;;
-        chrony:* | chronyd:*)
-            warn_of_own_clock "$2"
-            want_block "$2" 'time serving' first <<END
-$serving_lines
-END
-            ;;
-        *) if [ "$phase" = want ]; then note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $1 manually, or replace it with chrony."; fi ;;
-    esac
-}
-
-# warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
-warn_of_own_clock() {
-    if [ "$phase" != want ] || [ "$call" = verify ]; then return 0; fi
-    local_directive=$(printf '%s\n' "$serving_lines" | grep -e '^local ') || return 0
-    if grep -q -x -F -e "$local_directive" "$1"; then return 0; fi
-    served_time=$(date -u '+%Y-%m-%d %H:%M:%S UTC')
-    note_warning "$node will serve its own clock to the cluster. It shows $served_time. If that is wrong, set it there: date -u -s \"YYYY-MM-DD hh:mm:ss\" && hwclock --systohc"
-}
-
-# want_no_time_serving UNIT FILE: removes the directives of want_time_serving.
-want_no_time_serving() {
-    on_change "$1"
-    want_no_block "$2" 'time serving'
-}
-

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e728f33b954f23ee42db7ffd6e8d377e24b7604e3176a67a90b9b09cd5af633f'
+digest='0fcf89b094b9fbbf763e73a2b053442ff458a1904ae7da4a5bb07e25dfee8acb'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -221,8 +221,8 @@ class Limits(Table):
     )
     clock: int = declare_toml_key(
         kinds.make_integer_value_type(1, 3600, SECONDS),
-        "The maximum clock difference between two nodes.",
-        "the join step, and `verify` in a cluster",
+        "The maximum clock difference between two nodes, and between a node and chrony's time source.",
+        "the join step, and `verify`",
         "30",
         default=30,
     )

@@ -1,4 +1,4 @@
-"""Finds the time sources that [[file]] adds to chrony, which `disable_other_servers` must keep."""
+"""Finds the time sources and other directives that [[file]] adds to chrony."""
 
 from __future__ import annotations
 
@@ -14,10 +14,22 @@ _SERVER_LINE = re.compile(r"^[ \t]*(server[ \t][\t -~]+)", re.MULTILINE)
 
 def format_chrony_files(view: View, node: NodeView) -> str:
     """Return the lines "file PATH" and "source LINE" for the shell function want_chrony_servers."""
-    values, lines = collect_values(view, node), []
+    lines = []
+    for path, content in _read_chrony_files(view, node).items():
+        servers = _SERVER_LINE.findall(content)
+        lines += [f"file {path}", *(f"source {' '.join(line.split())}" for line in servers)]
+    return "".join(f"{line}\n" for line in lines)
+
+
+def list_chrony_directives(view: View, node: NodeView) -> list[list[str]]:
+    """Return the words of each line of the node's chrony files, in lower case. A comment keeps its mark."""
+    text = "\n".join(_read_chrony_files(view, node).values())
+    return [line.split() for line in text.lower().split("\n") if line.strip()]
+
+
+def _read_chrony_files(view: View, node: NodeView) -> dict[str, str]:
+    values, contents = collect_values(view, node), {}
     for file in select_node_entries(view.description.file, node.name, "path"):
         if CHRONY_FILE.fullmatch(file.path) and not file.absent:
-            content = fill_template(file, file.data, values).decode(errors="replace")
-            servers = _SERVER_LINE.findall(content)
-            lines += [f"file {file.path}", *(f"source {' '.join(line.split())}" for line in servers)]
-    return "".join(f"{line}\n" for line in lines)
+            contents[file.path] = fill_template(file, file.data, values).decode(errors="replace")
+    return contents

@@ -745,7 +745,7 @@ def test_a_clock_earlier_than_the_pve_release_is_refused(make: Make, date_output
     box = make(support.PLAIN, held=HELD)
     box.put("/usr/sbin/date", f"#!/bin/sh\necho {date_output}\n", 0o755)
     run = assert_refused(box, "the system clock is set to a date in the past")
-    assert "hwclock --systohc" in get_help(run, "the system clock")
+    assert "timedatectl set-time" in get_help(run, "the system clock")
 
 
 @pytest.mark.parametrize(("shell", "built"), [("bash", "Debian's"), ("bash-posix", "ALT's")])

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import re
+import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 import pytest
 from helpers.account_support import format_table
 from helpers.messages import has_script_message
 from sandbox import Sandbox, Switch
-from sandbox.real_chrony import start_real_chrony
+from sandbox.real_chrony import run_ntp_server, start_real_chrony
 from sandbox.waiting import wait_until
 
 from scripts import plan_support, support
@@ -39,9 +42,15 @@ def pair() -> Iterator[Pair]:
         yield first, second
 
 
-def apply_time(box: Sandbox, **keys: object) -> str:
+@pytest.fixture
+def single() -> Iterator[Sandbox]:
+    with Switch("10.0.0.1/24") as switch, boot("pve1", switch) as box:
+        yield box
+
+
+def apply_time(box: Sandbox, tables: str = "", **keys: object) -> str:
     """Applies the step "time" by a plan, and returns the output of the planning."""
-    box.put(support.PLACE, support.build(HEAD + format_table("[time]", **keys))[box.hostname])
+    box.put(support.PLACE, support.build(HEAD + format_table("[time]", **keys) + tables)[box.hostname])
     planning = support.run(box, "plan", plan_support.PLAN, "--only", "time").expect(2)
     plan_support.apply_exactly(box, "--only", "time")
     return planning.stdout
@@ -54,6 +63,12 @@ def is_healthy(box: Sandbox) -> bool:
     else:
         assert has_script_message(run.stdout, "health.time"), str(run)
     return run.status == 0
+
+
+def read_failure(box: Sandbox) -> str:
+    run = support.run(box, "verify", "--only", "health").expect(1)
+    assert run.failure_ids == ["health.time"], str(run)
+    return run.stdout
 
 
 def query(box: Sandbox, report: str) -> list[str]:
@@ -128,6 +143,76 @@ def test_two_serving_nodes_elect_one_clock(pair: Pair) -> None:
     first, second = pair
     wait_until(lambda: query(second, "tracking")[1] == "10.0.0.251", "pve2 follows pve1", every=1)
     assert query(first, "tracking")[0] == OWN_CLOCK and is_healthy(first) and is_healthy(second)
+
+
+@pytest.mark.weekly
+def test_the_second_serving_node_stays_healthy_without_the_elected_one(pair: Pair) -> None:
+    first, second = pair
+    second.put(SITE_FILE, "server 10.0.0.251 minpoll -2 maxpoll -2\n")
+    for box in pair:
+        apply_time(box, servers=list(ADDRESSES.values()), disable_other_servers=True)
+    wait_until(lambda: query(second, "tracking")[1] == "10.0.0.251", "pve2 follows pve1", every=1)
+    first.run("systemctl stop chrony").check()
+    wait_until(lambda: int(query(second, "sources")[6]) > 64, "the last sample is old", 90, every=3)
+    assert query(second, "tracking")[1] == "10.0.0.251" and is_healthy(second)
+
+
+@pytest.mark.weekly
+def test_a_relay_reports_the_dead_server_of_its_described_file(single: Sandbox) -> None:
+    relay = "server 10.0.0.1 iburst\n"
+    single.put(SITE_FILE, relay)
+    apply_time(single, format_table("[[file]]", path=SITE_FILE, content=relay), servers=["pve1"])
+    assert has_script_message(read_failure(single), "health.time_silent", server="10.0.0.1")
+    single.run(f"echo 'local stratum 8' >>{CHRONY} && systemctl restart chrony").check()
+    assert has_script_message(
+        support.run(single, "verify", "--only", "health").expect(0).stdout, "health.time_fallback"
+    )
+
+
+@pytest.mark.weekly
+def test_a_clock_that_is_an_hour_off_fails_verify(single: Sandbox, tmp_path: Path) -> None:
+    single.put(SITE_FILE, "server 10.0.0.1 minpoll 0 maxpoll 0\n")
+    with run_ntp_server(single.switch, "10.0.0.1", tmp_path, offset=-3600):
+        apply_time(single, servers=["10.0.0.1"])
+        wait_until(
+            lambda: float(query(single, "tracking")[4]) < -3000, "chrony has ended its attempts to step", every=1
+        )
+        assert has_script_message(read_failure(single), "health.time_offset_do", seconds="3600")
+
+
+@pytest.mark.weekly
+def test_each_rejected_server_is_named_with_its_reason_and_the_advice_helps(single: Sandbox, tmp_path: Path) -> None:
+    switch = single.switch
+    for number in (2, 3):
+        subprocess.run([*switch.enter(), "ip", "address", "add", f"10.0.0.{number}/32", "dev", "lo"], check=True)
+    single.put(SITE_FILE, "server 10.0.0.3 iburst noselect\n")
+    with (
+        run_ntp_server(switch, "10.0.0.1", tmp_path, dispersion=10.2),
+        run_ntp_server(switch, "10.0.0.2", tmp_path, is_synchronized=False),
+        run_ntp_server(switch, "10.0.0.3", tmp_path),
+    ):
+        apply_time(single, servers=["10.0.0.1", "10.0.0.2", "10.0.0.4", "ntp.example.org"])
+        output = read_failure(single)
+        assert has_script_message(output, "health.time_distance", server="10.0.0.1", seconds="10.2")
+        assert has_script_message(output, "health.time_unsynchronized", server="10.0.0.2")
+        assert has_script_message(output, "health.time_rejected", server="10.0.0.3", reason="noselect")
+        assert has_script_message(output, "health.time_silent", server="10.0.0.4")
+        assert has_script_message(output, "health.time_unresolved", server="ntp.example.org")
+        (advice,) = re.findall(r"echo maxdistance .* restart chrony", output)
+        single.run(advice).check()
+        assert is_healthy(single)
+        support.run(single, "verify", "--only", "time").expect(0)
+
+
+@pytest.mark.weekly
+def test_servers_that_disagree_are_named(single: Sandbox, tmp_path: Path) -> None:
+    switch = single.switch
+    subprocess.run([*switch.enter(), "ip", "address", "add", "10.0.0.2/32", "dev", "lo"], check=True)
+    with run_ntp_server(switch, "10.0.0.1", tmp_path), run_ntp_server(switch, "10.0.0.2", tmp_path, offset=10):
+        apply_time(single, servers=["10.0.0.1", "10.0.0.2"], disable_other_servers=True)
+        output = read_failure(single)
+    assert has_script_message(output, "health.time_rejected", server="10.0.0.2", reason="falseticker")
+    assert has_script_message(output, "health.time_disagree_do")
 
 
 @pytest.mark.weekly

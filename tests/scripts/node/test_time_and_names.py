@@ -53,6 +53,39 @@ def test_the_other_time_servers_are_disabled_and_enabled_again(box: Sandbox) -> 
     assert box.read(CHRONY).partition("# BEGIN pvegen")[0] == before
 
 
+def test_rtcsync_is_off_only_while_a_node_with_a_hardware_clock_serves(box: Sandbox) -> None:
+    before = box.read(CHRONY)
+    box.run("ln -s null /dev/rtc").check()
+    describe(box, format_table("[time]", servers=["pve1"], disable_other_servers=True))
+    apply_by_plan(box, "time")
+    assert "\nrtcfile " in box.read(CHRONY) and "\nrtcsync\n" not in box.read(CHRONY)
+    describe(box, "")
+    apply_by_plan(box, "time")
+    assert "rtcfile" not in box.read(CHRONY) and "\nrtcsync\n" in box.read(CHRONY)
+    box.run("rm /dev/rtc").check()
+    box.put(CHRONY, before)
+
+
+def test_the_probe_lists_only_the_manually_set_time_servers(box: Sandbox) -> None:
+    before = box.read(CHRONY)
+    block = "# BEGIN pvegen alone: time servers\nserver 10.0.0.5\n# END pvegen alone: time servers\n"
+    files = {
+        CHRONY: f"pool 2.debian.pool.ntp.org\nsourcedir /run/dhcp /etc/chrony/own.d\n{block}pool de.pool.ntp.org\n",
+        "/run/dhcp/eth0.sources": "server 10.0.0.6\n",
+        "/etc/chrony/own.d/a.sources": "server 10.0.0.7 key 1\n",
+        "/etc/ntp.conf": f"server 127.127.1.0\n{block}server 10.0.0.8\n",
+        "/etc/systemd/timesyncd.conf.d/a.conf": "[Time]\n#NTP=x\nNTP=a b\n",
+    }
+    for path, content in files.items():
+        box.put(path, content)
+    facts = [line.split() for line in box.run("sh -s", stdin=PROBE).stdout.splitlines()]
+    servers = {words[1]: words[2] for words in facts if words[0] == "manual-time-server"}
+    box.run(["rm", *files]).check()
+    box.put(CHRONY, before)
+    assert list(servers) == ["10.0.0.7", "de.pool.ntp.org", "10.0.0.8", "a", "b"]
+    assert servers["10.0.0.7"] == "/etc/chrony/own.d/a.sources"
+
+
 @pytest.mark.weekly
 def test_described_source_files_and_the_options_of_described_servers_are_kept(box: Sandbox) -> None:
     before, directory = box.read(CHRONY), "/etc/chrony/sources.d"

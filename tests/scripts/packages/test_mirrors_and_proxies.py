@@ -123,7 +123,7 @@ def test_a_slow_clock_and_an_expired_snapshot_get_their_own_advice(box: Sandbox)
     sign_suite(box, "trixie", "Date: Fri, 01 Jan 2100 00:00:00 UTC\n")
     assert has_script_message(check(box, describe()).expect(78).stdout, "packages.future_do")
     support.apply(box, "--only", "packages").expect(0)
-    assert "hwclock" in refresh_by_update_script(box)
+    assert "timedatectl set-time" in refresh_by_update_script(box)
 
     sign_suite(box, "trixie", "Valid-Until: Wed, 08 Jan 2025 00:00:00 UTC\n")
     assert has_script_message(check(box, describe()).expect(78).stdout, "packages.expired_do")

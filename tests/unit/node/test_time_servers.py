@@ -6,24 +6,25 @@ import pytest
 from helpers.account_support import format_table
 from helpers.diff_support import compare_views
 
-from pvegen.compose.node import plan_time_sync
+from pvegen.compose.node import plan_health_step, plan_time_sync
 from pvegen.describe.derivation.time_servers import list_configured_servers
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description_text
 from pvegen.tables.firewall.plan import list_cluster_traffic_lines
 from pvegen.targets import load_builtin_target
 
-ALLOW, LOCAL = ["allow 10.0.0.11", "allow 10.0.0.12"], "local stratum 10 orphan"
+ALLOW = ["allow 10.0.0.11", "allow 10.0.0.12"]
+LOCAL = ["local stratum 10 orphan", "rtcfile /var/lib/chrony/rtc", "rtcautotrim 1", "rtconutc"]
 RULES = ["IN ACCEPT -source +pvegen -p udp -dport 123", "OUT ACCEPT -dest +pvegen -p udp -dport 123"]
 
 
-def load(*servers: str, version: int = 3) -> View:
+def load(*servers: str, version: int = 3, tables: str = "") -> View:
     text = f"format = {version}\n" + format_table("[cluster]", name="site", target="pve-9", domain="example.org")
     text += format_table("[time]", servers=list(servers)) if servers else ""
     for number in (1, 2):
         text += format_table("[[node]]", name=f"pve{number}", address=f"10.0.0.1{number}/24")
         text += format_table("[[node.interface]]", name="eth1", address=f"10.1.0.1{number}/24")
-    loaded = load_description_text("cluster.toml", text)
+    loaded = load_description_text("cluster.toml", text + tables)
     assert loaded.view is not None, loaded.diagnostics
     return loaded.view
 
@@ -40,7 +41,7 @@ def list_ntp_rules(view: View) -> list[str]:
 @pytest.mark.parametrize("server", ["pve1", "PVE1.example.org", "10.0.0.11"])
 def test_only_the_named_node_serves(server: str) -> None:
     view = load(server)
-    assert list_directives(view) == [[*ALLOW, LOCAL], []]
+    assert list_directives(view) == [[*ALLOW, *LOCAL], []]
     assert list_ntp_rules(view) == RULES
     assert list_configured_servers(view) == ["10.0.0.11"]
 
@@ -49,9 +50,29 @@ def test_no_own_clock_is_served_beside_an_external_server() -> None:
     assert list_directives(load("10.0.0.1", "pve2")) == [[], ALLOW]
 
 
+@pytest.mark.parametrize(
+    ("node", "content", "directives", "role"),
+    [
+        ("pve1", "  Server 10.0.0.1 iburst", [], "relay"),
+        ("pve1", "pool ntp.example.org", [], "relay"),
+        ("pve1", "refclock PHC /dev/ptp0", [], "relay"),
+        ("pve1", "#server 10.0.0.1\nserver 10.0.0.2 noselect\npeer pve2\nserver", LOCAL, "server"),
+        ("pve2", "server 10.0.0.1", LOCAL, "server"),
+        ("pve1", "rtcsync", LOCAL[:1], "server"),
+    ],
+)
+def test_the_described_chrony_files_of_a_serving_node_count(
+    node: str, content: str, directives: list[str], role: str
+) -> None:
+    file = format_table("[[file]]", path="/etc/chrony/conf.d/site.conf", content=f"{content}\n", nodes=[node])
+    view = load("pve1", tables=file)
+    assert list_directives(view) == [ALLOW + directives, []]
+    assert plan_health_step(view, load_builtin_target("pve-9"), view.nodes[0]).values["time_role"] == role
+
+
 def test_an_address_in_another_network_is_served_in_that_network() -> None:
     view = load("10.1.0.11")
-    assert list_directives(view) == [["allow 10.1.0.11", "allow 10.1.0.12", LOCAL], []]
+    assert list_directives(view) == [["allow 10.1.0.11", "allow 10.1.0.12", *LOCAL], []]
     assert "IN ACCEPT -source 10.1.0.12 -p udp -dport 123" in list_ntp_rules(view)
 
 

@@ -492,7 +492,7 @@ step_datacenter() {
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
-    expect_time_source chrony client # reports a clock that runs free
+    expect_time_source chrony client # reports a clock that runs free, or is far off
 }
 
 # A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can
