@@ -21,13 +21,15 @@ _OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
 _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
 _SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
 
-SHOW_EVERYTHING = GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode()
+_START_BEFORE_0_12 = GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode()
+
+SHOW_EVERYTHING = GIT_FILE_HEADER + f"* -text diff {_SHOW}\n".encode()
 """The .gitattributes file for `commit_scripts = false`. A pull request then also shows a file from `git add -f`."""
 
 
 def commits_only_visible_files(files: Mapping[str, bytes]) -> bool:
     """Returns whether the files of a cluster's folder were built for `commit_scripts = false`."""
-    return normalize_text_bytes(files.get(GITATTRIBUTES, b"")) == SHOW_EVERYTHING
+    return normalize_text_bytes(files.get(GITATTRIBUTES, b"")) in (SHOW_EVERYTHING, _START_BEFORE_0_12)
 
 
 def list_hidden_files(files: Collection[str], nodes: Iterable[str], customized: Collection[str]) -> list[str]:
@@ -66,6 +68,7 @@ def render_gitattributes(nodes: Iterable[str], customized: Iterable[str] = ()) -
 def is_built_gitattributes(content: bytes, nodes: Iterable[str]) -> bool:
     """Returns whether a build for these nodes can have written a .gitattributes file."""
     nodes = list(nodes)
+    content = content.replace(_START_BEFORE_0_12, SHOW_EVERYTHING, 1)
     # Up to version 0.6.0, nothing else was collapsed.
     if content == _render_rules_for_repeating_files(nodes):
         return True
@@ -86,6 +89,7 @@ def _render_rules_for_repeating_files(nodes: Iterable[str]) -> bytes:
 
     The first rule overrides attributes from parent folders. It also sets `diff`, so that a null byte cannot make git
     hide a part as binary. Collapsed files keep their text diff too: with `-diff`, `git apply` rejects the patch.
+    `-text` keeps `core.autocrlf` from converting the line endings, even if no other .gitattributes is committed.
     """
     return SHOW_EVERYTHING + _render_rules(list_repeating_files(nodes), _COLLAPSE)
 

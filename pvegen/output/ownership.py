@@ -91,22 +91,20 @@ def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> lis
     known = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION}
     if paths.keys() - known:
         known |= _list_files_in_previous_manifest(place) | uncommitted.list_local_files(place)
-        part_files = set(filter(parts.is_script_part_file, paths))
-        if collapsed.commits_only_visible_files(folder.files):
-            part_files = _filter_built_parts(place, part_files, known)
-        known |= part_files
+        known |= _filter_built_parts(place, set(filter(parts.is_script_part_file, paths)), known)
         if _is_generated_git_file(place / parts.GITIGNORE) or uncommitted.has_record(place):
             known.add(parts.GITIGNORE)
     return [str(path) for name, path in paths.items() if name not in known or path.is_symlink() or not path.is_file()]
 
 
 def _filter_built_parts(place: Path, part_files: set[str], built_files: set[str]) -> set[str]:
-    """Returns the parts that are in git or belong to a built script. Outside a repository, their names must suffice."""
-    found = uncommitted.list_tracked_files(place)
-    if found is None:
-        return part_files
+    """Returns the parts that belong to a built script, or are in git. Their names alone prove nothing."""
+    found = uncommitted.list_tracked_files(place) or set()
     for script in built_files:
-        part_list = f"{parts.PARTS}/{script.removesuffix('.sh')}.list"
+        node = script.removesuffix(".sh")
+        # A copy of the committed files may have these two without the list.
+        found |= {f"{parts.PARTS}/title-{node}.sh", f"{parts.PARTS}/node-{node}.sh"}
+        part_list = f"{parts.PARTS}/{node}.list"
         if part_list in part_files and (place / part_list).is_file():
             names = (place / part_list).read_text("utf-8", errors="replace").split()
             found |= {part_list, *(f"{parts.PARTS}/{name}" for name in names)}

@@ -17,8 +17,9 @@ from pvegen import __version__
 from pvegen.describe.writing.starter import InitAnswers, render_starter_description
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE
 from pvegen.node_output.built import load_build
-from pvegen.output import ownership
+from pvegen.output import collapsed, ownership
 from pvegen.output.backup import BuildBackup
+from pvegen.output.parts import GIT_FILE_HEADER
 from pvegen.output.uncommitted import list_local_files
 
 pytestmark = pytest.mark.not_quick
@@ -104,6 +105,32 @@ def test_the_parts_of_a_deleted_node_are_removed(repository: Repository, command
     repository.run(command)
     rebuild(repository, describe())
     assert list(repository.place.glob("dist/**/*pve2*")) == []
+
+
+@pytest.mark.parametrize("key", [KEY, ""], ids=["visible files", "all files"])
+@pytest.mark.parametrize("command", [":", "rm -rf .git"], ids=["in git", "without git"])
+def test_a_file_that_is_only_named_like_a_part_is_kept(tmp_path: Path, key: str, command: str) -> None:
+    repository = Repository(tmp_path, describe("pve2").replace(KEY, key))
+    own_files = ["chapter-mine.sh", "mine.list", "node-pve1.before.sh"]
+    repository.run(f"{command}; cd dist/small/parts && touch {' '.join(own_files)}")
+    (tmp_path / "cluster.toml").write_text(describe().replace(KEY, key))
+    refused = re.findall(r"  dist/small/parts/(.*)", repository.pvegen(*BUILD, status=EXIT_FAILURE))
+    assert refused == own_files
+
+
+@pytest.mark.parametrize("key", [KEY, ""], ids=["visible files", "all files"])
+def test_a_clone_with_autocrlf_passes_the_check(tmp_path: Path, key: str) -> None:
+    repository = Repository(tmp_path, describe().replace(KEY, key))
+    repository.run("rm -r cluster.toml dist && git -c core.autocrlf=true checkout -q .")
+    assert b"\r\n" in (tmp_path / "cluster.toml").read_bytes()
+    repository.pvegen(*CHECK)
+
+
+def test_the_attributes_of_release_0_11_are_recognized() -> None:
+    released = GIT_FILE_HEADER + b"* diff -linguist-generated -gitlab-generated\n"
+    assert collapsed.commits_only_visible_files({".gitattributes": released})
+    further_rules = collapsed.render_gitattributes(["pve1"]).removeprefix(collapsed.SHOW_EVERYTHING)
+    assert collapsed.is_built_gitattributes(released + further_rules, ["pve1"])
 
 
 def test_the_cluster_of_another_branch_is_ignored_and_removed(repository: Repository) -> None:
