@@ -74,7 +74,7 @@ list_console_commands() {
             visited_script=/root/$visited_node.sh
         else
             echo "On $visited_node, unpack the bundle, and run:"
-            visited_script=$cluster/$visited_node.sh
+            visited_script=$visited_node.sh
         fi
         echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
     done

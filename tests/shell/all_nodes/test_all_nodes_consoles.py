@@ -58,7 +58,7 @@ def test_the_others_get_their_scripts_first_and_no_command_names_an_old_one(tmp_
     commands = 'has_current_copy() { [ "$1" = pve2 ]; }; find_console_node; apply_plans; stop_at_console_node'
     output = run_all_nodes(tmp_path, CONSOLE + commands, PLANS).stdout
     assert output.splitlines()[:3] == ["copy pve2", "copy pve3", "apply pve1"]
-    assert re.findall(r"sh (\S+) apply --ask", output) == ["/root/pve2.sh", "office/pve3.sh"]
+    assert re.findall(r"sh (\S+) apply --ask", output) == ["/root/pve2.sh", "pve3.sh"]
 
 
 @pytest.mark.parametrize(("setup", "asks"), [("", False), ("echo change join cluster office >pve2.plan", True)])
