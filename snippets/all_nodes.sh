@@ -26,6 +26,7 @@ is_cluster={{ ("yes" if is_cluster else "") | string }}
 # In the order of applying. Only the first node changes cluster-wide objects.
 described_nodes={{ nodes | join(" ") | string }}
 first_node=${described_nodes%% *}
+described_addresses={{ addresses | join(" ") | string }} # NODE=ADDRESS, or NODE= if none is described
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
@@ -39,6 +40,8 @@ results=/run/pvegen/all-nodes
 {% include 'all_nodes/date.sh' %}
 
 {% include 'all_nodes/members.sh' %}
+
+{% include 'all_nodes/site.sh' %}
 
 {% include 'all_nodes/plans.sh' %}
 

@@ -76,6 +76,7 @@ set -u
 {% endif %}
 
 node={{ node | string }}
+node_address={{ node_address | string }}
 cluster={{ cluster | string }}
 target={{ target | string }}
 {% if undoes_deletions %}

@@ -68,6 +68,7 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
     secrets = collect_secret_names(view, node)
     values = {
         "node": node.name,
+        "node_address": node.host,
         "cluster": description.cluster.name,
         "target": target.name,
         "manager": target.network["manager"] if node.managed_interfaces else NO_NETWORK,

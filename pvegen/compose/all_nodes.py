@@ -15,5 +15,6 @@ def plan_all_nodes_script(view: View) -> dict[str, dict[str, Any]]:
         "cluster": view.description.cluster.name,
         "is_cluster": view.is_cluster,
         "nodes": [node.name for node in sort_nodes_in_run_order(view.nodes)],
+        "addresses": [f"{node.name}={node.host}" for node in view.nodes],
     }
     return {ALL_NODES: values}

@@ -88,6 +88,7 @@ approve_plans() {
 
 # list_plan_notices: prints what the administrator must know before the question, apart from the changes.
 list_plan_notices() {
+    if [ -n "${site_notice:-}" ]; then printf '%s\n' "$site_notice"; fi
     describe_membership
     if [ -n "$console_node" ]; then describe_console_change; fi
     if with_results plan "$driven_nodes" has_mark can-lock-out; then

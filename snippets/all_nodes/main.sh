@@ -3,11 +3,12 @@
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
     has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit=''
+    signed_commit='' site_notice=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
     find_members
+    need_own_site
     begin_run
     check_bundle_date
     if [ "$call" = update ]; then prepare_update; fi

@@ -8,6 +8,7 @@ prepare_update() {
         is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
     else
         reach_selected_nodes
+        need_described_machines
         for updated_node in $selected_nodes; do
             if install_script "$updated_node" && has_current_copy "$updated_node" update.sh; then continue; fi
             fail_on_node "$updated_node" 'its scripts in /root are not those of this build.'

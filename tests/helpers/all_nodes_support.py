@@ -23,7 +23,7 @@ print_wrapped() { printf '%s\\n' "$@"; }
 @cache
 def render_functions(cluster: str = "office") -> str:
     """Returns the script for pve1 and pve2, without the line that starts it."""
-    values = {"cluster": cluster, "is_cluster": True, "nodes": ["pve1", "pve2"]}
+    values = {"cluster": cluster, "is_cluster": True, "nodes": ["pve1", "pve2"], "addresses": ["pve1=", "pve2="]}
     return Renderer().render_auxiliary_script(ALL_NODES, values).rpartition('main "$@"')[0]
 
 

@@ -72,6 +72,7 @@ def test_the_bundle_date_is_checked_before_any_node_is_contacted(tmp_path: Path,
         has_terminal() {{ :; }}
         need_intact_scripts() {{ :; }}
         find_members() {{ :; }}
+        need_own_site() {{ :; }}
         begin_run() {{ :; }}
         check_bundle_date() {{ finish old; }}
         main {call}
