@@ -15,18 +15,18 @@ def list_signers(bundle: Bundle) -> list[str]:
     return [" ".join(key.split()[:2]) for key in described.get("bundle", {}).get("signers", [])]
 
 
-def create_signature_files(packed: Sequence[tuple[Bundle, bytes]], key: Path) -> list[bytes]:
-    """Returns FILE.sig for each bundle and its packed bytes. Raises UserError if [bundle] lists only other keys."""
-    dates = {
-        data: date.format_date_line(data, date.find_commit(read_manifest(bundle.cluster, bundle.files)))
-        for bundle, data in packed
-    }
+def create_signature_files(packed: Sequence[tuple[Bundle, bytes, str]], key: Path) -> list[bytes]:
+    """Returns FILE.sig for each bundle, its packed bytes and its commit.
+
+    Raises UserError if [bundle] lists only other keys.
+    """
+    dates = {data: date.format_date_line(data, commit) for _, data, commit in packed}
     contents = [*dates, *dates.values()]
     signatures = dict(zip(contents, signature.create_signatures(contents, key), strict=True))
-    for bundle, data in packed:
+    for bundle, data, _ in packed:
         signer = signature.extract_signer_key(str(key), signatures[data])
         fingerprint = signature.verify_signature(str(key), data, signatures[data], [signer])
         listed = list_signers(bundle)
         if listed and signer not in listed:
             raise make_bundle_error("unlisted_key", key=key, fingerprint=fingerprint, cluster=bundle.cluster)
-    return [signatures[data] + dates[data] + signatures[dates[data]] for _, data in packed]
+    return [signatures[data] + dates[data] + signatures[dates[data]] for _, data, _ in packed]

@@ -11,13 +11,14 @@ from typing import Any, NamedTuple
 import click
 
 from pvegen.bundle import archive, file, format_bundle_message, make_bundle_error
-from pvegen.bundle.contents import Bundle, create_bundle_from_folder
+from pvegen.bundle.commit import find_commit
+from pvegen.bundle.contents import Bundle, create_bundle_from_folder, read_manifest
 from pvegen.bundle.iso import pack_iso
 from pvegen.bundle.next_steps import format_next_steps
 from pvegen.bundle.signers import create_signature_files, list_signers
 from pvegen.commands import options
 from pvegen.commands.sign import write_signature
-from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
+from pvegen.comparison.stale_build import require_current_build, warn_of_missing_description, warn_of_stale_build
 from pvegen.output.manifest import MANIFEST
 
 
@@ -76,8 +77,11 @@ def write_bundles(
     bundles = [create_bundle_from_folder(folder, runbook) for folder in folders]
     for folder in folders:
         (warn_of_stale_build if old_build else require_current_build)(folder)
+        warn_of_missing_description(folder)
     paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
-    outputs = _pack_bundle_files(bundles, paths, key, iso=iso)
+    manifests = [read_manifest(one.cluster, one.files) for one in bundles]
+    commits = list(map(find_commit, manifests, folders)) if key else []
+    outputs = _pack_bundle_files(bundles, paths, key, commits, iso=iso)
     for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
@@ -97,14 +101,16 @@ def _is_bundle_filename(place: str) -> bool:
     return path.suffix.lower() in (".tar", ".iso") and not place.endswith(("/", os.sep)) and not path.is_dir()
 
 
-def _pack_bundle_files(bundles: list[Bundle], paths: list[Path], key: Path | None, *, iso: bool) -> list[_BundleFile]:
-    """Returns the bundles' tar archives and optional ISO images, each signed if there is a key."""
+def _pack_bundle_files(
+    bundles: list[Bundle], paths: list[Path], key: Path | None, commits: list[str], *, iso: bool
+) -> list[_BundleFile]:
+    """Returns the bundles' tar archives and optional ISO images, each signed with its commit if there is a key."""
 
     def make_files(suffix: str, contents: list[bytes]) -> list[_BundleFile]:
         names = [path if path.suffix.lower() == suffix else path.with_suffix(suffix) for path in paths]
         if not key:
             return list(map(_BundleFile, bundles, names, contents))
-        signatures = create_signature_files(list(zip(bundles, contents, strict=True)), key)
+        signatures = create_signature_files(list(zip(bundles, contents, commits, strict=True)), key)
         return list(map(_BundleFile, bundles, names, contents, signatures))
 
     archives = make_files(".tar", [archive.pack_tar(bundle) for bundle in bundles])

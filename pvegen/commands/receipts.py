@@ -11,16 +11,18 @@ import click
 
 from pvegen.bundle import file
 from pvegen.commands import options
-from pvegen.commands.report_input import read_report_files
+from pvegen.commands.report_input import open_report
 from pvegen.comparison.stale_build import find_edited_description
 from pvegen.messages.errors import EXIT_FAILURE, UserError
 from pvegen.node_output import built as builds
 from pvegen.node_output import digest
+from pvegen.node_output.cluster_report import ClusterReport
 from pvegen.node_output.receipts import json_report, text_report
 from pvegen.node_output.receipts.history import PastBuild, find_build_in_history
 from pvegen.node_output.receipts.html_report import format_summary_html
 from pvegen.node_output.receipts.parser import BrokenReceipt, Receipt, load_receipt, parse_receipt
 from pvegen.node_output.receipts.summary import Build, Remark, summarize_receipts
+from pvegen.node_output.report_age import warn_of_outdated_report
 from pvegen.runbook.bundle_commands import format_all_nodes_command
 
 
@@ -66,7 +68,7 @@ def show_receipts(
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
     typed = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
-    good, complaints, has_report = _load_receipts([path for path in paths if str(path) not in typed], form)
+    good, complaints, reports = _load_receipts([path for path in paths if str(path) not in typed], form)
     known = builds.load_build(built) if built else None
     cluster = known.cluster if known else good[0].cluster if good else ""
     ours = [receipt for receipt in good if receipt.cluster == cluster]
@@ -86,13 +88,17 @@ def show_receipts(
     picture = summarize_receipts(
         ours, known, ignored=complaints, find_past_build=lambda receipt: _find_build_date(receipt, built, known)
     )
-    if has_report and known:
+    if reports and known:
         picture = picture._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=known.has_signers))
     print(
         json_report.format_summary_json(picture, known)
         if form == "json"
         else text_report.format_summary_text(picture, known, run)
     )
+    if known:
+        sys.stdout.flush()  # the warning must follow the verdict
+        for report in reports:
+            warn_of_outdated_report(report, built or builds.get_build_folder(cluster))
     if html:
         file.write_atomically(html, format_summary_html(picture, known).encode())
     return 0 if picture.complete and not complaints else EXIT_FAILURE
@@ -104,19 +110,17 @@ def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) 
     return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
 
 
-def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark], bool]:
-    """Returns the readable receipts, a remark for each unreadable file, and whether any file is a report."""
-    good, complaints = [], []
-    has_report = False
+def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark], list[ClusterReport]]:
+    """Returns the readable receipts, a remark for each unreadable file, and the reports among the files."""
+    good, complaints, reports = [], [], []
     for path in paths:
-        reported = read_report_files(path, "receipt", form)
-        for source, data in reported:
-            try:
-                good.append(parse_receipt(source, data))
-            except BrokenReceipt as broken:
-                complaints.append(Remark(broken.reason, {"path": source}))
-        if reported:
-            has_report = True
+        if report := open_report(path, form):
+            reports.append(report)
+            for source, data in report.list_files("receipt"):
+                try:
+                    good.append(parse_receipt(source, data))
+                except BrokenReceipt as broken:
+                    complaints.append(Remark(broken.reason, {"path": source}))
             continue
         try:
             good.append(load_receipt(path))
@@ -124,7 +128,7 @@ def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], lis
             complaints.append(Remark(broken.reason, {"path": str(path)}))
         except OSError as error:
             complaints.append(Remark("unreadable", {"path": str(path), "why": error.strerror or str(error)}))
-    return good, complaints, has_report
+    return good, complaints, reports
 
 
 def _check_user_entered_checksum(text: str, ours: Sequence[Receipt]) -> list[Remark]:

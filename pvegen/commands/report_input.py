@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from pvegen.node_output.cluster_report import FileKind, load_report
+from pvegen.node_output.cluster_report import ClusterReport, FileKind, load_report
 
 
 def read_report_files(path: Path, kind: FileKind, form: str = "text") -> list[tuple[str, bytes]]:
@@ -13,8 +13,13 @@ def read_report_files(path: Path, kind: FileKind, form: str = "text") -> list[tu
 
     `form` is the command's output format. Raises UserError if the report is damaged, or has no such file.
     """
+    report = open_report(path, form)
+    return report.list_files(kind) if report else []
+
+
+def open_report(path: Path, form: str) -> ClusterReport | None:
+    """Prints a report's date, and returns the report, or None for any other file."""
     report = load_report(path)
-    if report is None:
-        return []
-    print(report.format_heading(), end="\n\n", file=sys.stderr if form == "json" else sys.stdout)
-    return report.list_files(kind)
+    if report:
+        print(report.format_heading(), end="\n\n", file=sys.stderr if form == "json" else sys.stdout)
+    return report

@@ -11,7 +11,8 @@ from typing import Any
 import click
 
 from pvegen.bundle import file, format_bundle_message, signature
-from pvegen.bundle.contents import Bundle
+from pvegen.bundle.commit import find_commit
+from pvegen.bundle.contents import Bundle, read_manifest
 from pvegen.bundle.next_steps import format_next_steps
 from pvegen.bundle.signers import create_signature_files
 from pvegen.commands import options
@@ -35,7 +36,8 @@ def sign_bundles(files: Sequence[Path], key: Path) -> int:
     """Verifies that each file is an intact bundle, and writes its signature to FILE.sig."""
     contents = {path: file.read_bundle_bytes(path) for path in files}
     bundles = {path: file.unpack_and_verify(path, data) for path, data in contents.items()}
-    signatures = create_signature_files([(bundles[path], data) for path, data in contents.items()], key)
+    commits = {path: find_commit(read_manifest(str(path), bundles[path].files), Path()) for path in contents}
+    signatures = create_signature_files([(bundles[path], contents[path], commits[path]) for path in contents], key)
     for (path, data), signed in zip(contents.items(), signatures, strict=True):
         write_signature(bundles[path], path, data, signed)
     return 0

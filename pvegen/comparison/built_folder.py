@@ -87,10 +87,10 @@ def _list_candidate_descriptions() -> list[str]:
     """Returns the TOML files in the working directory and its direct subfolders that may be descriptions."""
     here = Path()
     found = sorted(here.glob("*.toml")) + sorted(here.glob("*/*.toml"))
-    return [str(path) for path in found if _looks_like_description(path)][:_MAX_CANDIDATES]
+    return [str(path) for path in found if looks_like_description(path)][:_MAX_CANDIDATES]
 
 
-def _looks_like_description(path: Path) -> bool:
+def looks_like_description(path: Path) -> bool:
     """Returns whether a TOML file may be a cluster description, using a quick text search instead of parsing it."""
     try:
         text = textfile.normalize_text_bytes(path.read_bytes()) if path.is_file() else b""

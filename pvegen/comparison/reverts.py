@@ -15,11 +15,11 @@ from pvegen.comparison.compare import compare_clusters
 from pvegen.comparison.variants import list_leaf_keys
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View
-from pvegen.describe.load import list_included_files, load_description_text
+from pvegen.describe.load import list_included_files, load_description_text, load_unchecked_description
 from pvegen.describe.model.source_file import SourceFile
 from pvegen.output.manifest import hash_description
-from pvegen.support.git import run_git
-from pvegen.targets import Targets
+from pvegen.support.git import read_git_output, run_git
+from pvegen.targets import Targets, get_builtin_targets
 
 # How many commits of the description are searched.
 MAX_COMMITS = 20
@@ -52,6 +52,31 @@ def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, t
             elif node in differed:
                 reverted.setdefault(node, commit)
     return {node: reverted[node] for node in nodes if node in reverted}
+
+
+def find_later_change(path: Path, commit: str) -> str:
+    """Returns a commit after `commit` in which the description has other values, even if it was reverted, or "".
+
+    Raises the errors of `read_git_output`.
+    """
+    now = load_unchecked_description(path)
+    if now is None:
+        return ""
+    files = list_description_files(path, now)
+    # Without --full-history, git skips a merge and its revert if both came in through another merge.
+    arguments = ("rev-list", "--full-history", f"--max-count={MAX_COMMITS}", f"{commit}..HEAD", "--", *files)
+    # The file may have had another name then.
+    earlier_checksum = _hash_committed_description(path, commit) or hash_description(now)
+    for later in read_git_output(path.parent, *arguments).split():
+        if _hash_committed_description(path, later) not in (earlier_checksum, ""):
+            return later
+    return ""
+
+
+def _hash_committed_description(path: Path, commit: str) -> str:
+    """Returns the checksum of a description at a commit, or "" if it is missing or invalid."""
+    view = load_committed_description(path, commit, get_builtin_targets())
+    return hash_description(view) if view else ""
 
 
 def list_description_files(path: Path, view: View) -> list[str]:

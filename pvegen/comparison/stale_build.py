@@ -1,11 +1,18 @@
-"""Detects a build whose description, in the working directory, has been edited since."""
+"""Detects a build whose description has been edited since.
+
+A build does not record the path of its description, so that its bundle is the same in every clone.
+"""
 
 from __future__ import annotations
 
+import os
 import re
+import subprocess
+from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
-from pvegen.comparison.built_folder import open_built_folder
+from pvegen.comparison.built_folder import looks_like_description, open_built_folder
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.load import load_unchecked_description
 from pvegen.describe.parsing.converter import convert_to_description
@@ -14,9 +21,11 @@ from pvegen.messages.catalogue import format_message, make_user_error
 from pvegen.messages.errors import print_error
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description
 from pvegen.support import textfile
+from pvegen.support.git import read_git_output
 
 # These versions sorted the `lines` of a [[file]], so their manifests do not have the described order.
 _VERSIONS_WITH_SORTED_LINES = ("0.5.", "0.6.")
+_SUBFOLDER_PATTERNS = ("*/*.toml", "*/*/*.toml", "*/*/*/*.toml")
 
 
 def require_current_build(folder: Path) -> None:
@@ -31,18 +40,65 @@ def warn_of_stale_build(folder: Path) -> None:
         print_error(format_message("build", "edited_warning", file=file, folder=folder))
 
 
+def warn_of_missing_description(folder: Path) -> None:
+    """Prints a warning if there is no description with which to compare the build."""
+    manifest = open_built_folder(folder).manifest
+    if next(_hash_descriptions(manifest, folder), None) is None:
+        print_error(format_message("build", "description_missing", cluster=manifest.cluster, folder=folder))
+
+
 def find_edited_description(folder: Path) -> str:
-    """Returns the description of the build's cluster in the working directory if it differs from the build, or "".
+    """Returns the description of the build's cluster if it differs from the build, or "".
 
     A description with errors differs. A cluster may have several descriptions, as during an upgrade: the build is
     current if one of them matches.
     """
     manifest = open_built_folder(folder).manifest
-    checksums = {path.name: _hash_file(path, manifest) for path in sorted(Path().glob("*.toml"))}
-    own = {file: checksum for file, checksum in checksums.items() if checksum is not None}
-    if not own or not manifest.digest or manifest.digest in own.values() or _hash_recorded(manifest) in own.values():
+    if not manifest.digest or find_built_description(manifest, folder):
         return ""
-    return ", ".join(own)
+    checksums = dict(_hash_descriptions(manifest, folder))
+    if not checksums or _hash_recorded(manifest) in checksums.values():
+        return ""
+    return ", ".join(path.as_posix() for path in checksums)
+
+
+def find_built_description(manifest: Manifest, folder: Path) -> Path | None:
+    """Returns the description that matches a build, if there is one. `folder` is in the same project."""
+    for path, checksum in _hash_descriptions(manifest, folder):
+        if checksum == manifest.digest:
+            return path
+    return None
+
+
+def _hash_descriptions(manifest: Manifest, folder: Path) -> Iterator[tuple[Path, str]]:
+    """Yields the cluster's descriptions with their checksums. Those in the working directory hide all others."""
+    is_found = False
+    for path in sorted(Path().glob("*.toml")):
+        if (checksum := _hash_file(path, manifest)) is not None:
+            is_found = True
+            yield path, checksum
+    if is_found:
+        return
+    for path in _list_project_descriptions(folder):
+        if (checksum := _hash_file(path, manifest)) is not None:
+            yield path, checksum
+
+
+def _list_project_descriptions(folder: Path) -> list[Path]:
+    """Returns the possible descriptions in the folder's repository, and in the working directory's subfolders.
+
+    The subfolders do not count for a folder elsewhere, which may belong to another site with the same cluster name.
+    """
+    folder = folder.resolve()
+    found: set[Path] = set()
+    if folder.is_relative_to(Path.cwd()):
+        for pattern in _SUBFOLDER_PATTERNS:
+            found.update(Path().glob(pattern))
+    # On Windows, relpath raises ValueError for another drive.
+    with suppress(OSError, ValueError, subprocess.SubprocessError):
+        names = read_git_output(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard", ":/*.toml")
+        found.update(Path(os.path.relpath(folder / name)) for name in names.split("\0")[:-1])
+    return sorted(filter(looks_like_description, found))
 
 
 def _hash_file(path: Path, manifest: Manifest) -> str | None:
@@ -61,11 +117,6 @@ def _hash_file(path: Path, manifest: Manifest) -> str | None:
     if view.description.cluster.name != manifest.cluster:
         return None
     return hash_description(view, ignore_line_order=manifest.version.startswith(_VERSIONS_WITH_SORTED_LINES))
-
-
-def find_built_description(manifest: Manifest) -> Path | None:
-    """Returns the description in the working directory that matches a build, if there is one."""
-    return next((path for path in sorted(Path().glob("*.toml")) if _hash_file(path, manifest) == manifest.digest), None)
 
 
 def _hash_recorded(manifest: Manifest) -> str | None:

@@ -28,6 +28,13 @@ def run_git(folder: Path, *arguments: str, stdin: bytes = b"") -> subprocess.Com
     )
 
 
+def read_git_output(folder: Path, *arguments: str) -> str:
+    """Returns the output of a git command. Raises OSError or subprocess.SubprocessError if it fails."""
+    done = run_git(folder, *arguments)
+    done.check_returncode()
+    return os.fsdecode(done.stdout)
+
+
 def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
     """Returns {relative path: content} for the files below a folder at a git revision, or {} if it has none.
 

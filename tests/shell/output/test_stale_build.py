@@ -13,6 +13,7 @@ from helpers.run_support import MockSshWorkstation
 
 from pvegen.comparison.stale_build import find_edited_description
 from pvegen.output.manifest import compute_sha256sums, hash_description, render_manifest
+from pvegen.support.git import run_git
 
 pytestmark = pytest.mark.not_quick
 
@@ -51,6 +52,10 @@ def write_description(folder: Path) -> Path:
         ({"cluster.toml": TEXT.replace("mypve", "other")}, ""),
         ({"cluster.toml": "", "site.toml": TEXT.replace(USER, "")}, "site.toml"),
         ({"before-upgrade.toml": TEXT.replace("pve-9", "pve-8")}, ""),
+        (
+            {"cluster.toml": TEXT.replace(USER, ""), "backup/cluster.toml": TEXT, "backup/motd": "Welcome\n"},
+            "cluster.toml",
+        ),
     ],
 )
 @pytest.mark.parametrize("has_other_defaults", [False, True])
@@ -64,6 +69,7 @@ def test_an_edit_is_found_by_the_cluster_name(
         manifest.replace(hash_description(view), "1") if has_other_defaults else manifest
     )
     for name, text in files.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
     monkeypatch.chdir(tmp_path)
     assert find_edited_description(Path("dist")) == edited
@@ -83,6 +89,37 @@ def test_the_order_of_lines_counts_only_for_a_build_that_kept_it(
     description.write_text(TEXT.replace('source = "motd"', f'lines = {{ b = "b 1", a = "a {value}" }}'))
     monkeypatch.chdir(tmp_path)
     assert find_edited_description(Path("dist")) == edited
+
+
+@pytest.mark.parametrize(
+    ("subfolder", "working_folder", "is_repository", "edited"),
+    [
+        ("proxmox", ".", False, "proxmox/cluster.toml"),
+        ("a/b/c/d", ".", True, "a/b/c/d/cluster.toml"),
+        ("proxmox", "docs", True, "../proxmox/cluster.toml"),
+        ("docs/another-site", "docs", False, ""),
+    ],
+)
+def test_a_description_is_found_elsewhere_in_the_project(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    subfolder: str,
+    working_folder: str,
+    is_repository: bool,
+    edited: str,
+) -> None:
+    for name in (subfolder, working_folder, "dist"):
+        (tmp_path / name).mkdir(parents=True, exist_ok=True)
+    description = write_description(tmp_path / subfolder)
+    (tmp_path / "dist/manifest.toml").write_text(
+        render_manifest(workstation.load_view(description), {"pve1.sh": "0"}, [])
+    )
+    if is_repository:
+        run_git(tmp_path, "init").check_returncode()
+    monkeypatch.chdir(tmp_path / working_folder)
+    assert find_edited_description(tmp_path / "dist") == ""
+    description.write_text(TEXT.replace(USER, ""))
+    assert find_edited_description(tmp_path / "dist") == edited
 
 
 @pytest.fixture

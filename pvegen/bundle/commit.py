@@ -1,0 +1,67 @@
+"""Decides which commit a bundle's signature may name (docs/reference/description/bundle.md)."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+from pvegen.bundle import format_bundle_message
+from pvegen.comparison.reverts import list_description_files
+from pvegen.comparison.stale_build import find_built_description
+from pvegen.describe.load import load_unchecked_description
+from pvegen.messages.errors import print_error
+from pvegen.output.manifest import MANIFEST, Manifest, parse_manifest
+from pvegen.support.git import read_git_output
+
+UNCOMMITTED, _UNKNOWN = "uncommitted", "unknown"
+
+
+def find_commit(manifest: Manifest, folder: Path) -> str:
+    """Returns HEAD if it has the build's description and pins no other scripts, or else "uncommitted" or "unknown".
+
+    `folder` is in the same project as the description. The reason for "uncommitted" is printed as a warning.
+    """
+    path = find_built_description(manifest, folder)
+    view = load_unchecked_description(path) if path else None
+    if path is None or view is None:
+        return _UNKNOWN
+    repository = path.parent
+    try:
+        edited_file = _find_uncommitted_file(repository, list_description_files(path, view), manifest.snippets)
+        if edited_file:
+            print_error(format_bundle_message("uncommitted_file", file=edited_file))
+            return UNCOMMITTED
+        if warning := _explain_other_scripts(repository, manifest):
+            print_error(warning)
+            return UNCOMMITTED
+        return read_git_output(repository, "rev-parse", "HEAD").strip()
+    except (OSError, subprocess.SubprocessError):
+        return _UNKNOWN
+
+
+def _find_uncommitted_file(repository: Path, files: list[str], snippets: tuple[str, ...]) -> str:
+    """Returns a file of the description, or a custom snippet, that differs from HEAD, or ""."""
+    status = ("status", "--porcelain", "-z", "--untracked-files=all")
+    entries = read_git_output(repository, *status, "--ignored", "--", *(f":(literal){name}" for name in files))
+    if snippets:
+        # The manifest does not name the folder of the custom snippets.
+        entries += read_git_output(repository, *status, "--", *(f":(top,glob)**/{name}" for name in snippets))
+    first_entry = entries.partition("\0")[0]
+    return first_entry[len("XY ") :]
+
+
+def _explain_other_scripts(repository: Path, manifest: Manifest) -> str:
+    """Returns a warning if HEAD has builds of this cluster, and none of them has the manifest's checksums."""
+    warning = ""
+    for path in read_git_output(repository, "ls-tree", "-r", "-z", "--name-only", "--full-tree", "HEAD").split("\0"):
+        if not f"/{path}".endswith(f"/{manifest.cluster}/{MANIFEST}"):
+            continue
+        try:
+            committed = parse_manifest(read_git_output(repository, "cat-file", "blob", f"HEAD:{path}"))
+        except ValueError:
+            continue  # another program's file
+        if committed.digests == manifest.digests:
+            return ""
+        key = "uncommitted_build" if committed.version == manifest.version else "uncommitted_version"
+        warning = format_bundle_message(key, file=path, committed=committed.version, version=manifest.version)
+    return warning

@@ -1,0 +1,113 @@
+"""A signature names only a commit that pins its scripts, and `receipts` compares that commit with the history."""
+
+from __future__ import annotations
+
+import io
+import tarfile
+from pathlib import Path
+
+import pytest
+from helpers import workstation
+from helpers.messages import has_command_message
+from helpers.repository_support import Repository
+from helpers.run_support import build_receipt
+
+from pvegen import __version__
+from pvegen.main import run
+from pvegen.node_output.built import load_build
+
+pytestmark = [pytest.mark.needs("ssh-keygen"), pytest.mark.not_quick]
+
+Capture = pytest.CaptureFixture[str]
+MANIFEST = "dist/mypve/manifest.toml"
+OTHER_CHECKSUM = f"sed -i '/all_nodes.sh/,$s/sha256 = \"/&0/' {MANIFEST}"
+ADD_USER = """printf '[[user]]\\nname = "eve@pve"\\n' >>site/cluster.toml"""
+
+
+@pytest.fixture
+def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Repository:
+    """Enters a repository that has its description in a subfolder."""
+    repository = Repository(tmp_path, workstation.describe_small_cluster("mypve", "pve-9", ["pve1"]))
+    repository.run("mkdir site && mv cluster.toml site && ssh-keygen -q -t ed25519 -N '' -f key")
+    repository.commit()
+    monkeypatch.chdir(tmp_path)
+    return repository
+
+
+def sign() -> str:
+    """Returns the commit in the signature, which `bundle --key` and `sign` must agree on."""
+    commits = set()
+    for command in (["bundle"], ["sign", "mypve.tar"]):
+        assert run([*command, "--key", "key"]) == 0
+        commits.add(Path("mypve.tar.sig").read_text().partition("Z ")[2].split()[0])
+    [commit] = commits
+    return commit
+
+
+@pytest.mark.parametrize(
+    ("edit", "warning"),
+    [
+        ("echo >README", ""),
+        ("rm -r dist", ""),
+        (f"sed -i 's/$/\\r/' {MANIFEST}", ""),
+        (OTHER_CHECKSUM, "uncommitted_build"),
+        (f"{OTHER_CHECKSUM} && sed -i '/^pvegen /s/{__version__}/0.10.9/' {MANIFEST}", "uncommitted_version"),
+    ],
+    ids=["same build", "untracked build", "Windows line endings", "other scripts", "other version"],
+)
+def test_a_commit_with_other_scripts_is_not_named(
+    repository: Repository, capsys: Capture, edit: str, warning: str
+) -> None:
+    repository.run(f"{edit} && git add -A && git commit -q -m edit && git restore --source HEAD~ dist")
+    commit, errors = sign(), capsys.readouterr().err
+    if warning:
+        assert commit == "uncommitted" and has_command_message(errors, "bundle", warning, file=MANIFEST)
+    else:
+        assert commit == repository.run("git rev-parse HEAD").strip() and errors == ""
+
+
+def test_an_edited_or_missing_description_is_named(repository: Repository, capsys: Capture) -> None:
+    repository.run("echo '# A comment' >>site/cluster.toml")
+    assert sign() == "uncommitted"
+    assert has_command_message(capsys.readouterr().err, "bundle", "uncommitted_file", file="site/cluster.toml")
+    repository.run("rm -r site")
+    assert sign() == "unknown"
+    assert has_command_message(capsys.readouterr().err, "build", "description_missing")
+
+
+def write_report(commit: str) -> None:
+    header = f"pvegen-report 1\ncluster mypve\ncall verify\nnode pve1\nended 1795623992\ncommit {commit}\n"
+    receipt = build_receipt("pve1", "verify", load_build(Path("dist/mypve")).digests["pve1"])
+    with tarfile.open("mypve.report", "w", format=tarfile.USTAR_FORMAT) as archive:
+        for name, content in (("report", header.encode()), ("pve1.receipt", receipt)):
+            member = tarfile.TarInfo(name)
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
+
+
+@pytest.mark.parametrize(
+    ("history", "warning"),
+    [
+        (f"{ADD_USER} && git commit -qam add && git revert --no-edit HEAD", "outdated"),
+        (
+            f"git switch -qc work && {ADD_USER} && git commit -qam add && git switch -q main"
+            " && git merge --no-ff -m merge work && git revert --no-edit -m 1 HEAD",
+            "outdated",
+        ),
+        ("echo '# A comment' >>site/cluster.toml && git commit -qam comment", ""),
+        ("git mv site/cluster.toml . && git commit -qm move", ""),
+        ("rm -rf .git", ""),
+        ("rm -rf .git && git init -q && git add site && git commit -qm other", "unknown_commit"),
+    ],
+    ids=["reverted", "reverted merge", "comment", "moved", "no repository", "other history"],
+)
+def test_receipts_warns_of_a_report_from_before_a_change(
+    repository: Repository, capsys: Capture, history: str, warning: str
+) -> None:
+    write_report(repository.run("git rev-parse HEAD").strip())
+    status = run(["receipts", "mypve.report"])
+    before = capsys.readouterr()
+    repository.run(history)
+    assert run(["receipts", "mypve.report"]) == status and before.err == ""
+    errors = capsys.readouterr().err
+    assert has_command_message(errors, "cluster_report", warning) if warning else errors == ""
