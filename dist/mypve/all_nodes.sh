@@ -27,6 +27,7 @@ is_cluster='yes'
 # In the order of applying. Only the first node changes cluster-wide objects.
 described_nodes='pve1 pve2'
 first_node=${described_nodes%% *}
+described_addresses='pve1=10.0.0.251 pve2=10.0.0.252' # NODE=ADDRESS, or NODE= if none is described
 here=$(uname -n)
 here=${here%%.*}
 # Each node keeps the files of this run here. On this node, $results has the plans, receipts and output of all nodes.
@@ -38,11 +39,12 @@ results=/run/pvegen/all-nodes
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
     has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit=''
+    signed_commit='' site_notice=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
     find_members
+    need_own_site
     begin_run
     check_bundle_date
     if [ "$call" = update ]; then prepare_update; fi
@@ -448,6 +450,56 @@ deliver_runbook() {
     return 0
 }
 
+# --- The bundle of another site, whose cluster and nodes have the same names
+
+# need_own_site: refuses a build in which no member has its present address, unless the run can change that address.
+# A single node changes it with its own script, after a plan that shows it, and gets $site_notice instead.
+need_own_site() {
+    if ! has_only_other_addresses || is_address_change; then return 0; fi
+    site_notice="This bundle may be for another site. No node here has its described address: $described_addresses"
+    if [ -n "$is_cluster" ]; then
+        is_other_site=yes
+        refuse "$site_notice" "To change this site's addresses, bundle the runbook of:" '  pvegen diff --runbook DIR'
+    elif is_word "$call" 'update verify' || [ "${only:-bridge}" != bridge ]; then
+        is_other_site=yes
+        refuse "$site_notice" "To change this node's address, first run:" "  $own_command apply"
+    fi
+    print_wrapped "$site_notice"
+}
+
+# has_only_other_addresses: returns whether the build has an address for each member, and none of them is in use.
+has_only_other_addresses() {
+    for described_address in $described_addresses; do
+        addressed_node=${described_address%%=*}
+        wanted_address=${described_address#*=}
+        is_word "$addressed_node" "$member_nodes" || continue
+        if [ -z "$wanted_address" ] || is_word "$described_address" "$other_nodes"; then return 1; fi
+        if [ "$addressed_node" = "$here" ] && [ -n "$(ip -o address show to "$wanted_address")" ]; then return 1; fi
+    done
+    return 0
+}
+
+# is_address_change: returns whether this run stops for a change.sh that replaces this node's present address.
+is_address_change() {
+    if [ "$call" = update ] || [ -n "$only" ] || ! is_bundled change.sh; then return 1; fi
+    grep -q -F -e " readdress $here $(get_member_address "$here") " "$folder/change.sh"
+}
+
+# need_described_machines: ends the run if a node lacks its described MAC address or machine ID. The script's other
+# requirements do not count, because it may be for the next release.
+need_described_machines() {
+    other_machines=''
+    for tested_node in $selected_nodes; do
+        grep -q -E -e '^ +need_(mac|machine_id) ' "$folder/$tested_node.sh" || continue
+        if run_script "$tested_node" check --only host | grep -q -E -e '# id: need[.](mac|machine_id)'; then
+            other_machines="$other_machines $tested_node"
+        fi
+    done
+    if [ -z "$other_machines" ]; then return 0; fi
+    finish 1 "This bundle may be for another site. mac or machine_id differs on: $(join_words "$other_machines")." \
+        'Nothing was changed. For the details, run:' "  $own_command check"
+}
+
 # --- Plans
 
 # show_plans: the commands check and plan.
@@ -571,7 +623,7 @@ list_console_commands() {
             visited_script=/root/$visited_node.sh
         else
             echo "On $visited_node, unpack the bundle, and run:"
-            visited_script=$cluster/$visited_node.sh
+            visited_script=$visited_node.sh
         fi
         echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
     done
@@ -667,6 +719,7 @@ approve_plans() {
 
 # list_plan_notices: prints what the administrator must know before the question, apart from the changes.
 list_plan_notices() {
+    if [ -n "${site_notice:-}" ]; then printf '%s\n' "$site_notice"; fi
     describe_membership
     if [ -n "$console_node" ]; then describe_console_change; fi
     if with_results plan "$driven_nodes" has_mark can-lock-out; then
@@ -891,6 +944,7 @@ prepare_update() {
         is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
     else
         reach_selected_nodes
+        need_described_machines
         for updated_node in $selected_nodes; do
             if install_script "$updated_node" && has_current_copy "$updated_node" update.sh; then continue; fi
             fail_on_node "$updated_node" 'its scripts in /root are not those of this build.'

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6bbd35557326d269d9bd4df84b81e20ac4b6f2479c6006af7675abb076333b21'
+digest='2892836623d1c62503b051d28b575f62570ed478a79bbb829089fce7507d4485'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -94,6 +94,7 @@ set -u
 # at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve2'
+node_address='10.0.0.252'
 cluster='mypve'
 target='alt-p8'
 other_nodes='pve1=10.0.0.251'
@@ -3841,7 +3842,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 742ab8c07344cfc74a60e161249e31b1c8f5cb382777a5530ec046343bd59d34
+# RUNTIME 0.12.0 etcnet 2fed59a11969dafd90b4942d369eef881c4f0c1b08f7de730654e312fecbe9ec
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7569,6 +7570,7 @@ note_revocation() {
 # report_pending_revocations: gives the command for each step that would revoke access, and can run on its own.
 report_pending_revocations() {
     if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
+    if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
         set -- --only "$revoking_step" ${take_back:+--take-back}
@@ -7583,6 +7585,12 @@ report_pending_revocations() {
         report_task --fault need.revocation "$revoking_step: "'access that the description has withdrawn still works' \
             "TODO by hand: ""to revoke it now, run: $revoking_command"
     done
+}
+
+# may_be_for_other_site: returns whether this node lacks its described address. The script of another site with the
+# same names would take this site's administrators for deleted ones.
+may_be_for_other_site() {
+    [ -n "${node_address:-}" ] && [ -z "$(ip -o address show to "$node_address" 2>/dev/null)" ]
 }
 
 # find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints

@@ -4,6 +4,7 @@
 # at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve1'
+node_address='10.0.0.251'
 cluster='mypve'
 target='alt-p8'
 other_nodes='pve2=10.0.0.252'

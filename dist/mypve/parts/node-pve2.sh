@@ -4,6 +4,7 @@
 # at its first use. apply keeps the original files in /var/lib/pvegen and its log in /var/log/pvegen.
 
 node='pve2'
+node_address='10.0.0.252'
 cluster='mypve'
 target='alt-p8'
 other_nodes='pve1=10.0.0.251'

@@ -8,6 +8,7 @@ note_revocation() {
 # report_pending_revocations: gives the command for each step that would revoke access, and can run on its own.
 report_pending_revocations() {
     if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
+    if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
         set -- --only "$revoking_step" ${take_back:+--take-back}
@@ -22,6 +23,12 @@ report_pending_revocations() {
         report_task --fault need.revocation "$revoking_step: "'access that the description has withdrawn still works' \
             "TODO by hand: ""to revoke it now, run: $revoking_command"
     done
+}
+
+# may_be_for_other_site: returns whether this node lacks its described address. The script of another site with the
+# same names would take this site's administrators for deleted ones.
+may_be_for_other_site() {
+    [ -n "${node_address:-}" ] && [ -z "$(ip -o address show to "$node_address" 2>/dev/null)" ]
 }
 
 # find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6bbd35557326d269d9bd4df84b81e20ac4b6f2479c6006af7675abb076333b21'
+digest='2892836623d1c62503b051d28b575f62570ed478a79bbb829089fce7507d4485'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -5,6 +5,7 @@
 # apply also undoes the host settings that only an earlier script described. Only the node knows those paths.
 
 node='pve3'
+node_address='192.168.10.13'
 cluster='office'
 target='pve-9'
 undoes_deletions=yes # format 3: undoes the entries of /etc/pve/pvegen-described that this script lacks

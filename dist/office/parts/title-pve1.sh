@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0fcf89b094b9fbbf763e73a2b053442ff458a1904ae7da4a5bb07e25dfee8acb'
+digest='7f0d3954d2a3fe6030c70e1d4ec67c73b3c443c8524fb005b94d9389f25ccb48'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

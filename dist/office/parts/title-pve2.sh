@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d56b872dd8457dde7f33dfcbc61ae7ae30fe832dd52c7965574bcded43eafb12'
+digest='38c7dc2cb0ff0752aafdcd8571d35861f72a860d6a1f33bb72f8338d20148c8a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

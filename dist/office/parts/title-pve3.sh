@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0147f694dc4f35ff7525c2eb3e1746fd98d238c6a03fca6dec55d26f93c5aab9'
+digest='56c863fe609b044c67d736ddef05eee11d7c57d56d5b7e8d58c591e00434e361'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

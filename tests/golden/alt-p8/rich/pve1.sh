@@ -1,4 +1,5 @@
 node='pve1'
+node_address='10.20.0.11'
 cluster='rich'
 target='alt-p8'
 undoes_deletions=yes # format 3: undoes the entries of /etc/pve/pvegen-described that this script lacks

@@ -1,4 +1,5 @@
 node='pve1'
+node_address='10.20.0.11'
 cluster='rich'
 target='pve-9'
 packages_by='dpkg'

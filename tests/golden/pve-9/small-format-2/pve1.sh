@@ -1,4 +1,5 @@
 node='pve1'
+node_address='10.0.0.11'
 cluster='small'
 target='pve-9'
 other_nodes='pve2=10.0.0.12'
