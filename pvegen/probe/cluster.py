@@ -200,8 +200,13 @@ def _import_cluster_table(
     ]:
         table["names"] = "dns"
         notes[("cluster",)].append(import_message("names_further", lines="; ".join(dict.fromkeys(further))))
-    if configuration.coefficient is not None and targets.load(table["target"]).corosync["token_coefficient_from"]:
-        table["token_coefficient"] = configuration.coefficient
+    other_options = list(dict.fromkeys(configuration.other_options))
+    if configuration.coefficient is not None:
+        if targets.load(table["target"]).corosync["token_coefficient_from"]:
+            table["token_coefficient"] = configuration.coefficient
+        else:
+            other_options.append(f"totem.token_coefficient: {configuration.coefficient}")
+    notes[("cluster",)] += [import_message("corosync_option", option=option) for option in other_options]
     return table
 
 

@@ -2,9 +2,33 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
+
+# The options that a description has, or that follow from it.
+_DESCRIBED_OPTION = re.compile(
+    r"nodelist\.node\.(name|nodeid|quorum_votes|ring[0-7]_addr)"
+    r"|totem\.(cluster_name|config_version|token_coefficient)"
+    r"|totem\.interface\.(linknumber|ringnumber|bindnetaddr|knet_link_priority)"
+    r"|quorum\.device\.net\.host"
+)
+# The values that pvecm writes (create_conf in PVE::Corosync; setup_qdevice in PVE::CLI::pvecm).
+_PVECM_VALUES = {
+    "logging.debug": ("off",),
+    "logging.to_syslog": ("yes",),
+    "quorum.provider": ("corosync_votequorum",),
+    "quorum.device.model": ("net",),
+    "quorum.device.votes": ("1",),
+    "quorum.device.net.algorithm": ("ffsplit", "lms"),
+    "quorum.device.net.tls": ("on",),
+    "totem.ip_version": ("ipv4-6", "ipv4", "ipv6"),
+    "totem.link_mode": ("passive",),
+    "totem.rrp_mode": ("passive",),
+    "totem.secauth": ("on",),
+    "totem.version": ("2",),
+}
 
 
 class Member(NamedTuple):
@@ -18,13 +42,17 @@ class Member(NamedTuple):
 
 @dataclass
 class CorosyncConfig:
-    """The content of corosync.conf. `priorities` is by link number; `device` is the host of the QDevice."""
+    """The content of corosync.conf. `priorities` is by link number; `device` is the host of the QDevice.
+
+    `other_options` has each option that no key describes and pvecm did not write, such as "quorum.two_node: 1".
+    """
 
     name: str = ""
     members: list[Member] = field(default_factory=list)
     priorities: dict[int, int] = field(default_factory=dict)
     coefficient: int | None = None
     device: str = ""
+    other_options: list[str] = field(default_factory=list)
 
 
 def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
@@ -38,8 +66,18 @@ def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
         elif ":" in line and sections:
             key, _, value = line.partition(":")
             sections[-1][1][key.strip()] = value.strip()
+            path = ".".join([*(name for name, _ in sections), key.strip()])
+            if _is_other_option(path, value.strip()):
+                found.other_options.append(f"{path}: {value.strip()}")
     found.members.sort(key=lambda member: member.number)
     return found
+
+
+def _is_other_option(path: str, value: str) -> bool:
+    if path in _PVECM_VALUES:
+        # The probes of earlier releases hide most of these values.
+        return value not in (*_PVECM_VALUES[path], "<hidden>")
+    return not _DESCRIBED_OPTION.fullmatch(path)
 
 
 def _store_corosync_section(found: CorosyncConfig, section: str, values: dict[str, str]) -> None:

@@ -5,6 +5,7 @@ join_by_api() {
     ask_member_password
     ask_by_api
     judge_member || stop "$wrong" "$wrong_do"
+    if member_state_matches '^quorum-unread'; then note_warning {{ m("api.options_unread", member=v("$join_member")) }}; fi
     stop_for_unsafe_links
     warn_of_storage_changes
     lock_by_api

@@ -92,6 +92,11 @@ answers_large_request() {
 # keys are, if sshd is running.
 ask_by_api() {
     member_said=$(ask_api look; ssh-keyscan -T "$limit_ssh" "$join_address" 2>/dev/null)
+    member_said=$(
+        printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
+        if ! member_state_matches '^corosync.conf'; then echo quorum-unread; fi
+        get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
+    )
     login=$(get_member_value login)
     answer=out
     case $login in
@@ -113,11 +118,11 @@ ask_by_api() {
 # and prints lines like those of ask_member. The password is passed through a pipe.
 ask_api() {
     # shellcheck disable=SC2016 # for perl
-    with_password timeout 60 perl -MPVE::APIClient::LWP -e '
-        my ($purpose, $host, $print, $node) = @ARGV;
+    with_password timeout 100 perl -MPVE::APIClient::LWP -e '
+        my ($purpose, $host, $print, $node, $member_name) = @ARGV;
         chomp(my $password = <STDIN>);
         my $api = PVE::APIClient::LWP->new(username => "root\@pam", password => $password, host => $host,
-            cached_fingerprints => { $print => 1 }, timeout => 20);
+            cached_fingerprints => { $print => 1 }, timeout => 35); # pveproxy waits 30 s for the system report
         my $login = eval { $api->login() };
         my ($failed, $since) = ($@, time);
         # Newer clients prompt for a second factor themselves, on a terminal.
@@ -154,6 +159,11 @@ ask_api() {
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
         print "storage $_->{storage} ", $_->{nodes} || "-", "\n"
             for grep { $_->{storage} =~ /^local-/ } @{ $api->get("storage") };
+        # Only the system report has the quorum section of corosync.conf (PVE::Report).
+        my $report = eval { $api->get("nodes/$member_name/report") } // "";
+        my ($conf) = $report =~ m{^# cat /etc/pve/corosync[.]conf.*?\n(.*?)(?:^==== |\z)}ms;
+        print "corosync.conf $_\n" for split /\n/, $conf // "";
         # The ticket contains the time, in hexadecimal seconds since 1970: "PVE:root@pam:6745A3F0::...".
-        print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" "$member_print" "$node" 2>/dev/null
+        print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" \
+        "$member_print" "$node" "$join_member" 2>/dev/null
 }

@@ -3,6 +3,8 @@ step_join() {
 
     need_earlier_steps{% if own_address %} {{ own_address }}{% endif %}
 
+    need_cluster_ssh_port{% if own_address %} {{ own_address }}{% endif %}
+
 {% if many_links_from %}
     need_version_for_many_links {{ many_links_from }}
 {% endif %}

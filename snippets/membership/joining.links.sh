@@ -4,7 +4,9 @@
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
 # socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
-# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# The new node answers, and copies its input, until that ends. Either end prints "down LINK ROLE" if its address is
+# missing, or tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for another
+# reason.
 # shellcheck disable=SC2016 # for perl
 perl_link_test='
     use strict;
@@ -71,18 +73,34 @@ perl_link_test='
     print "\n"; # the login may have printed an incomplete line
     for my $line (split /\n/, $links) {
         my @fields = split " ", $line;
-        open_link(@fields) or print "untested $fields[0]\n";
+        $! = 0;
+        next if open_link(@fields);
+        print $!{EADDRNOTAVAIL} ? "down $fields[0] $role\n" : "untested $fields[0]\n";
     }
     $role eq "send" ? send_questions() : answer_questions();
 '
 
 # need_open_links: requires that the links allow the join, as far as earlier steps cannot change their result.
 need_open_links() {
-    if [ "$join_method" = ssh ] && ! is_first_link_ready; then return 0; fi
+    if can_test_links && ! is_first_link_ready; then return 0; fi
     test_links
-    # The test may need a name that /etc/hosts still lacks.
-    if [ "$join_method" = ssh ] && [ "$link_verdict" = untested ]; then return 0; fi
+    # The test may need a name that /etc/hosts still lacks, or an address that this run adds.
+    if can_test_links && [ "$link_verdict" = untested ]; then return 0; fi
     judge_links || need_failed --fault "$link_fault" "$wrong" "$wrong_do"
+}
+
+# can_test_links: returns whether the test can run on the members, and knows corosync's ports.
+can_test_links() {
+    [ "$join_method" = ssh ] && ! member_state_matches '^custom-ports'
+}
+
+# has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
+has_custom_ports() {
+    printf '%s' "$corosync_options" | awk '
+        $2 == "linknumber" { link = $3 }
+        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
+        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        END { exit !is_custom }'
 }
 
 # is_first_link_ready: returns whether link 0 has the main address, which has reached the member, or another address of
@@ -95,14 +113,24 @@ is_first_link_ready() {
 }
 
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
-    test_links
+    if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
+        announce {{ m("join.links_wait", seconds=45) }}
+        within 45 are_no_links_blocked
+    fi
     if ! judge_links; then
         note "id: $link_fault"
         stop "$wrong" "$wrong_do"
     fi
     if [ -n "$blocked_links" ]; then note_warning {{ m("join.link_blocked", links=v("$blocked_links")) }}; fi
     if [ "$link_verdict" = untested ]; then note_warning {{ m("join.links_untested", why=v("$untested_reason")) }}; fi
+}
+
+# are_no_links_blocked: runs test_links, and returns whether no link has failed.
+are_no_links_blocked() {
+    test_links
+    [ -z "$blocked_links" ]
 }
 
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
@@ -134,8 +162,8 @@ set_link_fault() {
 }
 
 # test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
-# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
-# which $untested_reason explains.
+# "passed" if each member has a link that works, "blocked" if a member has none and one of its links fails, and
+# otherwise "untested", which $untested_reason explains.
 test_links() {
     link_verdict=untested blocked_links=''
     if [ "$join_method" = api ]; then
@@ -167,22 +195,38 @@ test_links_of() {
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
     link_states=''
     while read -r link_number member_end own_end link_port; do
-        case $link_results in
-            *"untested $link_number"*) link_state=untested ;;
-            *"passed $link_number"*) link_state=passed ;;
-            *"blocked $link_number"*) link_state=blocked ;;
-            *) link_state=untested ;;
-        esac
+        link_state=$(get_link_state "$link_number")
         link_states="$link_states $link_state"
-        if [ "$link_state" != blocked ]; then continue; fi
-        blocked_links=${blocked_links:+$blocked_links; }{{ m("join.link", member=v("$1"), theirs=v("$member_end"), node=v("$node"), ours=v("$own_end"), port=v("$link_port")) }}
+        case $link_state in
+            blocked) link_text={{ m("join.link", member=v("$1"), theirs=v("$member_end"), node=v("$node"), ours=v("$own_end"), port=v("$link_port")) }} ;;
+            down-here) link_text={{ m("join.link_down", number=v("$link_number"), address=v("$own_end"), node=v("$node")) }} ;;
+            down-there) link_text={{ m("join.link_down", number=v("$link_number"), address=v("$member_end"), node=v("$1")) }} ;;
+            *) continue ;;
+        esac
+        case $blocked_links in *"$link_text"*) continue ;; esac
+        blocked_links=${blocked_links:+$blocked_links; }$link_text
     done <<END
 $link_lines
 END
-    case $link_states in
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    case $phase$link_states in
         *passed*) peer_verdict=passed ;;
-        *untested*) peer_verdict=untested ;;
-        *) peer_verdict=blocked ;;
+        need*untested*) peer_verdict=untested ;;
+        *blocked* | *down*) peer_verdict=blocked ;;
+        *) peer_verdict=untested ;;
+    esac
+}
+
+# get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or
+# untested.
+get_link_state() {
+    case $link_results in
+        *"down $1 send"*) echo down-there ;;
+        *"down $1 answer"*) if will_provide network; then echo untested; else echo down-here; fi ;;
+        *"untested $1"*) echo untested ;;
+        *"passed $1"*) echo passed ;;
+        *"blocked $1"*) echo blocked ;;
+        *) echo untested ;;
     esac
 }
 

@@ -5,6 +5,19 @@ does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
 }
 
+# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
+list_join_conflicts() {
+    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+}
+
+# judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.
+judge_quorum_options() {
+    join_conflicts=$(get_member_value quorum-conflict)
+    if [ -z "$join_conflicts" ]; then return 0; fi
+    wrong={{ m("join.quorum_options", node=v("$node")) }}
+    wrong_do=$join_conflicts$line_break$(advise_on_quorum_options "$join_member" "$join_conflicts")
+}
+
 # has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the
 # watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
 # (work and shutdown_request in PVE::HA::LRM).

@@ -10,6 +10,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
+        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -108,14 +109,15 @@ has_own_address() {
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes" and "storage ID NODES".
+        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
+            get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
-                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
+                if has_custom_ports; then echo custom-ports; fi
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
@@ -135,6 +137,9 @@ ask_member() {
         *)
             answer=silent
             wrong={{ m("join.silent", member=v("$join_member")) }} wrong_do={{ m("join.silent_do", member=v("$join_member")) }}
+            case $member_said in
+                *'Connection refused'*) wrong_do={{ m("join.refused_do", member=v("$join_member"), address=v("$join_address"), unit=v("$sshd_unit")) }} ;;
+            esac
             return 1
             ;;
     esac
@@ -205,6 +210,8 @@ judge_member() {
         wrong={{ m("join.clock", seconds=v("${seconds#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do", again=v("$again")) }}
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong={{ m("join.copy", member=v("$join_member")) }} wrong_do={{ m("join.copy_do", dir=v("$ssh_dir"), unit=v("$sshd_unit")) }}
+    else
+        judge_quorum_options
     fi
     [ -z "$wrong" ]
 }

@@ -11,6 +11,7 @@ want_device() {
     if [ "$#" = 1 ] && [ -d /etc/corosync/qdevice/net/nssdb ]; then set -- "$@" --force; fi
     if [ "$phase" = need ]; then
         need_packages corosync-qdevice
+        if [ "$node" = "$device_maker" ]; then need_options_for_qdevice; fi
         return 0
     fi
     look_member
@@ -29,6 +30,8 @@ want_device() {
         report_qdevice_task {{ m("qdevice.other", there=v("$device_now")) }}
     elif [ "$call" != verify ] && [ "$node" != "$device_maker" ]; then
         point ok {{ m("qdevice.described", address=v("$device")) }} {{ m("qdevice.of_other", node=v("$device_maker")) }}
+    elif [ -n "$(list_own_quorum_conflicts qdevice)" ]; then
+        report_quorum_conflicts qdevice {{ check("qdevice.options") }}
     elif [ "$call" != verify ] && ssh_to "$device" 'command -v corosync-qnetd-certutil' >/dev/null 2>&1; then
         differs {{ m("qdevice.described", address=v("$device")) }} {{ m("unit.to_run", command=v("pvecm qdevice setup $*")) }} '' set_up_device "$@"
         device_made=yes
@@ -39,6 +42,14 @@ want_device() {
     if [ "$call" = verify ] && has_qdevice || [ -n "$device_made" ]; then
         expect {{ check("qdevice.votes") }} 30 {{ m("qdevice.votes_do", address=v("$device")) }} has_qdevice_vote
     fi
+}
+
+# need_options_for_qdevice: requires that corosync would start with the QDevice that this run sets up.
+need_options_for_qdevice() {
+    if [ "$call" = verify ] || has_qdevice; then return 0; fi
+    qdevice_conflicts=$(list_own_quorum_conflicts qdevice)
+    if [ -z "$qdevice_conflicts" ]; then return 0; fi
+    need_failed {{ fault("qdevice.options") }} "$(advise_on_quorum_options "$node" "$qdevice_conflicts")" '' "$qdevice_conflicts"
 }
 
 # plan_device_setup ADDRESS [--force]: plans the setup, and the forced one that follows an interrupted setup.

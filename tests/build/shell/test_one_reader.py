@@ -71,7 +71,7 @@ SOURCES = {
     "corosync.conf": Source(
         r"/corosync\.conf|\$member_file|\$conf\b",
         {
-            FEEDS: f"""membership/creating.sh membership/joining.sh
+            FEEDS: f"""membership/creating.sh membership/joining.sh membership/join-by-api.sh membership/quorum-options.sh
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh recovery/restore-checks.sh
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh {CHANGE}/votes.sh""",
             HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh

@@ -6,6 +6,7 @@ is_done_device() {
 list_blockers_device() {
     others=$(list_offline_nodes '')
     [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because pvecm needs all nodes online."
+    [ -z "$1" ] || explain_quorum_conflicts qdevice
 }
 do_device() {
     shift

@@ -192,6 +192,15 @@ list_offline_nodes() {
     done
 }
 
+# explain_quorum_conflicts remove NODE | qdevice: prints how to correct the quorum options that this change rules out.
+explain_quorum_conflicts() {
+    quorum_conflicts=$(list_quorum_conflicts "$@" <"$conf")
+    [ -n "$quorum_conflicts" ] || return 0
+    printf '%s\n' 'These quorum options would not fit the cluster after this change:' "$quorum_conflicts"
+    echo "Run on $host:"
+    print_quorum_fix "$quorum_conflicts"
+}
+
 # --- Step kinds
 
 @kinds@

@@ -16,6 +16,7 @@ list_blockers_off() {
     else
         explain_quorum_loss "$1"
         explain_fencing "$1"
+        explain_quorum_conflicts remove "$1"
     fi
 }
 # explain_quorum_loss NODE: prints what to do first if the cluster needs the node's vote, because others are offline.

@@ -9,6 +9,11 @@ list_blockers_out() {
     elif [ -n "$others" ]; then
         explain_missing_quorum "$1"
     fi
+    option_advice=$(explain_quorum_conflicts remove "$1")
+    if [ -n "$option_advice" ]; then
+        has_quorum || [ -n "$others" ] || echo "The edit below needs quorum. On $host: pvecm expected 1; sleep 3"
+        printf '%s\n' "$option_advice"
+    fi
     [ -n "$anyway" ] || [ -z "$(list_guest_configs "$1")" ] || {
         echo "$1 is offline, and still has these guests: $(list_guest_configs "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
         echo "If possible, start it and migrate them first. If it is permanently dead: sh $0 $number anyway"

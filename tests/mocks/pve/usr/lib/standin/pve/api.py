@@ -153,6 +153,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return [{"sid": f"{options['']}:{name}"} for name, options in found.items()]
         if path == "/cluster/ha/status/manager_status":
             return read_ha_status()
+        if path.startswith("/nodes/") and path.endswith("/report"):  # PVE/Report.pm: generate
+            heading = "\n==== info about cluster ====\n\n# cat /etc/pve/corosync.conf 2>/dev/null\n"
+            return f"{heading}{command.content('corosync.conf')}\n# ha-manager status\nquorum OK\n"
         if path == "/cluster/status":
             return list_cluster_status()
         if path == "/cluster/config/nodes":  # PVE/API2/ClusterConfig.pm: nodes

@@ -25,6 +25,7 @@ class Conf(NamedTuple):
     bindnet: dict[int, str] | None = None  # corosync 2: bindnetaddr by ring; None for corosync 3
     coefficient: str = ""  # totem.token_coefficient in milliseconds; "" if it is not set
     interfaces: tuple[int, ...] = ()  # the links that totem has an interface for; render() writes one for each link
+    text: str = ""  # the file that this was parsed from
 
     def with_node(self, node: Node) -> "Conf":
         return self._replace(version=self.version + 1, nodes={**self.nodes, node.name: node})
@@ -85,11 +86,39 @@ def parse(text: str) -> Conf:
     interfaces = tuple(int(number) for number in found_links if number)
     version = int(_get_first_value(totem, "config_version", "0"))
     coefficient = _get_first_value(totem, "token_coefficient")
-    return Conf(_get_first_value(totem, "cluster_name"), version, nodes, bindnet or None, coefficient, interfaces)
+    cluster = _get_first_value(totem, "cluster_name")
+    return Conf(cluster, version, nodes, bindnet or None, coefficient, interfaces, text)
+
+
+def _format_section(section: Section, indent: str = "") -> str:
+    """PVE/Corosync.pm: write_conf."""
+    text = ""
+    for key, values in sorted(section.items()):
+        for value in values:
+            if isinstance(value, str):
+                text += f"{indent}{key}: {value}\n"
+            else:
+                text += f"{indent}{key} {{\n{_format_section(value, indent + '  ')}{indent}}}\n"
+                text += "" if indent else "\n"
+    return text
+
+
+def _update_nodelist(conf: Conf) -> str:
+    """PVE/Corosync.pm: update_nodelist. All other options stay."""
+    top = _parse_sections(conf.text)
+    top["nodelist"] = _parse_sections(_create_conf(conf))["nodelist"]
+    for totem in top["totem"]:
+        if isinstance(totem, dict):
+            totem["config_version"] = [str(conf.version)]
+    return _format_section(top).removesuffix("\n")
 
 
 def render(conf: Conf) -> str:
     """Returns the text that pvecm writes for CONF."""
+    return _update_nodelist(conf) if conf.text else _create_conf(conf)
+
+
+def _create_conf(conf: Conf) -> str:
     lines = ["logging {", "  debug: off", "  to_syslog: yes", "}", "", "nodelist {"]
     for node in conf.nodes.values():
         lines += ["  node {", f"    name: {node.name}", f"    nodeid: {node.nodeid}", f"    quorum_votes: {node.votes}"]

@@ -1,0 +1,34 @@
+# ---------------------------------------------------------------------------
+# Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
+# CHAPTER quorum-options {{ digest }}
+
+# report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
+# cluster, as it is or with a QDevice.
+report_quorum_conflicts() {
+    actual=$(list_own_quorum_conflicts "$1")
+    shift
+    quorum_advice=''
+    if [ -n "$actual" ]; then
+        quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
+    fi
+    leave_to_people "$@" {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
+}
+
+# list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
+list_own_quorum_conflicts() {
+    list_quorum_conflicts "$1" <"$(existing /etc/pve/corosync.conf)"
+}
+
+# advise_on_quorum_options MEMBER CONFLICTS: prints how to correct the options on that member.
+advise_on_quorum_options() {
+    printf '%s\n' {{ m("quorum.options_do", member=v("$1")) }}
+    print_quorum_fix "$2"
+}
+
+# advise_on_local_file CONFLICTS: prints how to start corosync, if it is stopped. Until then /etc/pve is read-only.
+advise_on_local_file() {
+    if systemctl is-active --quiet corosync; then return 0; fi
+    printf '%s\n' {{ m("quorum.stopped_do") }}
+    print_quorum_option_edits "$1" /etc/corosync/corosync.conf
+    echo 'systemctl restart corosync'
+}
