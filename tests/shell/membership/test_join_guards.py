@@ -83,6 +83,10 @@ LINK_CASES = {
     "overwrite with HA": ("overwrite=yes", BLOCKED | RESOURCE, "links_blocked"),
     "overwrite with unknown HA": ("overwrite=yes; ssh_to() { false; }", BLOCKED, "links_blocked"),
     "another member is blocked": (SECOND_MEMBER, PASSED | {"results/pve3": "blocked 0\n"}, "links_blocked"),
+    "the only other link is untested": ("", {"results/pve1": "blocked 0\nuntested 1\n"}, "links_blocked"),
+    "no carrier there": ("", {"results/pve1": "down 0 send\ndown 1 send\n"}, "links_blocked"),
+    "no carrier here": ("", {"results/pve1": "down 0 answer\ndown 1 answer\n"}, "links_blocked"),
+    "one link has a carrier": ("", {"results/pve1": "passed 0\ndown 1 send\n"}, "link_blocked"),
     "no result": ("", {}, "links_untested"),
     "no socket here": ("perl() { cat; echo untested 0 untested 1; }", BLOCKED, "links_untested"),
     "no result with HA": ("overwrite=yes", RESOURCE, "untested_with_ha"),
@@ -124,6 +128,53 @@ def test_a_blocked_link_is_refused_early_unless_this_run_may_repair_it(
     joiner: Joiner, setup: str, is_refused: bool
 ) -> None:
     assert has_failure(joiner.run(f"phase=need; {setup}; need_open_links", BLOCKED), "join.links_blocked") == is_refused
+
+
+@pytest.mark.parametrize(("setup", "is_refused"), [("", True), ("provide network bridge", False)])
+def test_a_missing_address_is_refused_early_unless_this_run_adds_it(
+    joiner: Joiner, setup: str, is_refused: bool
+) -> None:
+    output = joiner.run(f"phase=need; {setup}\nneed_open_links", {"results/pve1": "down 1 answer\nblocked 0\n"})
+    assert has_script_message(output, "join.link_down", address="fd00::2", node="pve2") == is_refused
+
+
+@pytest.mark.parametrize(("step", "joins"), [("bridge", True), ("names", False)])
+def test_a_link_gets_time_only_after_a_network_change(joiner: Joiner, step: str, joins: bool) -> None:
+    requirements = f"need_joinable() {{ :; }}; need_member() {{ :; }}; phase=need; provide network {step}"
+    slow_port = """within() { shift; echo passed 0 passed 1 >"$T/results/pve1"; "$@"; }"""
+    join = "want_joined 10.0.0.1 pve1; phase=want; stop_for_unsafe_links; echo JOINS"
+    assert joiner.run(f"{requirements}\n{slow_port}\n{join}", BLOCKED).endswith("JOINS\n") == joins
+
+
+def test_custom_ports_with_ha_are_refused_before_any_change(joiner: Joiner) -> None:
+    output = joiner.run('phase=need member_said="$member_said\ncustom-ports"; need_open_links', RESOURCE)
+    assert has_failure(output, "join.untested_with_ha")
+
+
+@pytest.mark.parametrize(("link", "port", "is_custom"), [(0, 5405, False), (1, 5406, False), (1, 5405, True)])
+def test_the_default_port_of_a_link_is_no_custom_port(joiner: Joiner, link: int, port: int, is_custom: bool) -> None:
+    conf = f"interface {{\nlinknumber: {link}\nmcastport: {port}\n}}\n"
+    output = joiner.run('load_corosync_conf <"$T/conf"; has_custom_ports && echo CUSTOM', {"conf": conf})
+    assert output.endswith("CUSTOM\n") == is_custom
+
+
+@pytest.mark.parametrize(
+    ("listened", "client_port", "is_refused"),
+    [
+        ("0.0.0.0:22", 22, False),
+        ("10.0.0.2:22", 22, False),
+        ("0.0.0.0:2222", 2222, False),
+        ("0.0.0.0:2222", 22, True),
+        ("10.9.0.2:22", 22, True),
+        ("[::]:22", 22, True),
+    ],
+)
+def test_a_new_member_must_listen_where_the_others_log_in(
+    joiner: Joiner, listened: str, client_port: int, is_refused: bool
+) -> None:
+    mocks = f"print_sshd_settings() {{ echo 'listenaddress {listened}'; }}; ssh() {{ echo port {client_port}; }}"
+    output = joiner.run(f"{mocks}; phase=need; need_cluster_ssh_port 10.0.0.2", {"pve/corosync.conf": ""})
+    assert has_failure(output, "ssh.port") == is_refused
 
 
 def test_the_advice_to_pause_ha_also_resumes_it(joiner: Joiner) -> None:

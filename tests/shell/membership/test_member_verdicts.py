@@ -180,10 +180,31 @@ def test_the_network_is_blamed_only_for_what_it_drops(
 ) -> None:
     member.set_members(pve1=1, pve2=1)
     mocks = f"get_port_state() {{ echo {port}; }}; answers_ping() {{ [ $2 -le {largest_ping} ]; }}; "
-    mocks += "ip() { echo '10.0.0.2 dev lo src 10.0.0.1'; }; "
+    mocks += "PEER='ss() { :; }'; ip() { echo '10.0.0.2 dev lo src 10.0.0.1'; }; "
     if login == "fails":
         mocks += "ssh_to() { false; }; "
     assert [found.partition("|")[0] for found in member.list_failures(f"{mocks}expect_logins")] == faults
+
+
+@pytest.mark.parametrize(
+    ("socket", "is_filter"),
+    [("*:8006", True), ("10.0.0.2:8006", True), ("10.9.0.2:8006", False), ("*:18006", False)],
+)
+def test_a_refused_api_port_is_filtered_if_the_member_listens_there(
+    member: Member, socket: str, is_filter: bool
+) -> None:
+    mocks = f"get_port_state() {{ echo closed; }}; ssh_to() {{ echo 'LISTEN 0 4096 {socket} *:*'; }}"
+    assert bool(member.list_failures(f"{mocks}; expect_open_api_port pve2 10.0.0.2")) == is_filter
+
+
+@pytest.mark.parametrize("corosync_runs", [True, False])
+def test_a_quorum_option_that_does_not_fit_fails_with_its_edit(member: Member, corosync_runs: bool) -> None:
+    conf = (member.folder / "pve/corosync.conf").read_text() + "quorum {\ntwo_node: 1\n}\n"
+    member.write({"pve/corosync.conf": conf, "corosync/corosync.conf": conf})
+    output = member.verify(f"systemctl() {{ {str(corosync_runs).lower()}; }}; expect_quorum")
+    assert re.findall(r"# id: (.*)", output) == ["quorum.options"]
+    assert "sed -i '/two_node:/d' /root/corosync.new" in output
+    assert ("systemctl restart corosync" in output) != corosync_runs
 
 
 def test_nothing_is_compared_without_a_login(member: Member) -> None:

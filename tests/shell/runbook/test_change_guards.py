@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from helpers.change_steps_support import MockCluster, create_mock_cluster
 from helpers.change_support import STORAGE_AND_USER, describe_cluster
+from helpers.quorum_support import add_quorum_options
 
 from pvegen.bundle.archive import MADE
 
@@ -149,3 +150,23 @@ def test_a_member_whose_name_begins_with_that_of_the_removed_node_keeps_its_key(
         path.write_text(path.read_text().replace("pve3", "pve20"))
     assert pve.call("pve1", REMOVE_NODE)[0] == pve.call("pve1", "5")[0] == 0
     assert keys.read_text() == "ssh-rsa AAAA1 root@pve1\nssh-rsa AAAA3 root@pve20\n"
+
+
+@pytest.mark.not_quick
+def test_a_node_does_not_leave_if_corosync_would_no_longer_start(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, 4), describe_cluster(1, 3, 4))
+    pve.conf.write_text(add_quorum_options(pve.conf.read_text(), "auto_tie_breaker: 1", "last_man_standing: 1"))
+    status, output = pve.call("pve2", "3")
+    assert status == 78 and "corosync.conf:31: last_man_standing: 1" in output
+    pve.set_offline("pve2")
+    status, output = pve.call("pve1", REMOVE_NODE, "anyway")
+    assert (status, pve.calls) == (78, []) and "sed -i '/last_man_standing:/d'" in output
+
+
+@pytest.mark.not_quick
+def test_no_qdevice_is_set_up_beside_two_node(tmp_path: Path) -> None:
+    old = describe_cluster(1, 2)
+    pve = create_mock_cluster(tmp_path, old, old + '[qdevice]\naddress = "10.0.0.9"\n')
+    pve.conf.write_text(add_quorum_options(pve.conf.read_text(), "two_node: 1"))
+    status, output = pve.call("pve1", "1")
+    assert (status, pve.calls) == (78, []) and "two_node: 1" in output

@@ -479,6 +479,15 @@ def test_qdevice_is_imported() -> None:
     }
 
 
+def test_each_corosync_option_without_a_key_is_named_in_a_comment() -> None:
+    quorum = ["quorum {", "provider: corosync_votequorum", "two_node: 1", "}"]
+    logging = ["logging {", "debug: on", "to_syslog: <hidden>", "logfile: <hidden>", "}"]
+    lines = [*build_corosync_lines("pve1", "pve2"), *(f"corosync {line}" for line in (*quorum, *logging))]
+    text = import_as_toml(build_node_facts(1, *lines), build_node_facts(2, *lines))
+    named = [line.partition("corosync.conf: ")[2] for line in text.splitlines() if "corosync.conf: " in line]
+    assert named == ["quorum.two_node: 1", "logging.debug: on", "logging.logfile: <hidden>"]
+
+
 def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:
     lines = ["sdn/zones.cfg vxlan: overlay", "sdn/zones.cfg fabric spine"]
     data: dict[str, object] = {}
