@@ -1055,7 +1055,7 @@ describe_remaining_access() {
         # After a stop for a console, verify has named the access.
         unapplied_nodes=$(list_nodes_awaiting_access_changes)
         if [ -n "$unapplied_nodes" ] && [ -z "$(list_nodes_with_line "$unapplied_nodes" -x -e 'call verify')" ]; then
-            echo "Anyone whom you have removed may keep their access until you apply: $(join_words "$unapplied_nodes")."
+            echo "The planned changes to access, including any removals, take effect only when you apply: $(join_words "$unapplied_nodes")."
         fi
     fi
     # shellcheck disable=SC2016 # awk text

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e1c94f76973a985e98dfaa75bb7a05204b98641b2954da9f9580a31f4ac5dd84'
+digest='8cd7980df1be1f49ea18b56ed32fa8047e0005b1bd042bb54a0ea922398b6398'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -345,6 +345,8 @@ step_trust() {
 step_create() {
     need_own_cluster 10.0.0.251 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.251 # requires that the steps which pvecm depends on are done
+    # need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member
+    need_cluster_ssh_port 10.0.0.251
     # Unless this node is already a member, runs "pvecm create mypve". Irreversible.
     # pvecm restarts corosync and pve-cluster, and writes /etc/corosync/authkey and /etc/corosync/corosync.conf.
     want_cluster mypve
@@ -1546,7 +1548,7 @@ answers_ping() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 9d61f203b7dd7cd4e6aa701dc6d4407f6c1934badde3c87e20c86e29493e667e
+# CHAPTER membership 07244a8ac1fbee92f59de9ce6380073a74c314e6e0970a04c5b8d65ff7c3afd8
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -1604,6 +1606,8 @@ expect_quorum() {
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
+    report_quorum_conflicts '' --fault 'quorum.options' 'corosync.conf has a quorum option that does not fit the cluster' \
+        'the quorum options in corosync.conf fit the cluster'
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
@@ -1695,7 +1699,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 8e0837b8ec6259240af85ec76db3c0b15f22ae5fd12f76c77ffb8cee8ae78d2f
+# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -1708,7 +1712,7 @@ find_path_fault() {
     esac
 }
 
-# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" because no service listens, or "blocked".
+# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" (refused), or "blocked".
 get_port_state() {
     # shellcheck disable=SC2016 # for perl
     perl -MIO::Socket::IP -e '
@@ -1748,9 +1752,25 @@ explain_failed_login() {
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
 # member that is up (proxy_request in PVE::APIServer::AnyEvent). That member itself reports a stopped pveproxy.
 expect_open_api_port() {
-    if [ "$(get_port_state "$2" 8006)" != blocked ]; then return 0; fi
+    case $(get_port_state "$2" 8006) in
+        blocked) ;;
+        closed) is_api_port_rejected "$1" "$2" || return 0 ;;
+        *) return 0 ;;
+    esac
     set_filter_fault "$1" "$2" 8006
     fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# is_api_port_rejected NAME ADDRESS: returns whether the member listens on that port, but connections are refused. A
+# filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
+is_api_port_rejected() {
+    ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
+        { gsub(/[][]/, "", $4) }
+        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
+        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        END { exit !is_listening }' || return 1
+    # pveproxy may have started since the first attempt.
+    [ "$(get_port_state "$2" 8006)" = closed ]
 }
 
 # ---------------------------------------------------------------------------
@@ -2139,8 +2159,43 @@ advise_on_repair_steps() {
 }
 
 # ---------------------------------------------------------------------------
+# Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
+# CHAPTER quorum-options 114346ba6e2c7031d565928014bd5fa50f33906004fb33191ef3caeb01e2ae4f
+
+# report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
+# cluster, as it is or with a QDevice.
+report_quorum_conflicts() {
+    actual=$(list_own_quorum_conflicts "$1")
+    shift
+    quorum_advice=''
+    if [ -n "$actual" ]; then
+        quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
+    fi
+    leave_to_people "$@" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+}
+
+# list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
+list_own_quorum_conflicts() {
+    list_quorum_conflicts "$1" <"$(existing /etc/pve/corosync.conf)"
+}
+
+# advise_on_quorum_options MEMBER CONFLICTS: prints how to correct the options on that member.
+advise_on_quorum_options() {
+    printf '%s\n' "While all members are online, run on $1:"
+    print_quorum_fix "$2"
+}
+
+# advise_on_local_file CONFLICTS: prints how to start corosync, if it is stopped. Until then /etc/pve is read-only.
+advise_on_local_file() {
+    if systemctl is-active --quiet corosync; then return 0; fi
+    printf '%s\n' 'First, run on each node on which corosync does not start:'
+    print_quorum_option_edits "$1" /etc/corosync/corosync.conf
+    echo 'systemctl restart corosync'
+}
+
+# ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 5954d8c7576cfd4829df4c87e7c24ea6ba171f50f07b4d0f525ac134235e2988
+# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -2221,6 +2276,40 @@ list_root_login_blockers() {
     for other in $other_nodes; do
         list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
+}
+
+# need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member.
+need_cluster_ssh_port() {
+    if [ "$phase" != need ] || [ -z "$other_nodes" ] || is_member; then return 0; fi
+    ssh_host=${1:-$(getent ahosts "$node" | awk '{ print $1; exit }')}
+    if [ -z "$ssh_host" ] || does_sshd_listen "$ssh_host" 22; then return 0; fi
+    # Proxmox VE passes no port to ssh (ssh_info_to_command in PVE::SSHInfo), so ssh_config may choose another one.
+    client_port=$(ssh -G "root@$ssh_host" 2>/dev/null </dev/null | sed -n 's/^port //p')
+    if does_sshd_listen "$ssh_host" "$client_port"; then return 0; fi
+    listen_lines=$(grep -s -H -n -i -E -e '^[[:blank:]]*(Port|ListenAddress)[[:blank:]=]' \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
+    missing_line='Port 22'
+    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+        case $ssh_host in
+            *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
+            *) missing_line="ListenAddress $ssh_host:22" ;;
+        esac
+    fi
+    need_failed --fault "ssh.port|address=$ssh_host" "sshd does not listen on port 22 of $ssh_host, where the other nodes log in" 'Proxmox VE uses that port between nodes. To add it, and keep the present ones, run:'"
+sed -i '1i $missing_line' $sshd_config
+systemctl restart $sshd_unit" '' "$listen_lines"
+}
+
+# does_sshd_listen ADDRESS PORT: returns whether sshd is configured to listen there. It also succeeds if sshd prints no
+# settings, which need_valid_sshd_config reports.
+does_sshd_listen() {
+    print_sshd_settings - 0.0.0.0 | awk -v address="$1" -v port="$2" '
+        BEGIN { wildcard = address ~ /:/ ? "::" : "0.0.0.0" }
+        $1 != "listenaddress" { next }
+        { has_settings = 1; gsub(/[][]/, "", $2) }
+        $2 == address ":" port || $2 == wildcard ":" port { is_listening = 1 }
+        END { exit (has_settings && !is_listening) }'
 }
 
 # ---------------------------------------------------------------------------
@@ -3047,6 +3136,114 @@ parse_link_states() {
 list_transfer_networks() {
     sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' /etc/pve/datacenter.cfg 2>/dev/null |
         sort -u
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+
+# list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
+# for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
+# calculate_quorum in corosync's votequorum.c.
+list_quorum_conflicts() {
+    awk -v change="${1:-}" -v subject="${2:-}" '
+        { sub(/#.*/, ""); gsub(/[ \t\r]/, "") }
+        sub(/[{]$/, "") { path = path "/" $0 }
+        $0 == "}" {
+            if (path == "/nodelist/node") count_node()
+            sub(/\/[^\/]*$/, "", path)
+        }
+        split($0, part, ":") == 2 {
+            value[path "/" part[1]] = part[2]
+            line[path "/" part[1]] = NR
+        }
+        END {
+            if (change == "join") add_node(subject)
+            has_qdevice = ("/quorum/device/model" in line)
+            qdevice_votes = value["/quorum/device/votes"]
+            if (change == "qdevice") {
+                has_qdevice = 1
+                qdevice_votes = nodes % 2 ? "" : 1
+            }
+            if (has_qdevice) report_qdevice_conflicts()
+            else report_size_conflicts()
+        }
+
+        function add_node(node_votes) {
+            nodes++
+            votes += node_votes
+        }
+        function count_node(    node_votes) {
+            node_votes = value[path "/quorum_votes"]
+            if (node_votes == "") node_votes = 1
+            if (change != "remove" || value[path "/name"] "" != subject) {
+                add_node(node_votes)
+                if (node_votes != 1) weighted_nodes[++weighted_count] = line[path "/quorum_votes"] " " node_votes
+            }
+            value[path "/quorum_votes"] = value[path "/name"] = ""
+        }
+        function is_set(option) {
+            return value["/quorum/" option] + 0 != 0
+        }
+        function print_conflict(number, option, text, effect) {
+            print "/etc/pve/corosync.conf:" number ": " option ": " text " (" effect ")"
+        }
+        function report(option, effect) {
+            if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+        }
+        function report_qdevice_conflicts(    effect, i, weighted) {
+            effect = "with a QDevice, corosync does not start"
+            report("two_node", effect)
+            report("last_man_standing", effect)
+            report("auto_tie_breaker", effect)
+            report("allow_downscale", effect)
+            if (qdevice_votes == "" || qdevice_votes > 0 && value["/quorum/expected_votes"] - qdevice_votes < 2)
+                report("expected_votes", effect)
+            if (qdevice_votes != "" || votes == nodes) return
+            for (i = 1; i <= weighted_count; i++) {
+                split(weighted_nodes[i], weighted, " ")
+                print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
+            }
+        }
+        # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
+        function report_size_conflicts(    waits_for_all) {
+            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+            if (!is_set("auto_tie_breaker")) {
+                if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
+            } else if (votes % 2 && !waits_for_all) {
+                report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
+            }
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_quorum_option_edits c0ea5567272cb373606799f90d29988ba23fa6e1fb18ef114553fe03c5386b60
+
+# print_quorum_option_edits CONFLICTS FILE: prints the commands that correct those options in a file.
+print_quorum_option_edits() {
+    printf '%s\n' "$1" | awk -F ': ' -v file="$2" '
+        seen[$2]++ { next }
+        $2 == "quorum_votes" { print "sed -i \047/quorum_votes:/s/:.*/: 1/\047", file; next }
+        { print "sed -i \047/" $2 ":/d\047", file }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_quorum_fix 84afe6472c09122736368225501a4b00c5a72df0479bb29f0e8ccb34d4352eae
+
+# print_quorum_fix CONFLICTS: prints the commands that correct those options in the whole cluster. Each is short, so
+# that no terminal wraps it.
+print_quorum_fix() {
+    echo 'cp /etc/pve/corosync.conf /root/corosync.new'
+    print_quorum_option_edits "$1" /root/corosync.new
+    printf '%s\n' "perl -pi -e 's/config_version: *\\K\\d+/\$&+1/e' /root/corosync.new"
+    echo 'cp /root/corosync.new /etc/pve/corosync.conf.new'
+    echo 'mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf'
+    # corosync reads these options only when it starts.
+    case $1 in
+        *': last_man_standing: '* | *': auto_tie_breaker: '* | *': allow_downscale: '*)
+            echo 'Then, on one online member at a time: systemctl restart corosync'
+            ;;
+        *) ;;
+    esac
 }
 
 # ---------------------------------------------------------------------------

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2892836623d1c62503b051d28b575f62570ed478a79bbb829089fce7507d4485'
+digest='7649d964320b0c24f9f4e60766e0cc554c4e60ea35b09de922d5983d1ba6865d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -344,6 +344,8 @@ step_trust() {
 step_join() {
     need_own_cluster 10.0.0.252 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.252 # requires that the steps which pvecm depends on are done
+    # need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member
+    need_cluster_ssh_port 10.0.0.252
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='10.0.0.252' own_links='0'
     # Unless this node is already a member, runs "pvecm add 10.0.0.251". Irreversible.
@@ -1371,7 +1373,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining dff6afc8dc4b6d20b9005a5e373673158d40b2fc9afb171473a379b4daed1929
+# CHAPTER joining e42e6198e8a4dab6f3e256498bc040c833436f81527bb17f7efeea72c0d04f2b
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -1381,6 +1383,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
+        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -1481,14 +1484,15 @@ has_own_address() {
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes" and "storage ID NODES".
+        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
+            get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
-                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
+                if has_custom_ports; then echo custom-ports; fi
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
@@ -1508,6 +1512,9 @@ ask_member() {
         *)
             answer=silent
             wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description. If it is up, check that TCP port 22 is open between the nodes, and that the network carries their MTU."
+            case $member_said in
+                *'Connection refused'*) wrong_do="$join_member refuses connections to port 22 of $join_address, where its sshd must listen. See there: systemctl status $sshd_unit; sshd -T | grep listenaddress. If sshd listens there, a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
+            esac
             return 1
             ;;
     esac
@@ -1578,6 +1585,8 @@ judge_member() {
         wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
+    else
+        judge_quorum_options
     fi
     [ -z "$wrong" ]
 }
@@ -1634,7 +1643,9 @@ holds_join_lock() {
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
 # socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
-# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# The new node answers, and copies its input, until that ends. Either end prints "down LINK ROLE" if its address is
+# missing, or tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for another
+# reason.
 # shellcheck disable=SC2016 # for perl
 perl_link_test='
     use strict;
@@ -1701,18 +1712,34 @@ perl_link_test='
     print "\n"; # the login may have printed an incomplete line
     for my $line (split /\n/, $links) {
         my @fields = split " ", $line;
-        open_link(@fields) or print "untested $fields[0]\n";
+        $! = 0;
+        next if open_link(@fields);
+        print $!{EADDRNOTAVAIL} ? "down $fields[0] $role\n" : "untested $fields[0]\n";
     }
     $role eq "send" ? send_questions() : answer_questions();
 '
 
 # need_open_links: requires that the links allow the join, as far as earlier steps cannot change their result.
 need_open_links() {
-    if [ "$join_method" = ssh ] && ! is_first_link_ready; then return 0; fi
+    if can_test_links && ! is_first_link_ready; then return 0; fi
     test_links
-    # The test may need a name that /etc/hosts still lacks.
-    if [ "$join_method" = ssh ] && [ "$link_verdict" = untested ]; then return 0; fi
+    # The test may need a name that /etc/hosts still lacks, or an address that this run adds.
+    if can_test_links && [ "$link_verdict" = untested ]; then return 0; fi
     judge_links || need_failed --fault "$link_fault" "$wrong" "$wrong_do"
+}
+
+# can_test_links: returns whether the test can run on the members, and knows corosync's ports.
+can_test_links() {
+    [ "$join_method" = ssh ] && ! member_state_matches '^custom-ports'
+}
+
+# has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
+has_custom_ports() {
+    printf '%s' "$corosync_options" | awk '
+        $2 == "linknumber" { link = $3 }
+        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
+        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        END { exit !is_custom }'
 }
 
 # is_first_link_ready: returns whether link 0 has the main address, which has reached the member, or another address of
@@ -1725,20 +1752,30 @@ is_first_link_ready() {
 }
 
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
-    test_links
+    if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
+        announce 'A corosync link does not work yet. Waiting up to 45 s, because a switch port with spanning tree forwards only 30 s after its link has come up.'
+        within 45 are_no_links_blocked
+    fi
     if ! judge_links; then
         note "id: $link_fault"
         stop "$wrong" "$wrong_do"
     fi
-    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you allow this traffic: $blocked_links"; fi
+    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you repair it, or allow its traffic: $blocked_links"; fi
     if [ "$link_verdict" = untested ]; then note_warning "The corosync links are not fully tested before the join: $untested_reason."; fi
+}
+
+# are_no_links_blocked: runs test_links, and returns whether no link has failed.
+are_no_links_blocked() {
+    test_links
+    [ -z "$blocked_links" ]
 }
 
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
 judge_links() {
     if [ "$link_verdict" = blocked ]; then
-        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. The node has not joined.'
+        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" "$(advise_on_failed_links)"
         if has_member_active_ha; then
             wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $(advise_join_with_paused_ha ' --overwrite')"
             return 1
@@ -1750,6 +1787,14 @@ judge_links() {
             "$(advise_join_with_paused_ha "${fingerprint:+ --fingerprint $fingerprint}")"
         return 1
     fi
+}
+
+# advise_on_failed_links: prints the advice for each kind of failure in $failed_link_states.
+advise_on_failed_links() {
+    {
+        case $failed_link_states in *down*) printf '%s\n' 'Check the cable and the interface of each inactive address, with ip address on its node; then run apply again.' ;; esac
+        case $failed_link_states in *blocked*) printf '%s\n' 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. If a link has just come up, wait a minute instead: spanning tree delays its switch port. The node has not joined.' ;; esac
+    } | paste -s -d ' ' -
 }
 
 # advise_join_with_paused_ha OPTIONS: prints how to pause HA, join with these options, and resume HA.
@@ -1764,10 +1809,10 @@ set_link_fault() {
 }
 
 # test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
-# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
-# which $untested_reason explains.
+# "passed" if each member has a link that works, "blocked" if a member has none and one of its links fails, and
+# otherwise "untested", which $untested_reason explains.
 test_links() {
-    link_verdict=untested blocked_links=''
+    link_verdict=untested blocked_links='' failed_link_states=''
     if [ "$join_method" = api ]; then
         untested_reason='the API cannot run the test'
         return 0
@@ -1790,29 +1835,46 @@ test_links() {
     esac
 }
 
-# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links and $failed_link_states.
 test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
     link_states=''
     while read -r link_number member_end own_end link_port; do
-        case $link_results in
-            *"untested $link_number"*) link_state=untested ;;
-            *"passed $link_number"*) link_state=passed ;;
-            *"blocked $link_number"*) link_state=blocked ;;
-            *) link_state=untested ;;
-        esac
+        link_state=$(get_link_state "$link_number")
         link_states="$link_states $link_state"
-        if [ "$link_state" != blocked ]; then continue; fi
-        blocked_links=${blocked_links:+$blocked_links; }"UDP port $link_port between $member_end ($1) and $own_end ($node)"
+        case $link_state in
+            blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
+            down-here) link_text="link $link_number, whose address $own_end is not active on $node" ;;
+            down-there) link_text="link $link_number, whose address $member_end is not active on $1" ;;
+            *) continue ;;
+        esac
+        failed_link_states="$failed_link_states $link_state"
+        case $blocked_links in *"$link_text"*) continue ;; esac
+        blocked_links=${blocked_links:+$blocked_links; }$link_text
     done <<END
 $link_lines
 END
-    case $link_states in
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    case $phase$link_states in
         *passed*) peer_verdict=passed ;;
-        *untested*) peer_verdict=untested ;;
-        *) peer_verdict=blocked ;;
+        need*untested*) peer_verdict=untested ;;
+        *blocked* | *down*) peer_verdict=blocked ;;
+        *) peer_verdict=untested ;;
+    esac
+}
+
+# get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or
+# untested.
+get_link_state() {
+    case $link_results in
+        *"down $1 send"*) echo down-there ;;
+        *"down $1 answer"*) if will_provide network; then echo untested; else echo down-here; fi ;;
+        *"untested $1"*) echo untested ;;
+        *"passed $1"*) echo passed ;;
+        *"blocked $1"*) echo blocked ;;
+        *) echo untested ;;
     esac
 }
 
@@ -1892,6 +1954,19 @@ close_member_login() {
 # does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
 does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
+}
+
+# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
+list_join_conflicts() {
+    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+}
+
+# judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.
+judge_quorum_options() {
+    join_conflicts=$(get_member_value quorum-conflict)
+    if [ -z "$join_conflicts" ]; then return 0; fi
+    wrong="the cluster has a quorum option that must be changed before $node joins"
+    wrong_do=$join_conflicts$line_break$(advise_on_quorum_options "$join_member" "$join_conflicts")
 }
 
 # has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the
@@ -2217,7 +2292,7 @@ answers_ping() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 9d61f203b7dd7cd4e6aa701dc6d4407f6c1934badde3c87e20c86e29493e667e
+# CHAPTER membership 07244a8ac1fbee92f59de9ce6380073a74c314e6e0970a04c5b8d65ff7c3afd8
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -2275,6 +2350,8 @@ expect_quorum() {
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
+    report_quorum_conflicts '' --fault 'quorum.options' 'corosync.conf has a quorum option that does not fit the cluster' \
+        'the quorum options in corosync.conf fit the cluster'
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
@@ -2366,7 +2443,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 8e0837b8ec6259240af85ec76db3c0b15f22ae5fd12f76c77ffb8cee8ae78d2f
+# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -2379,7 +2456,7 @@ find_path_fault() {
     esac
 }
 
-# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" because no service listens, or "blocked".
+# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" (refused), or "blocked".
 get_port_state() {
     # shellcheck disable=SC2016 # for perl
     perl -MIO::Socket::IP -e '
@@ -2419,9 +2496,25 @@ explain_failed_login() {
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
 # member that is up (proxy_request in PVE::APIServer::AnyEvent). That member itself reports a stopped pveproxy.
 expect_open_api_port() {
-    if [ "$(get_port_state "$2" 8006)" != blocked ]; then return 0; fi
+    case $(get_port_state "$2" 8006) in
+        blocked) ;;
+        closed) is_api_port_rejected "$1" "$2" || return 0 ;;
+        *) return 0 ;;
+    esac
     set_filter_fault "$1" "$2" 8006
     fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# is_api_port_rejected NAME ADDRESS: returns whether the member listens on that port, but connections are refused. A
+# filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
+is_api_port_rejected() {
+    ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
+        { gsub(/[][]/, "", $4) }
+        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
+        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        END { exit !is_listening }' || return 1
+    # pveproxy may have started since the first attempt.
+    [ "$(get_port_state "$2" 8006)" = closed ]
 }
 
 # ---------------------------------------------------------------------------
@@ -2810,6 +2903,41 @@ advise_on_repair_steps() {
 }
 
 # ---------------------------------------------------------------------------
+# Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
+# CHAPTER quorum-options 114346ba6e2c7031d565928014bd5fa50f33906004fb33191ef3caeb01e2ae4f
+
+# report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
+# cluster, as it is or with a QDevice.
+report_quorum_conflicts() {
+    actual=$(list_own_quorum_conflicts "$1")
+    shift
+    quorum_advice=''
+    if [ -n "$actual" ]; then
+        quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
+    fi
+    leave_to_people "$@" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+}
+
+# list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
+list_own_quorum_conflicts() {
+    list_quorum_conflicts "$1" <"$(existing /etc/pve/corosync.conf)"
+}
+
+# advise_on_quorum_options MEMBER CONFLICTS: prints how to correct the options on that member.
+advise_on_quorum_options() {
+    printf '%s\n' "While all members are online, run on $1:"
+    print_quorum_fix "$2"
+}
+
+# advise_on_local_file CONFLICTS: prints how to start corosync, if it is stopped. Until then /etc/pve is read-only.
+advise_on_local_file() {
+    if systemctl is-active --quiet corosync; then return 0; fi
+    printf '%s\n' 'First, run on each node on which corosync does not start:'
+    print_quorum_option_edits "$1" /etc/corosync/corosync.conf
+    echo 'systemctl restart corosync'
+}
+
+# ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
 # CHAPTER root-key 06eee0fd19cca616847b3e0e3b1f6e75a824170fa3e998de8ed571085b22829c
 
@@ -2858,7 +2986,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 5954d8c7576cfd4829df4c87e7c24ea6ba171f50f07b4d0f525ac134235e2988
+# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -2939,6 +3067,40 @@ list_root_login_blockers() {
     for other in $other_nodes; do
         list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
+}
+
+# need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member.
+need_cluster_ssh_port() {
+    if [ "$phase" != need ] || [ -z "$other_nodes" ] || is_member; then return 0; fi
+    ssh_host=${1:-$(getent ahosts "$node" | awk '{ print $1; exit }')}
+    if [ -z "$ssh_host" ] || does_sshd_listen "$ssh_host" 22; then return 0; fi
+    # Proxmox VE passes no port to ssh (ssh_info_to_command in PVE::SSHInfo), so ssh_config may choose another one.
+    client_port=$(ssh -G "root@$ssh_host" 2>/dev/null </dev/null | sed -n 's/^port //p')
+    if does_sshd_listen "$ssh_host" "$client_port"; then return 0; fi
+    listen_lines=$(grep -s -H -n -i -E -e '^[[:blank:]]*(Port|ListenAddress)[[:blank:]=]' \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
+    missing_line='Port 22'
+    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+        case $ssh_host in
+            *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
+            *) missing_line="ListenAddress $ssh_host:22" ;;
+        esac
+    fi
+    need_failed --fault "ssh.port|address=$ssh_host" "sshd does not listen on port 22 of $ssh_host, where the other nodes log in" 'Proxmox VE uses that port between nodes. To add it, and keep the present ones, run:'"
+sed -i '1i $missing_line' $sshd_config
+systemctl restart $sshd_unit" '' "$listen_lines"
+}
+
+# does_sshd_listen ADDRESS PORT: returns whether sshd is configured to listen there. It also succeeds if sshd prints no
+# settings, which need_valid_sshd_config reports.
+does_sshd_listen() {
+    print_sshd_settings - 0.0.0.0 | awk -v address="$1" -v port="$2" '
+        BEGIN { wildcard = address ~ /:/ ? "::" : "0.0.0.0" }
+        $1 != "listenaddress" { next }
+        { has_settings = 1; gsub(/[][]/, "", $2) }
+        $2 == address ":" port || $2 == wildcard ":" port { is_listening = 1 }
+        END { exit (has_settings && !is_listening) }'
 }
 
 # ---------------------------------------------------------------------------
@@ -3748,6 +3910,114 @@ parse_link_states() {
 list_transfer_networks() {
     sed -n -E 's#^(migration|replication):.*network=([0-9A-Fa-f:./]+).*#\2#p' /etc/pve/datacenter.cfg 2>/dev/null |
         sort -u
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+
+# list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
+# for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
+# calculate_quorum in corosync's votequorum.c.
+list_quorum_conflicts() {
+    awk -v change="${1:-}" -v subject="${2:-}" '
+        { sub(/#.*/, ""); gsub(/[ \t\r]/, "") }
+        sub(/[{]$/, "") { path = path "/" $0 }
+        $0 == "}" {
+            if (path == "/nodelist/node") count_node()
+            sub(/\/[^\/]*$/, "", path)
+        }
+        split($0, part, ":") == 2 {
+            value[path "/" part[1]] = part[2]
+            line[path "/" part[1]] = NR
+        }
+        END {
+            if (change == "join") add_node(subject)
+            has_qdevice = ("/quorum/device/model" in line)
+            qdevice_votes = value["/quorum/device/votes"]
+            if (change == "qdevice") {
+                has_qdevice = 1
+                qdevice_votes = nodes % 2 ? "" : 1
+            }
+            if (has_qdevice) report_qdevice_conflicts()
+            else report_size_conflicts()
+        }
+
+        function add_node(node_votes) {
+            nodes++
+            votes += node_votes
+        }
+        function count_node(    node_votes) {
+            node_votes = value[path "/quorum_votes"]
+            if (node_votes == "") node_votes = 1
+            if (change != "remove" || value[path "/name"] "" != subject) {
+                add_node(node_votes)
+                if (node_votes != 1) weighted_nodes[++weighted_count] = line[path "/quorum_votes"] " " node_votes
+            }
+            value[path "/quorum_votes"] = value[path "/name"] = ""
+        }
+        function is_set(option) {
+            return value["/quorum/" option] + 0 != 0
+        }
+        function print_conflict(number, option, text, effect) {
+            print "/etc/pve/corosync.conf:" number ": " option ": " text " (" effect ")"
+        }
+        function report(option, effect) {
+            if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+        }
+        function report_qdevice_conflicts(    effect, i, weighted) {
+            effect = "with a QDevice, corosync does not start"
+            report("two_node", effect)
+            report("last_man_standing", effect)
+            report("auto_tie_breaker", effect)
+            report("allow_downscale", effect)
+            if (qdevice_votes == "" || qdevice_votes > 0 && value["/quorum/expected_votes"] - qdevice_votes < 2)
+                report("expected_votes", effect)
+            if (qdevice_votes != "" || votes == nodes) return
+            for (i = 1; i <= weighted_count; i++) {
+                split(weighted_nodes[i], weighted, " ")
+                print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
+            }
+        }
+        # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
+        function report_size_conflicts(    waits_for_all) {
+            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+            if (!is_set("auto_tie_breaker")) {
+                if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
+            } else if (votes % 2 && !waits_for_all) {
+                report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
+            }
+        }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_quorum_option_edits c0ea5567272cb373606799f90d29988ba23fa6e1fb18ef114553fe03c5386b60
+
+# print_quorum_option_edits CONFLICTS FILE: prints the commands that correct those options in a file.
+print_quorum_option_edits() {
+    printf '%s\n' "$1" | awk -F ': ' -v file="$2" '
+        seen[$2]++ { next }
+        $2 == "quorum_votes" { print "sed -i \047/quorum_votes:/s/:.*/: 1/\047", file; next }
+        { print "sed -i \047/" $2 ":/d\047", file }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-print_quorum_fix 84afe6472c09122736368225501a4b00c5a72df0479bb29f0e8ccb34d4352eae
+
+# print_quorum_fix CONFLICTS: prints the commands that correct those options in the whole cluster. Each is short, so
+# that no terminal wraps it.
+print_quorum_fix() {
+    echo 'cp /etc/pve/corosync.conf /root/corosync.new'
+    print_quorum_option_edits "$1" /root/corosync.new
+    printf '%s\n' "perl -pi -e 's/config_version: *\\K\\d+/\$&+1/e' /root/corosync.new"
+    echo 'cp /root/corosync.new /etc/pve/corosync.conf.new'
+    echo 'mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf'
+    # corosync reads these options only when it starts.
+    case $1 in
+        *': last_man_standing: '* | *': auto_tie_breaker: '* | *': allow_downscale: '*)
+            echo 'Then, on one online member at a time: systemctl restart corosync'
+            ;;
+        *) ;;
+    esac
 }
 
 # ---------------------------------------------------------------------------

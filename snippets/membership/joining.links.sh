@@ -136,7 +136,7 @@ are_no_links_blocked() {
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
 judge_links() {
     if [ "$link_verdict" = blocked ]; then
-        set_link_fault {{ fault("join.links_blocked", links=v("$blocked_links"), not_in_id="links") }} {{ m("join.links_blocked_do") }}
+        set_link_fault {{ fault("join.links_blocked", links=v("$blocked_links"), not_in_id="links") }} "$(advise_on_failed_links)"
         if has_member_active_ha; then
             wrong_do="$wrong_do "{{ m("join.no_override_do", member=v("$join_member")) }}" $(advise_join_with_paused_ha ' --overwrite')"
             return 1
@@ -148,6 +148,14 @@ judge_links() {
             "$(advise_join_with_paused_ha "${fingerprint:+ --fingerprint $fingerprint}")"
         return 1
     fi
+}
+
+# advise_on_failed_links: prints the advice for each kind of failure in $failed_link_states.
+advise_on_failed_links() {
+    {
+        case $failed_link_states in *down*) printf '%s\n' {{ m("join.links_down_do") }} ;; esac
+        case $failed_link_states in *blocked*) printf '%s\n' {{ m("join.links_blocked_do") }} ;; esac
+    } | paste -s -d ' ' -
 }
 
 # advise_join_with_paused_ha OPTIONS: prints how to pause HA, join with these options, and resume HA.
@@ -165,7 +173,7 @@ set_link_fault() {
 # "passed" if each member has a link that works, "blocked" if a member has none and one of its links fails, and
 # otherwise "untested", which $untested_reason explains.
 test_links() {
-    link_verdict=untested blocked_links=''
+    link_verdict=untested blocked_links='' failed_link_states=''
     if [ "$join_method" = api ]; then
         untested_reason={{ m("join.untested_api") }}
         return 0
@@ -188,7 +196,7 @@ test_links() {
     esac
 }
 
-# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links and $failed_link_states.
 test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
@@ -203,6 +211,7 @@ test_links_of() {
             down-there) link_text={{ m("join.link_down", number=v("$link_number"), address=v("$member_end"), node=v("$1")) }} ;;
             *) continue ;;
         esac
+        failed_link_states="$failed_link_states $link_state"
         case $blocked_links in *"$link_text"*) continue ;; esac
         blocked_links=${blocked_links:+$blocked_links; }$link_text
     done <<END

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining dff6afc8dc4b6d20b9005a5e373673158d40b2fc9afb171473a379b4daed1929
+# CHAPTER joining e42e6198e8a4dab6f3e256498bc040c833436f81527bb17f7efeea72c0d04f2b
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -10,6 +10,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
+        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -110,14 +111,15 @@ has_own_address() {
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
         # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes" and "storage ID NODES".
+        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            printf '%s\n' "$member_said" | sed -n 's/^corosync.conf //p' | {
+            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
+            get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
-                case $corosync_options in *' mcastport '* | *' knet_transport sctp'*) echo custom-ports ;; esac
+                if has_custom_ports; then echo custom-ports; fi
                 if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
@@ -137,6 +139,9 @@ ask_member() {
         *)
             answer=silent
             wrong="member $join_member does not respond" wrong_do="Is $join_member up, and was its script applied first? Set up the nodes in the order of the description. If it is up, check that TCP port 22 is open between the nodes, and that the network carries their MTU."
+            case $member_said in
+                *'Connection refused'*) wrong_do="$join_member refuses connections to port 22 of $join_address, where its sshd must listen. See there: systemctl status $sshd_unit; sshd -T | grep listenaddress. If sshd listens there, a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
+            esac
             return 1
             ;;
     esac
@@ -207,6 +212,8 @@ judge_member() {
         wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
+    else
+        judge_quorum_options
     fi
     [ -z "$wrong" ]
 }
@@ -263,7 +270,9 @@ holds_join_lock() {
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
 # socket, because its corosync may hold the port. It prints "passed LINK" or "blocked LINK" within five seconds.
-# The new node answers, and copies its input, until that ends. Either end prints "untested LINK" if it has no socket.
+# The new node answers, and copies its input, until that ends. Either end prints "down LINK ROLE" if its address is
+# missing, or tentative like an IPv6 address without a carrier, and "untested LINK" if it has no socket for another
+# reason.
 # shellcheck disable=SC2016 # for perl
 perl_link_test='
     use strict;
@@ -330,18 +339,34 @@ perl_link_test='
     print "\n"; # the login may have printed an incomplete line
     for my $line (split /\n/, $links) {
         my @fields = split " ", $line;
-        open_link(@fields) or print "untested $fields[0]\n";
+        $! = 0;
+        next if open_link(@fields);
+        print $!{EADDRNOTAVAIL} ? "down $fields[0] $role\n" : "untested $fields[0]\n";
     }
     $role eq "send" ? send_questions() : answer_questions();
 '
 
 # need_open_links: requires that the links allow the join, as far as earlier steps cannot change their result.
 need_open_links() {
-    if [ "$join_method" = ssh ] && ! is_first_link_ready; then return 0; fi
+    if can_test_links && ! is_first_link_ready; then return 0; fi
     test_links
-    # The test may need a name that /etc/hosts still lacks.
-    if [ "$join_method" = ssh ] && [ "$link_verdict" = untested ]; then return 0; fi
+    # The test may need a name that /etc/hosts still lacks, or an address that this run adds.
+    if can_test_links && [ "$link_verdict" = untested ]; then return 0; fi
     judge_links || need_failed --fault "$link_fault" "$wrong" "$wrong_do"
+}
+
+# can_test_links: returns whether the test can run on the members, and knows corosync's ports.
+can_test_links() {
+    [ "$join_method" = ssh ] && ! member_state_matches '^custom-ports'
+}
+
+# has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
+has_custom_ports() {
+    printf '%s' "$corosync_options" | awk '
+        $2 == "linknumber" { link = $3 }
+        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
+        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        END { exit !is_custom }'
 }
 
 # is_first_link_ready: returns whether link 0 has the main address, which has reached the member, or another address of
@@ -354,20 +379,30 @@ is_first_link_ready() {
 }
 
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
+# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
-    test_links
+    if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
+        announce 'A corosync link does not work yet. Waiting up to 45 s, because a switch port with spanning tree forwards only 30 s after its link has come up.'
+        within 45 are_no_links_blocked
+    fi
     if ! judge_links; then
         note "id: $link_fault"
         stop "$wrong" "$wrong_do"
     fi
-    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you allow this traffic: $blocked_links"; fi
+    if [ -n "$blocked_links" ]; then note_warning "Corosync cannot use a link until you repair it, or allow its traffic: $blocked_links"; fi
     if [ "$link_verdict" = untested ]; then note_warning "The corosync links are not fully tested before the join: $untested_reason."; fi
+}
+
+# are_no_links_blocked: runs test_links, and returns whether no link has failed.
+are_no_links_blocked() {
+    test_links
+    [ -z "$blocked_links" ]
 }
 
 # judge_links: returns whether the result of test_links allows the join. If not, sets $link_fault, $wrong and $wrong_do.
 judge_links() {
     if [ "$link_verdict" = blocked ]; then
-        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. The node has not joined.'
+        set_link_fault --fault 'join.links_blocked' "no corosync link works, so the join would endanger the cluster's quorum. Blocked: $blocked_links" "$(advise_on_failed_links)"
         if has_member_active_ha; then
             wrong_do="$wrong_do ""--overwrite does not override this while HA is active on $join_member."" $(advise_join_with_paused_ha ' --overwrite')"
             return 1
@@ -379,6 +414,14 @@ judge_links() {
             "$(advise_join_with_paused_ha "${fingerprint:+ --fingerprint $fingerprint}")"
         return 1
     fi
+}
+
+# advise_on_failed_links: prints the advice for each kind of failure in $failed_link_states.
+advise_on_failed_links() {
+    {
+        case $failed_link_states in *down*) printf '%s\n' 'Check the cable and the interface of each inactive address, with ip address on its node; then run apply again.' ;; esac
+        case $failed_link_states in *blocked*) printf '%s\n' 'Allow this traffic in both directions, in every firewall and switch between the nodes; then run apply again. If a link has just come up, wait a minute instead: spanning tree delays its switch port. The node has not joined.' ;; esac
+    } | paste -s -d ' ' -
 }
 
 # advise_join_with_paused_ha OPTIONS: prints how to pause HA, join with these options, and resume HA.
@@ -393,10 +436,10 @@ set_link_fault() {
 }
 
 # test_links: tests each link to each member. Sets $blocked_links to a text that names those that fail. $link_verdict is
-# "passed" if each member has a link that works, "blocked" if all links of one member fail, and otherwise "untested",
-# which $untested_reason explains.
+# "passed" if each member has a link that works, "blocked" if a member has none and one of its links fails, and
+# otherwise "untested", which $untested_reason explains.
 test_links() {
-    link_verdict=untested blocked_links=''
+    link_verdict=untested blocked_links='' failed_link_states=''
     if [ "$join_method" = api ]; then
         untested_reason='the API cannot run the test'
         return 0
@@ -419,29 +462,46 @@ test_links() {
     esac
 }
 
-# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links.
+# test_links_of MEMBER: sets $peer_verdict for one member, and adds to $blocked_links and $failed_link_states.
 test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
     link_states=''
     while read -r link_number member_end own_end link_port; do
-        case $link_results in
-            *"untested $link_number"*) link_state=untested ;;
-            *"passed $link_number"*) link_state=passed ;;
-            *"blocked $link_number"*) link_state=blocked ;;
-            *) link_state=untested ;;
-        esac
+        link_state=$(get_link_state "$link_number")
         link_states="$link_states $link_state"
-        if [ "$link_state" != blocked ]; then continue; fi
-        blocked_links=${blocked_links:+$blocked_links; }"UDP port $link_port between $member_end ($1) and $own_end ($node)"
+        case $link_state in
+            blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
+            down-here) link_text="link $link_number, whose address $own_end is not active on $node" ;;
+            down-there) link_text="link $link_number, whose address $member_end is not active on $1" ;;
+            *) continue ;;
+        esac
+        failed_link_states="$failed_link_states $link_state"
+        case $blocked_links in *"$link_text"*) continue ;; esac
+        blocked_links=${blocked_links:+$blocked_links; }$link_text
     done <<END
 $link_lines
 END
-    case $link_states in
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    case $phase$link_states in
         *passed*) peer_verdict=passed ;;
-        *untested*) peer_verdict=untested ;;
-        *) peer_verdict=blocked ;;
+        need*untested*) peer_verdict=untested ;;
+        *blocked* | *down*) peer_verdict=blocked ;;
+        *) peer_verdict=untested ;;
+    esac
+}
+
+# get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or
+# untested.
+get_link_state() {
+    case $link_results in
+        *"down $1 send"*) echo down-there ;;
+        *"down $1 answer"*) if will_provide network; then echo untested; else echo down-here; fi ;;
+        *"untested $1"*) echo untested ;;
+        *"passed $1"*) echo passed ;;
+        *"blocked $1"*) echo blocked ;;
+        *) echo untested ;;
     esac
 }
 
@@ -521,6 +581,19 @@ close_member_login() {
 # does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
 does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
+}
+
+# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
+list_join_conflicts() {
+    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+}
+
+# judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.
+judge_quorum_options() {
+    join_conflicts=$(get_member_value quorum-conflict)
+    if [ -z "$join_conflicts" ]; then return 0; fi
+    wrong="the cluster has a quorum option that must be changed before $node joins"
+    wrong_do=$join_conflicts$line_break$(advise_on_quorum_options "$join_member" "$join_conflicts")
 }
 
 # has_member_active_ha: returns whether HA may fence the member if it loses quorum. Its resource manager releases the

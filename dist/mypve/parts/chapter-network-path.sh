@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 8e0837b8ec6259240af85ec76db3c0b15f22ae5fd12f76c77ffb8cee8ae78d2f
+# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -13,7 +13,7 @@ find_path_fault() {
     esac
 }
 
-# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" because no service listens, or "blocked".
+# get_port_state ADDRESS PORT: prints whether the TCP port is "open", "closed" (refused), or "blocked".
 get_port_state() {
     # shellcheck disable=SC2016 # for perl
     perl -MIO::Socket::IP -e '
@@ -53,8 +53,24 @@ explain_failed_login() {
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
 # member that is up (proxy_request in PVE::APIServer::AnyEvent). That member itself reports a stopped pveproxy.
 expect_open_api_port() {
-    if [ "$(get_port_state "$2" 8006)" != blocked ]; then return 0; fi
+    case $(get_port_state "$2" 8006) in
+        blocked) ;;
+        closed) is_api_port_rejected "$1" "$2" || return 0 ;;
+        *) return 0 ;;
+    esac
     set_filter_fault "$1" "$2" 8006
     fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+}
+
+# is_api_port_rejected NAME ADDRESS: returns whether the member listens on that port, but connections are refused. A
+# filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
+is_api_port_rejected() {
+    ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
+        { gsub(/[][]/, "", $4) }
+        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
+        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        END { exit !is_listening }' || return 1
+    # pveproxy may have started since the first attempt.
+    [ "$(get_port_state "$2" 8006)" = closed ]
 }
 

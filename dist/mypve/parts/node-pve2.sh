@@ -254,6 +254,8 @@ step_trust() {
 step_join() {
     need_own_cluster 10.0.0.252 # requires that this node is in no other cluster
     need_earlier_steps 10.0.0.252 # requires that the steps which pvecm depends on are done
+    # need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member
+    need_cluster_ssh_port 10.0.0.252
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address='10.0.0.252' own_links='0'
     # Unless this node is already a member, runs "pvecm add 10.0.0.251". Irreversible.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2892836623d1c62503b051d28b575f62570ed478a79bbb829089fce7507d4485'
+digest='7649d964320b0c24f9f4e60766e0cc554c4e60ea35b09de922d5983d1ba6865d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

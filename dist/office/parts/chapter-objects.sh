@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects 864344e0c384f86200e8490bfcf50c068e7a7f41c79ad57d6ee2d8c52ec7003c
+# CHAPTER objects ba15dc7bc118beeae1c94ea9bf6d7621162d0017502d7917a2970702b94e591d
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -438,7 +438,7 @@ jobs.cfg all,comment,compress,dow,dumpdir,enabled,exclude,mailto,maxfiles,mode,n
 jobs.cfg script ^(/[A-Za-z0-9._/-]+)\$
 datacenter.cfg console,crs,description,email_from,ha,keyboard,language,mac_prefix,max_workers,migration,migration_unsecure,next-id,bwlimit,consent-text,fencing,location,notify,registered-tags,replication,tag-style,u2f,user-tag-access,webauthn
 datacenter.cfg http_proxy ^((https?://)?([A-Za-z0-9._-]+|[][][0-9A-Fa-f:]+[][])(:[0-9]+)?(/[A-Za-z0-9._~/-]*)?|[0-9A-Fa-f:]+)\$
-corosync.conf algorithm,cluster_name,config_version,expected_votes,host,ip_version,knet_link_priority,link_mode,linknumber,model,name,nodeid,provider,quorum_votes,ring0_addr,ring1_addr,ring2_addr,ring3_addr,ring4_addr,ring5_addr,ring6_addr,ring7_addr,ringnumber,token_coefficient,transport,two_node,votes
+corosync.conf algorithm,cluster_name,config_version,expected_votes,host,ip_version,knet_link_priority,link_mode,linknumber,model,name,nodeid,provider,quorum_votes,ring0_addr,ring1_addr,ring2_addr,ring3_addr,ring4_addr,ring5_addr,ring6_addr,ring7_addr,ringnumber,token_coefficient,transport,two_node,votes,allow_downscale,auto_tie_breaker,debug,last_man_standing,mcastport,rrp_mode,secauth,tls,to_syslog,token,version,wait_for_all
 ha/groups.cfg comment,nodes,nofailback,restricted
 ha/resources.cfg auto-rebalance,comment,failback,group,max_relocate,max_restart,state
 ha/rules.cfg affinity,comment,disable,nodes,order,resources,strict

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 5954d8c7576cfd4829df4c87e7c24ea6ba171f50f07b4d0f525ac134235e2988
+# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -81,5 +81,39 @@ list_root_login_blockers() {
     for other in $other_nodes; do
         list_login_blockers root "${other#*=}" "$@"
     done | sort -u | paste -s -d ';' -
+}
+
+# need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member.
+need_cluster_ssh_port() {
+    if [ "$phase" != need ] || [ -z "$other_nodes" ] || is_member; then return 0; fi
+    ssh_host=${1:-$(getent ahosts "$node" | awk '{ print $1; exit }')}
+    if [ -z "$ssh_host" ] || does_sshd_listen "$ssh_host" 22; then return 0; fi
+    # Proxmox VE passes no port to ssh (ssh_info_to_command in PVE::SSHInfo), so ssh_config may choose another one.
+    client_port=$(ssh -G "root@$ssh_host" 2>/dev/null </dev/null | sed -n 's/^port //p')
+    if does_sshd_listen "$ssh_host" "$client_port"; then return 0; fi
+    listen_lines=$(grep -s -H -n -i -E -e '^[[:blank:]]*(Port|ListenAddress)[[:blank:]=]' \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
+    missing_line='Port 22'
+    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+        case $ssh_host in
+            *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
+            *) missing_line="ListenAddress $ssh_host:22" ;;
+        esac
+    fi
+    need_failed --fault "ssh.port|address=$ssh_host" "sshd does not listen on port 22 of $ssh_host, where the other nodes log in" 'Proxmox VE uses that port between nodes. To add it, and keep the present ones, run:'"
+sed -i '1i $missing_line' $sshd_config
+systemctl restart $sshd_unit" '' "$listen_lines"
+}
+
+# does_sshd_listen ADDRESS PORT: returns whether sshd is configured to listen there. It also succeeds if sshd prints no
+# settings, which need_valid_sshd_config reports.
+does_sshd_listen() {
+    print_sshd_settings - 0.0.0.0 | awk -v address="$1" -v port="$2" '
+        BEGIN { wildcard = address ~ /:/ ? "::" : "0.0.0.0" }
+        $1 != "listenaddress" { next }
+        { has_settings = 1; gsub(/[][]/, "", $2) }
+        $2 == address ":" port || $2 == wildcard ":" port { is_listening = 1 }
+        END { exit (has_settings && !is_listening) }'
 }
 

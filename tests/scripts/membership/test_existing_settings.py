@@ -31,7 +31,7 @@ def test_no_cluster_is_created_until_sshd_listens_on_port_22(line: str) -> None:
         assert has_failure(refused.stdout, "ssh.port") and f"/etc/ssh/sshd_config:1:{line}" in refused.stdout
         box.run(get_advice(refused).partition("\n")[2]).check()
         assert box.run("ssh-keyscan -T 30 10.0.0.251").stdout
-        nodes.call("pve1", "check", "--only", "create").expect(2)
+        nodes.call("pve1", "check").expect(2)
 
 
 def test_a_qdevice_and_a_third_node_wait_until_two_node_is_removed() -> None:

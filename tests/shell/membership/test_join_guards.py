@@ -136,6 +136,7 @@ def test_a_missing_address_is_refused_early_unless_this_run_adds_it(
 ) -> None:
     output = joiner.run(f"phase=need; {setup}\nneed_open_links", {"results/pve1": "down 1 answer\nblocked 0\n"})
     assert has_script_message(output, "join.link_down", address="fd00::2", node="pve2") == is_refused
+    assert has_script_message(output, "join.links_down_do") == is_refused
 
 
 @pytest.mark.parametrize(("step", "joins"), [("bridge", True), ("names", False)])

@@ -1,0 +1,77 @@
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+
+# list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
+# for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
+# calculate_quorum in corosync's votequorum.c.
+list_quorum_conflicts() {
+    awk -v change="${1:-}" -v subject="${2:-}" '
+        { sub(/#.*/, ""); gsub(/[ \t\r]/, "") }
+        sub(/[{]$/, "") { path = path "/" $0 }
+        $0 == "}" {
+            if (path == "/nodelist/node") count_node()
+            sub(/\/[^\/]*$/, "", path)
+        }
+        split($0, part, ":") == 2 {
+            value[path "/" part[1]] = part[2]
+            line[path "/" part[1]] = NR
+        }
+        END {
+            if (change == "join") add_node(subject)
+            has_qdevice = ("/quorum/device/model" in line)
+            qdevice_votes = value["/quorum/device/votes"]
+            if (change == "qdevice") {
+                has_qdevice = 1
+                qdevice_votes = nodes % 2 ? "" : 1
+            }
+            if (has_qdevice) report_qdevice_conflicts()
+            else report_size_conflicts()
+        }
+
+        function add_node(node_votes) {
+            nodes++
+            votes += node_votes
+        }
+        function count_node(    node_votes) {
+            node_votes = value[path "/quorum_votes"]
+            if (node_votes == "") node_votes = 1
+            if (change != "remove" || value[path "/name"] "" != subject) {
+                add_node(node_votes)
+                if (node_votes != 1) weighted_nodes[++weighted_count] = line[path "/quorum_votes"] " " node_votes
+            }
+            value[path "/quorum_votes"] = value[path "/name"] = ""
+        }
+        function is_set(option) {
+            return value["/quorum/" option] + 0 != 0
+        }
+        function print_conflict(number, option, text, effect) {
+            print "/etc/pve/corosync.conf:" number ": " option ": " text " (" effect ")"
+        }
+        function report(option, effect) {
+            if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+        }
+        function report_qdevice_conflicts(    effect, i, weighted) {
+            effect = "with a QDevice, corosync does not start"
+            report("two_node", effect)
+            report("last_man_standing", effect)
+            report("auto_tie_breaker", effect)
+            report("allow_downscale", effect)
+            if (qdevice_votes == "" || qdevice_votes > 0 && value["/quorum/expected_votes"] - qdevice_votes < 2)
+                report("expected_votes", effect)
+            if (qdevice_votes != "" || votes == nodes) return
+            for (i = 1; i <= weighted_count; i++) {
+                split(weighted_nodes[i], weighted, " ")
+                print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
+            }
+        }
+        # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
+        function report_size_conflicts(    waits_for_all) {
+            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+            if (!is_set("auto_tie_breaker")) {
+                if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
+            } else if (votes % 2 && !waits_for_all) {
+                report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
+            }
+        }'
+}
+
