@@ -12,7 +12,7 @@
 #   --yes             with apply: do not ask, and leave removals pending
 #   --allow-removals  with --yes: make the removals too
 #   --plan REPORT     with apply: apply the reviewed plans of this report
-#   --take-back       revert the changes of a newer build
+#   --take-back       revert a newer build, or give back removed access
 #   --overwrite       override a refusal, e.g. discard manual edits
 # plan, apply and verify write a report, which you carry to the workstation.
 # Exit status: 0 done; 4 something is left to do; 1 failed; 2 usage error.

@@ -51,6 +51,9 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
+            ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
+            ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
+            ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
             /bin/sh "$0" "$@"
     fi
     # Restart in bash if cp is built in. The built-in cp and sed of busybox lack options that we need.

@@ -13,7 +13,7 @@
 #   --yes             with apply: do not ask, and leave removals pending
 #   --allow-removals  with --yes: make the removals too
 #   --plan REPORT     with apply: apply the reviewed plans of this report
-#   --take-back       revert the changes of a newer build
+#   --take-back       revert a newer build, or give back removed access
 #   --overwrite       override a refusal, e.g. discard manual edits
 # plan, apply and verify write a report, which you carry to the workstation.
 # Exit status: 0 done; 4 something is left to do; 1 failed; 2 usage error.
@@ -1346,8 +1346,11 @@ start_script() {
     started_node=$1 started_program=$2
     shift 2
     rm -f "$results/$started_node.status"
+    signed_seconds=${signed_time:+$(date -u -d "$signed_time" +%s)} apply_follows=''
+    if [ "$call" = apply ]; then apply_follows=yes; fi
     # shellcheck disable=SC2016
-    on_node "$started_node" env "PVEGEN_LOGIN=$(print_login_for "$started_node")" sh -c '
+    on_node "$started_node" env "PVEGEN_LOGIN=$(print_login_for "$started_node")" "PVEGEN_TIME=$signed_seconds" \
+        "PVEGEN_APPLIES=$apply_follows" sh -c '
         node=$1 run_folder=$2
         shift 2
         script=$run_folder/$node.sh

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8cd7980df1be1f49ea18b56ed32fa8047e0005b1bd042bb54a0ea922398b6398'
+digest='e5cf81fac555d39ba3d6c69c8b29143ec3b0431974215d43cfb7f26546557bb4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -23,7 +23,8 @@ digest='8cd7980df1be1f49ea18b56ed32fa8047e0005b1bd042bb54a0ea922398b6398'
 #   --text, --tap             print text (default on a terminal), or TAP
 #   --receipt FILE            write the receipt to FILE (also for check)
 #   --overwrite               override a refusal, e.g. discard manual edits
-#   --take-back               revert the changes of a newer script
+#   --take-back               revert a newer script, or give back removed
+#                             access
 #   --confirm-within SECONDS  time limit for testing a new network (180)
 #   --confirm manual          keep a new network only after you run confirm
 #   --activate reboot         activate the new network at the next boot
@@ -71,6 +72,9 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
+            ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
+            ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
+            ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
             /bin/sh "$0" "$@"
     fi
     # Restart in bash if cp is built in. The built-in cp and sed of busybox lack options that we need.
@@ -3338,7 +3342,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 2fed59a11969dafd90b4942d369eef881c4f0c1b08f7de730654e312fecbe9ec
+# RUNTIME 0.12.0 etcnet 41bad664fa05b32a17121d81da3e3eac054420f0f07b4eb473c2668e23cc5825
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -3346,7 +3350,7 @@ is_shared_by_api() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 98c1f03b0ddca25a77ff943ae81beb717c9c328886a2a0126538298f58144a6f
+# HANDS cc03f756dd854857782a40c6739a9554ec7c44761648c266e3c9417b4980bdaf
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -3355,6 +3359,7 @@ is_shared_by_api() {
 #                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
+#   from the shared readers   awk_access_items
 #   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change);
 #                             described_record, guest_record and realm_user_record (the cluster's records)
@@ -3474,28 +3479,72 @@ save_plan() {
     repeated_options="$repeated_options${overwrite:+ --overwrite} --plan $(as_typed "$plan_to")"
 }
 
-# --- The lists of what applies at a console have removed. The workstation has no record of such an apply, and reads
-# them to keep a stale clone from restoring it. A line is "SCRIPT STEP NAME", with the name that the records had
+# --- Writing the lists of removals; see read_removed_access. Every apply lists the access that it takes away. One at a
+# console also lists its other removals, because the workstation has no other record of them
 
 # record_cluster_removals LINES: lists objects in /etc/pve, because any node can create them again. Each line is
-# "STEP NAME". Writing needs quorum, like the removal itself.
+# "STEP NAME [TIME]". Without quorum, the node's list takes them.
 record_cluster_removals() {
-    is_console_apply || return 0
-    removal_list=$(printf '%s\n' "$1" | extend_removal_list /etc/pve/pvegen-removals) || return 0
-    write_cluster_record /etc/pve/pvegen-removals "$removal_list" || return 0
+    if [ "$call" != apply ] || [ -z "$1" ]; then return 0; fi
+    update_removal_list add /etc/pve/pvegen-removals "$1" || record_node_removals "$1"
 }
 
-# is_console_apply: returns whether this is an apply that the pvegen command has not started.
-is_console_apply() {
-    [ "$call" = apply ] && [ -z "${PVEGEN_RUN:-}" ]
+# record_node_removals LINES: lists them for this node only. A failure must not hold up further revocations.
+record_node_removals() {
+    if [ "$call" != apply ]; then return 0; fi
+    update_removal_list add "$state_dir/removals" "$1" || note_warning "A removal could not be listed in $state_dir/removals, so an outdated description could undo it."
 }
 
-# extend_removal_list PATH <LINES: prints the last 1000 different lines of the list and this script's new ones.
-extend_removal_list() {
-    awk -v script="$digest" '
-        is_new { $0 = substr(script, 1, 16) " " $0 }
-        !seen[$0]++ { lines[++count] = $0 }
-        END { for (i = 1; i <= count; i++) if (i > count - 1000) print lines[i] }' "$(existing "$1")" is_new=1 -
+# forget_removals LINES: ends these entries in both lists. It never fails, because a present item is not refused.
+forget_removals() {
+    update_removal_list end /etc/pve/pvegen-removals "$1"
+    update_removal_list end "$state_dir/removals" "$1" || return 0
+}
+
+# update_removal_list add|end LIST LINES: changes the list and its dates. Fails if one of them cannot be written.
+update_removal_list() {
+    old_removal_dates=$(read_removed_access "$2") || return 1
+    old_removal_names=$(cat "$(existing "$2")") || return 1
+    new_removal_dates=$(printf '%s\n' "$old_removal_dates" - "$3" | edit_removal_lines "$1" dates) || return 1
+    new_removal_names=$(printf '%s\n' "$old_removal_names" - "$3" | edit_removal_lines "$1" names) || return 1
+    if [ "$new_removal_dates" != "$old_removal_dates" ]; then
+        write_removal_file "$2.dates" "$new_removal_dates" || return 1
+    fi
+    if [ "$new_removal_names" != "$old_removal_names" ]; then write_removal_file "$2" "$new_removal_names"; fi
+}
+
+# edit_removal_lines add|end names|dates <TEXT: prints the file's new lines. TEXT has its old lines, a line "-", and the
+# items. The limits keep both files far below the largest size in /etc/pve.
+edit_removal_lines() {
+    awk -v action="$1" -v file="$2" -v script="$digest" -v time="${PVEGEN_TIME:-$(date +%s)}" \
+        -v is_remote="${PVEGEN_RUN:-}" "$awk_access_items"'
+        function append(line) { if (!seen[line]++) lines[++count] = line }
+        function is_listed_by_name() {
+            return is_access_item($1, $2) ? $2 !~ /^user\/[^\/]*\/enabled$/ : is_remote == ""
+        }
+        $0 == "-" { is_item = 1; next }
+        !NF { next }
+        !is_item { old[++old_count] = $0; next }
+        action == "end" || file == "dates" { is_dropped[$1, $2] }
+        action == "end" { next }
+        file == "dates" && is_access_item($1, $2) { added[++added_count] = (NF > 2 ? $3 : time) " " $1 " " $2 }
+        file == "names" && is_listed_by_name() { added[++added_count] = substr(script, 1, 16) " " $0 }
+        END {
+            for (i = 1; i <= old_count; i++) {
+                split(old[i], field, " ")
+                if (!((field[2], field[3]) in is_dropped)) append(old[i])
+            }
+            for (i = 1; i <= added_count; i++) append(added[i])
+            for (i = 1; i <= count; i++) if (i > count - (file == "dates" ? 3000 : 1000)) print lines[i]
+        }'
+}
+
+# write_removal_file PATH LINES: replaces a file in /etc/pve or in the store. Unlike "save", it only fails if it cannot.
+write_removal_file() {
+    case $1 in
+        /etc/pve/*) write_cluster_record "$1" "$2" ;;
+        *) printf '%s\n' "$2" >"$state_dir/save.new" && replace "$state_dir/save.new" "$1" ;;
+    esac 2>/dev/null
 }
 
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
@@ -3682,6 +3731,7 @@ begin_changes() {
     open_store
     forget_receipts
     if [ "$call" = apply ]; then
+        if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
         "${reference_keeper:-true}"
@@ -5435,6 +5485,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    need_no_returns
     warn_of_ending_timers
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
@@ -5482,6 +5533,7 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+    load_removed_access
 }
 
 # can_leave_test_to_verify: returns whether verify follows this apply, and the current step has changed nothing. Use it
@@ -5779,6 +5831,7 @@ subtest() {
 # subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
+    if [ "${phase:-} ${call:-}" = 'want apply' ]; then finish_access_of_step; fi
     if [ -n "${described:-}" ]; then record_applied_keys; fi
     top=$((top + 1))
     case $points_bad-$points_todo in
@@ -7056,6 +7109,96 @@ works() {
     "$@" >/dev/null 2>&1
 }
 
+# --- Returns: access that an apply has taken away, and that this script would give back. A stale script and an intended
+# return are the same bytes, so a return needs --take-back. The helper scripts and pvegen pass:
+#   PVEGEN_TIME      the workstation's or the signer's time, with which this run lists its removals
+#   PVEGEN_RETURNS   the lines of read_removed_access whose items the workstation's clone has put back since
+#   PVEGEN_APPLIES   set if an apply follows this plan, or this check of a plan
+
+# load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
+load_removed_access() {
+    removed_access=''
+    if [ "$call" = verify ] || ! is_word "$step" 'access accounts root-keys bundle'; then return 0; fi
+    removed_access=$(read_removed_access /etc/pve/pvegen-removals && read_removed_access "$state_dir/removals") ||
+        [ -n "$take_back" ] || stop_for_records
+}
+
+# is_removed_access NAME: returns whether this item of the current step is listed.
+is_removed_access() {
+    case ${removed_access:-}$line_break in *" $step $1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# track_return NAME COMMAND...: notes an item that the current step gives. The command tests whether it is present.
+# apply asks again before the change, because /etc/pve may not have been mounted at its start.
+track_return() {
+    if ! is_removed_access "$1" || [ "$phase $call" = 'want check' ]; then return 0; fi
+    tracked_item="$step $1"
+    described_removals=${described_removals:-}$tracked_item$line_break
+    shift
+    if "$@"; then return 0; fi
+    returned_access=${returned_access:-}$line_break$(printf '%s\n' "$removed_access" |
+        item=$tracked_item awk '$1 > 0 && $2 " " $3 == ENVIRON["item"]')
+    if [ "$phase" = need ]; then return 0; fi
+    late_returns=$(list_refused_returns | name_returns)
+    [ -z "$late_returns" ] || stop "This script would give back access that was removed: $late_returns" "$(print_return_advice)"
+}
+
+# list_refused_returns: prints the entries of the returns that nobody has allowed.
+list_refused_returns() {
+    if [ -n "$take_back" ] || [ -z "${returned_access:-}" ]; then return 0; fi
+    printf '%s\n' "$returned_access" | grep . | grep -v -x -F -e "${PVEGEN_RETURNS:-}"
+}
+
+# need_no_returns: requires that each return is allowed, if this run leads to changes. It only warns in other runs,
+# and if need_newest has refused the script already.
+need_no_returns() {
+    if [ -z "${returned_access:-}" ]; then return 0; fi
+    all_returns=$(printf '%s\n' "$returned_access" | name_returns)
+    if [ -z "$all_returns" ]; then return 0; fi
+    refused_returns=$(list_refused_returns | name_returns)
+    if [ -z "$refused_returns" ]; then
+        note_warning "This script gives back access that was removed: $all_returns"
+    elif leads_to_changes && [ -z "${reverted_changes:-}" ]; then
+        failed --fault 'returns.refused' "This script would give back access that was removed: $refused_returns" help "$(print_return_advice)"
+    else
+        note_warning "This script would give back access that was removed: $all_returns"". $(print_return_advice)"
+    fi
+}
+
+# leads_to_changes: returns whether this run is an apply, or prepares one. A refusal then precedes the question, and the
+# changes of all other nodes.
+leads_to_changes() {
+    if [ "$call" = apply ]; then return 0; fi
+    [ -n "$plan_to$plan_from" ] && [ -n "${PVEGEN_APPLIES:-}${is_part_of_ask:-}" ]
+}
+
+# print_return_advice: prints the advice. A plan that was made without --take-back does not accept that option.
+print_return_advice() {
+    printf '%s\n' "The description may be outdated: run git pull, and build again. If the return is intended, run: sh $again apply${repeated_options%% --plan *} --take-back"
+}
+
+# name_returns <ENTRIES: prints the items on one line, each with its latest date.
+name_returns() {
+    sort -k 2,3 -k 1,1nr | awk 'NF && !seen[$2, $3]++' | while read -r return_time return_step return_name; do
+        case $return_step in
+            accounts) return_name=account/$return_name ;;
+            root-keys) return_name=root-key/$return_name ;;
+            bundle) return_name=bundle-signer/$return_name ;;
+        esac
+        printf '%s, ' "$return_name ($(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC'))"
+    done | sed 's/, $//'
+}
+
+# finish_access_of_step: updates the lists at the end of a step of apply, even if it has stopped part way.
+finish_access_of_step() {
+    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
+    access_before_step=''
+    if [ -z "${described_removals:-}" ] || [ "$points_bad" -gt 0 ] || stays_older; then return 0; fi
+    # Each item is present now, or is allowed and waits for something else, as a token does for "secret".
+    ended_removals=$(printf '%s' "$described_removals" | grep -e "^$step ") || return 0
+    forget_removals "$ended_removals"
+}
+
 # --- Revocations that a refused run holds up
 
 # note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
@@ -7063,15 +7206,27 @@ note_revocation() {
     if [ "$call" = check ]; then note "revocation:${1:+ $1}"; fi
 }
 
-# report_pending_revocations: gives the command for each step that would revoke access, and can run on its own.
+# report_pending_revocations: names the access that each step would revoke, and gives the command that runs only this
+# step. A step that would also give back removed access gets no command.
 report_pending_revocations() {
-    if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
+    if [ "$call" = verify ] || [ ! -f "$script_file" ]; then return 0; fi
+    returning_steps=$(list_refused_returns | awk '{ printf "%s ", $2 }')
+    # The checks below have --only. They only warn of returns, and must not start further checks if they are refused.
+    if [ -n "$only$plan_from" ] && { [ -z "$returning_steps" ] || ! leads_to_changes; }; then return 0; fi
     if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
+        if [ "${only:-$revoking_step}" != "$revoking_step" ]; then continue; fi
         set -- --only "$revoking_step" ${take_back:+--take-back}
-        planning_node=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
+        revocation=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
             continue
+        planning_node=${revocation%%:*} revoked_names=${revocation#*:}
+        if is_word "$revoking_step" "$returning_steps"; then
+            report_task --fault returns.revocation_task "$revoking_step: "'access that the description has withdrawn still works' \
+                "TODO by hand: "'the same step would give back removed access, so correct the description first'
+            detail found "$revoked_names"
+            continue
+        fi
         revoking_script=$again revoking_command="sh $again apply $*"
         if [ -n "$planning_node" ]; then
             if [ "$planning_node" != "$node" ]; then revoking_script=$planning_node.sh; fi
@@ -7080,6 +7235,7 @@ report_pending_revocations() {
         # pvegen reads the step from the start of the text.
         report_task --fault need.revocation "$revoking_step: "'access that the description has withdrawn still works' \
             "TODO by hand: ""to revoke it now, run: $revoking_command"
+        detail found "$revoked_names"
     done
 }
 
@@ -7090,7 +7246,7 @@ may_be_for_other_site() {
 }
 
 # find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints
-# the node whose plan is needed, if any.
+# "[NODE]:NAMES", with the node whose plan is needed.
 find_revocation() {
     awk "$awk_tap"'
         function restricts(key, old, new,    items, i) {
@@ -7099,12 +7255,14 @@ find_revocation() {
                 if (!index("," new ",", "," items[i] ",")) return 1
             return (key "=" new) ~ /^(enable=0|privsep=1)$/
         }
-        TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_found = 1; if (TapText != "") node = TapText }
+        function add_result() { is_found = 1; if (!seen[result]++) names = names ", " result }
+        TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_marked = 1; if (TapText != "") node = TapText }
+        TapKind == "point" { result = TapText; if (is_marked) add_result(); is_marked = 0 }
         TapKind == "detail" && TapStep == "access" && split(substr(TapText, 2), option, "=") == 2 {
             if (TapText ~ /^-/) before = option[2]
-            else if (restricts(option[1], before, option[2])) is_found = 1
+            else if (restricts(option[1], before, option[2])) add_result()
         }
-        END { print node; exit !is_found }'
+        END { print node ":" substr(names, 3); exit !is_found }'
 }
 
 # --- Determining what a rollback undoes and what it keeps
@@ -13483,16 +13641,21 @@ judge_dropped_objects() {
 list_present_objects() {
     # While /etc/pve is not mounted, every file seems to be missing.
     pmxcfs_is_up || return 1
-    user_entries=$(read_user_entries) || return 1
-    # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
-    printf '%s\n' "$user_entries" |
-        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
+    print_encoded_user_entries || return 1
     named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
     # shellcheck disable=SC2086 # split into words
     read_section_files storage.cfg domains.cfg jobs.cfg $named_files || return 1
     case $named_files in *sdn/*) if has_unapplied_sdn_files; then echo sdn-pending; fi ;; esac
     pmxcfs_is_up
+}
+
+# print_encoded_user_entries: prints the entries of user.cfg. The described names are percent-encoded UTF-8, whereas
+# Proxmox VE stores them in Latin-1.
+print_encoded_user_entries() {
+    user_entries=$(read_user_entries) || return 1
+    printf '%s\n' "$user_entries" |
+        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge'
 }
 
 # has_unapplied_sdn_files: returns whether an SDN configuration file has changed since the last activation.
@@ -13710,6 +13873,95 @@ print_described_record() {
 # read_described_lines KEYWORD: prints the record's lines with this keyword, without the keyword.
 read_described_lines() {
     print_described_record | sed -n "s/^$1 //p"
+}
+
+# --- The items in user.cfg that give access: users, tokens, memberships, permissions, and "user/NAME/enabled"
+
+# read_present_access: sets $present_access to their names, each between line breaks. Fails if they cannot be read.
+read_present_access() {
+    present_access=''
+    pmxcfs_is_up && encoded_entries=$(print_encoded_user_entries) && pmxcfs_is_up || return 1
+    # At the time 0, no user has expired.
+    present_access=$line_break$(printf '%s\n' "$encoded_entries" | awk -v Now=0 "$awk_object_names$awk_dropped_objects"'
+        END {
+            for (Name in Exists) if (is_access_object(Name)) print Name
+            for (Name in IsEnabled) if (Name ~ /^user\// && IsEnabled[Name]) print Name "/enabled"
+        }' | sed '/ /d')$line_break
+}
+
+# has_present_access NAME: returns whether the cluster has the item.
+has_present_access() {
+    ask_once read_present_access
+    case $present_access in *"$line_break$1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# track_cluster_return NAME: calls track_return for one of these items.
+track_cluster_return() {
+    track_return "$1" has_present_access "$1"
+}
+
+# gives_access_to HOLDER: returns whether this run applies the items of this user, group or token.
+gives_access_to() {
+    [ "$step ${makes:-}" = 'access yes' ] && [ "${secret:-$1}" = "$1" ]
+}
+
+# track_user_returns OBJECT WORD...: calls track_return for the items of a user or token with these words of want_thing.
+track_user_returns() {
+    gives_access_to "$1" || return 0
+    tracked_user=$1 tracked_enable=''
+    track_cluster_return "$1"
+    for tracked_word in "$@"; do
+        case $tracked_word in
+            enable=*) tracked_enable=${tracked_word#*=} ;;
+            groups=* | groups+=*) track_membership_returns "$tracked_user" "${tracked_word#*=}" ;;
+        esac
+    done
+    if [ "$tracked_enable" = 0 ]; then
+        disabled_users="${disabled_users:-} $1"
+    elif is_removed_access "$1/enabled"; then
+        # Without the key, an existing user stays disabled, but a new one is enabled.
+        if [ -z "$tracked_enable" ] && has_present_access "$1" && ! has_present_access "$1/enabled"; then return 0; fi
+        track_cluster_return "$1/enabled"
+    fi
+}
+
+# track_membership_returns user/NAME GROUP,...: calls track_return for each membership.
+track_membership_returns() {
+    case ${removed_access:-} in *" $1/group/"*) ;; *) return 0 ;; esac
+    for tracked_group in $(printf '%s\n' "$2" | tr , ' '); do track_cluster_return "$1/group/$tracked_group"; done
+}
+
+# remember_present_access: keeps the items in $access_before_step, if this step of apply can take some away.
+remember_present_access() {
+    if [ "$phase $call $makes" != 'want apply yes' ] || ! is_word "$step" 'access exclusive'; then return 0; fi
+    if read_present_access; then access_before_step=$present_access; fi
+}
+
+# list_revoked_access EARLIER-ITEMS: prints "access NAME [TIME]" for each formerly described item that the step has
+# removed, and for each user that the description disables. It compares states, because many items go with their owner.
+list_revoked_access() {
+    read_present_access || return 0
+    {
+        printf '%s\n' '= before' "$1" '= after' "$present_access" '= recorded'
+        read_described_lines object
+        printf '%s\n' '= described' "${described_objects:-}" "${described:-}" '= disabled' "${disabled_users:-}"
+        printf '%s\n' '= listed' "${removed_access:-}"
+    } | awk -v step="$step" -v is_repeated="${is_repeated_script:-}" '
+        $1 == "=" { set = $2; next }
+        { for (i = 1; i <= NF; i++) has[set, $i] }
+        set == "recorded" && NF { recorded[$1] }
+        set == "disabled" && step == "access" { for (i = 1; i <= NF; i++) disabled[$i] }
+        function is_removed(name) { return ("before", name) in has && !(("after", name) in has) }
+        END {
+            for (name in recorded) if (is_removed(name) && !(("described", name) in has)) print "access", name
+            for (user in disabled) {
+                name = user "/enabled"
+                if (!(("after", user) in has) || ("after", name) in has) continue
+                # A script that was applied before only corrects drift. A new user has had no access to lose.
+                if (("listed", name) in has && (is_repeated || !is_removed(name))) continue
+                print "access", name (("before", user) in has ? "" : " 0")
+            }
+        }' | sort
 }
 
 # --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
@@ -14391,6 +14643,31 @@ is_quorate_view() {
 # get_member_address NODE: prints the address that the member has announced, or nothing.
 get_member_address() {
     read_members | awk -v name="$1" '$1 == "node" && $2 "" == name && $5 != "-" { print $5 }'
+}
+
+# awk_access_items: is_access_item returns whether a step's record of this name gives access. A user's permission to log
+# in, which "enable = false" takes away, is the item "user/NAME/enabled".
+# shellcheck disable=SC2016 # awk text
+awk_access_items='
+    function is_access_item(step, name) {
+        if (step == "access") return name ~ /^(user|token|acl)\// && name !~ /^acl\/.*:NoAccess$/
+        if (step !~ /^(accounts|root-keys|bundle)$/) return 0
+        # The others are files, the options of a key, and the shell and comment of an account.
+        return name !~ /^\/|:options$|^[^\/:]*\/-[cs]$/
+    }
+'
+
+# read_removed_access LIST: prints "TIME STEP NAME" for each item that gives access. TIME is in seconds, and 0 for a
+# user who was never enabled. An item without a date, as 0.11.0 lists it, gets the time of the list's last change.
+read_removed_access() {
+    removal_names=$1 removal_dates=$1.dates
+    if [ ! -f "$removal_names" ] && [ ! -f "$removal_dates" ]; then return 0; fi
+    [ -f "$removal_names" ] || removal_names=/dev/null
+    [ -f "$removal_dates" ] || removal_dates=/dev/null
+    awk "$awk_access_items"'
+        list_time != "" { $1 = list_time }
+        NF == 3 && $1 ~ /^[0-9]+$/ && is_access_item($2, $3) && !seen[$2, $3]++
+    ' "$removal_dates" list_time="$(stat -c %Y "$removal_names")" "$removal_names"
 }
 
 # awk_sections: sets SectionId, SectionType, Key and Value for the rules that follow it, and skips all other lines. Key

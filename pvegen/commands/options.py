@@ -126,7 +126,7 @@ user = click.option(
     help="Log in as this account, which needs sudo. Default: root.",
 )
 take_back = click.option(
-    "--take-back", is_flag=True, help="Let the scripts revert the changes of newer ones, as after git revert."
+    "--take-back", is_flag=True, help="Let the scripts revert newer ones, or give back removed access."
 )
 no_lint = click.option("--no-lint", is_flag=True, hidden=True, help="Do not run ShellCheck on the scripts.")
 target = click.option(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,7 @@ from pvegen.node_output.built import load_build
 from pvegen.node_output.plans.reports import format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
 from pvegen.node_output.receipts.text_report import RemoteRun
+from pvegen.pull.returns import find_returns_of_build
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options, list_login_options
@@ -190,6 +192,7 @@ def run_on_nodes(
     """
     folder = built or find_only_built_folder(Path("dist"))
     cluster = nodes.load_cluster(folder, hosts, DryRunSsh if dry_run else Ssh, user)
+    cluster = replace(cluster, find_returns=partial(find_returns_of_build, folder))
     names = [node.name for node in cluster.select_nodes(only)]
     (require_current_build if call in ("plan", "apply", "verify") and not old_build else warn_of_stale_build)(folder)
     if call == "update":

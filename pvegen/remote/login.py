@@ -17,6 +17,7 @@ from pvegen.remote.monitor import ProgressMessage
 from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
+from pvegen.remote.removed_access import RemovedAccess, parse_removed_access
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, is_root_destination
 
@@ -33,6 +34,7 @@ class Login(NamedTuple):
     - `state`: "member" of a cluster, "new" (never in a cluster), "standalone", or "" while pve-cluster is stopped.
     - `ssh_error`: the last line that ssh printed, if the login failed for an ordinary reason.
     - `needs_installation`: whether Proxmox VE is missing, or its installation by pvegen is unconfirmed.
+    - `removed_access`: the entries of the cluster's and the node's list of removed access.
     """
 
     node: Node
@@ -40,6 +42,7 @@ class Login(NamedTuple):
     state: str = ""
     ssh_error: str = ""
     needs_installation: bool = False
+    removed_access: tuple[RemovedAccess, ...] = ()
 
     @property
     def is_unreachable(self) -> bool:
@@ -80,7 +83,8 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
     uid, state = [*answers[-1], "", ""][:2]
     if uid != "0":
         return Login(node, run_message("not_root", node=node.name, destination=destination, user=uid))
-    return Login(node, state=state, needs_installation="pvegen-uninstalled" in result.out.splitlines())
+    needs_installation = "pvegen-uninstalled" in result.out.splitlines()
+    return Login(node, "", state, "", needs_installation, parse_removed_access(result.out))
 
 
 def log_in_to_nodes(nodes: Sequence[Node], *, needs_all: bool = True) -> dict[str, Login]:

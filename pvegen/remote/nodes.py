@@ -13,6 +13,7 @@ from pvegen.bundle.contents import read_build_folder, read_manifest
 from pvegen.messages import catalogue
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.remote import run_error
+from pvegen.remote.removed_access import ReturnFinder
 from pvegen.remote.shell import OTHER_RUN, build_remote_command
 from pvegen.remote.ssh import CommandResult, Ssh
 
@@ -125,6 +126,7 @@ class Cluster:
     """A cluster as loaded from its build folder, ready to be run over ssh.
 
     `stated` is the whole cluster description. `join`, `trust` and `limits` are its settings of the same name.
+    `find_returns` knows the description's git history, if there is one.
     """
 
     name: str
@@ -134,6 +136,7 @@ class Cluster:
     limits: Mapping[str, int]
     nodes: Sequence[Node]
     stated: Mapping[str, Any]
+    find_returns: ReturnFinder | None = None
 
     @property
     def names(self) -> list[str]:

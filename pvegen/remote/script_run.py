@@ -62,6 +62,8 @@ class ScriptRun:
         *,
         answers: bool = False,
         no_members: bool = False,
+        returns: str = "",
+        apply_follows: bool = False,
     ) -> int:
         """Run a script on the node and return its exit status. Raises RunLostError if contact with the run is lost.
 
@@ -70,6 +72,8 @@ class ScriptRun:
         - `stdin`: complete lines for the script's standard input.
         - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.
         - `no_members`: tells the script that no described node is in a cluster.
+        - `returns`: the entries of removed access that the script may give back.
+        - `apply_follows`: makes a plan, or its check, refuse any other return, as apply would.
         """
         if self._stopped:
             self._ended = True
@@ -87,6 +91,9 @@ class ScriptRun:
             input_lines=stdin.count(b"\n"),
             answers="yes" if answers else "",
             no_members="yes" if no_members else "",
+            now=int(time.time()),
+            returns=returns,
+            apply_follows="yes" if apply_follows else "",
         )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status

@@ -35,6 +35,7 @@ from pvegen.remote.node_printer import NodePrinter
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.ordered_output import OrderedOutput
 from pvegen.remote.parallel import run_parallel
+from pvegen.remote.removed_access import format_removed_access
 from pvegen.remote.script_run import RunLostError, ScriptRun, fetch_last_receipt
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import LOST, DryRunSsh
@@ -128,9 +129,17 @@ class Session:
         self._active_runs: dict[str, ScriptRun] = {}
         self._login_trials = {node.name: LoginTrials(node.ssh) for node in nodes}
         self._output = OrderedOutput(NodePrinter(self._nodes_by_name, merges=False))
-        self._is_stopped = False
+        self._is_stopped = self._apply_follows = False
 
-    def run(self, jobs: int, *, needs_all: bool = False, checks_plans: bool = True, may_install: bool = False) -> bool:
+    def run(
+        self,
+        jobs: int,
+        *,
+        needs_all: bool = False,
+        checks_plans: bool = True,
+        may_install: bool = False,
+        apply_follows: bool = False,
+    ) -> bool:
         """Run the script action on the nodes, `jobs` at a time, and return whether it succeeded on all.
 
         During apply, only consecutive nodes with empty plans run together, and none is started after a failure.
@@ -138,7 +147,9 @@ class Session:
         - `needs_all`: an unreachable node raises UserError before any script starts, as it always does for apply.
         - `checks_plans`: apply checks all plans before the first node starts. Each script checks its own in any case.
         - `may_install`: nodes without Proxmox VE raise InstallationNeeded. Otherwise their scripts refuse.
+        - `apply_follows`: a plan that would give back removed access is refused, as its apply would be.
         """
+        self._apply_follows = apply_follows
         try:
             nodes = self._find_reachable_nodes(needs_all=needs_all or self._action == "apply")
             if may_install and (plain := [node.name for node in nodes if self._logins[node.name].needs_installation]):
@@ -253,6 +264,13 @@ class Session:
         """Return the options for a node's script. That of a joining node rejects --new-cluster."""
         return [option for option in self._options if option != _NEW_CLUSTER or not node.joins]
 
+    def _format_returns(self, node: Node) -> str:
+        """Return the node's entries of removed access that the description's clone has put back since."""
+        entries = self._logins[node.name].removed_access
+        if not entries or self._action == "verify" or not self._cluster.find_returns:
+            return ""
+        return format_removed_access(self._cluster.find_returns(node.name, entries))
+
     def _find_reachable_nodes(self, *, needs_all: bool) -> list[Node]:
         """Return the selected nodes to which root can log in.
 
@@ -299,7 +317,8 @@ class Session:
             try:
                 with self._create_interruptible_script_run(node, output.append) as run:
                     node.upload_script()
-                    status = run.run([node.script_path, "check", *self._list_script_options(node), *node.plan_options])
+                    arguments = [node.script_path, "check", *self._list_script_options(node), *node.plan_options]
+                    status = run.run(arguments, returns=self._format_returns(node), apply_follows=True)
                     run.finish()
             except (UserError, RunLostError) as error:
                 status = 1
@@ -414,6 +433,7 @@ class Session:
                     stdin,
                     answers=self._action == "apply",
                     no_members=not node.joins and self._are_all_outside_cluster(),
+                    returns=self._format_returns(node),
                 )
         trials = self._login_trials[node.name]
         # Another rejected login could get the workstation banned.
@@ -441,7 +461,9 @@ class Session:
             "--receipt",
             node.receipt_path,
         ]
-        status = self.statuses[node.name] = run.run(arguments, node.receipt_path)
+        status = self.statuses[node.name] = run.run(
+            arguments, node.receipt_path, returns=self._format_returns(node), apply_follows=self._apply_follows
+        )
         self.receipts[node.name] = run.finish(node.receipt_path)
         content = run.finish(node.plan_path)
         if status not in self.success_statuses or isinstance(node.ssh, DryRunSsh):

@@ -5,10 +5,14 @@
 # want_rights PATH groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the path. ROLE=1
 # propagates to subpaths, and ROLE=0 does not. A plain ROLE keeps its current setting, and propagates if it is new.
 want_rights() {
-    if [ "$phase" = need ] || ! in_its_cluster "${2%s}/$3"; then return 0; fi
     rights_path=$1 rights_of=$2 rights_who=$3 rights_key=$3
     if [ "$2" = groups ]; then rights_key=@$3; fi
     shift 3
+    for stated_role in "$@"; do
+        gives_access_to "${rights_of%s}/$rights_who" || break
+        track_cluster_return "acl/$rights_path:$rights_key:${stated_role%=*}"
+    done
+    if [ "$phase" = need ] || ! in_its_cluster "${rights_of%s}/$rights_who"; then return 0; fi
     if [ "$rights_of" = tokens ] && ! value_of "token/$rights_who" type; then
         if [ "$call" != verify ]; then
             point ok {{ m("rights.thing", who=v("$rights_who"), path=v("$rights_path")) }} \

@@ -8,6 +8,7 @@ awk_realm_groups={{ awk("access/realm_groups") }}
 
 # want_realm_user user/NAME CREATE CHANGE WORD...: like want_thing, but keeps what the user's realm has changed.
 want_realm_user() {
+    if [ "$phase" = need ]; then track_user_returns "$@"; fi
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
     realm_type=$(print_managing_realm_type "${1##*@}")
     if [ -z "$realm_type" ]; then

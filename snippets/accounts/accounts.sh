@@ -4,6 +4,7 @@
 
 # want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
 want_account() {
+    track_return "$1" is_unclosed_account "$1"
     if ! is_regular_account "$1"; then
         ask_once read_account_defaults
         provide account "$1"
@@ -20,6 +21,11 @@ want_account() {
         want_account_field "$1" -s "$3"
         want_account_field "$1" -c "$4"
     fi
+}
+
+# is_unclosed_account NAME: returns whether the account exists, and lacks the expiry date that close_account sets.
+is_unclosed_account() {
+    is_regular_account "$1" && [ "$(get_account_field shadow "$1" 8)" != 1 ]
 }
 
 # describe_create_account NAME OPTION...: describes a new account, for a plan.
@@ -105,6 +111,7 @@ want_account_field() {
 
 # want_account_group NAME GROUP: ensures that the account is in the group. Its other groups are left unchanged.
 want_account_group() {
+    track_return "$1/group/$2" is_in_group "$1" "$2"
     if [ "$phase" = need ]; then
         if ask_once getent group "$2" >/dev/null || will_provide package; then return 0; fi
         if will_provide group "$2" || will_provide account "$2"; then return 0; fi
@@ -121,6 +128,7 @@ want_account_group() {
 # want_account_key NAME FINGERPRINT LINE [OPTIONS]: ensures that the key can log in to the account. OPTIONS are those
 # that LINE starts with.
 want_account_key() {
+    track_return "$1/key/$2" has_account_key "$1" "$2"
     provide key "$2"
     if [ "$phase" = need ]; then return 0; fi
     if is_regular_account "$1"; then
@@ -136,6 +144,11 @@ want_account_key() {
     fi
     grant_key "$1" "$2" "$3" "$1/key/$2"
     if is_changing; then want_key_options "$1" "$2" "$3" "${4:-}" "$1/key/$2"; fi
+}
+
+# has_account_key NAME FINGERPRINT: returns whether the account exists, and has the key.
+has_account_key() {
+    is_regular_account "$1" && has_key "$1" "$2"
 }
 
 # expect_account_keys NAME [FINGERPRINT...]: tests that sshd accepts these keys, and trusts the account's
@@ -155,6 +168,7 @@ expect_account_keys() {
 
 # want_sudo NAME MODE: ensures that the account may run any command as any user, without a password.
 want_sudo() {
+    if is_removed_access "$1/sudo"; then track_return "$1/sudo" test -e "$(get_sudo_file "$1")"; fi
     if [ "$phase" = need ]; then return 0; fi
     set -- "$1" "$2" "$(get_sudo_file "$1")" "$1 ALL=(ALL:ALL) NOPASSWD: ALL"
     if ! has_content "$3" "$4$line_break" "$2"; then

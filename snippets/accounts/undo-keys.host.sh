@@ -27,7 +27,8 @@ undo_root_key() {
         ;;
     esac
     if [ "$call $2" = 'rollback found' ]; then return 0; fi
-    if [ -n "$(list_files_with_key root "$1")" ]; then
+    root_key_files=$(list_files_with_key root "$1")
+    if [ -n "$root_key_files" ]; then
         case $(judge_root_key "$1" "$(list_node_keys)") in
             node) return 0 ;;
             unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
@@ -37,7 +38,9 @@ undo_root_key() {
         revoke_key_of root "$1" later
     else
         revoke_key_of root "$1"
-    fi
+    fi || return 1
+    # Other nodes that only drop their record may run in parallel, and /etc/pve has no lock.
+    if has_described_objects || [ -n "$root_key_files" ]; then record_cluster_removals "root-keys $1"; fi
 }
 
 # list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"

@@ -93,8 +93,12 @@ want_account_closed() {
     if [ -n "$(print_account_access "$1")" ]; then
         if is_login_account "$1"; then spare_revocation "$1" {{ m("account.close") }} || return 1; fi
         note_unrevoked "account/$1"
+        closed_access=$(print_account_access "$1")
         differs {{ fault("account.undescribed", name=v("$1")) }} "account/$1" {{ m("account.close") }} \
-            "$(print_account_access "$1")" close_account "$1" || return 1
+            "$closed_access" close_account "$1" || return 1
+        # Its entry stays while it has processes, but its access has ended.
+        record_node_removal "$1"
+        if printf '%s\n' "$closed_access" | grep -q -x -e -sudo; then record_node_removal "$1/sudo"; fi
     fi
     require_nothing_left "$1"
 }
@@ -189,9 +193,9 @@ revoke_sudo() {
     if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
     if is_login_account "$1"; then spare_revocation "$1" {{ m("account.revoke_sudo") }} || return 1; fi
     note_unrevoked "account/$1"
-    record_node_removal "$1/sudo"
     differs {{ fault("account.extra_sudo", name=v("$1")) }} "account/$1" {{ m("account.revoke_sudo") }} '' \
-        run "account/$1" rm -f "$(get_sudo_file "$1")"
+        run "account/$1" rm -f "$(get_sudo_file "$1")" || return 1
+    record_node_removal "$1/sudo"
 }
 
 # set_account_field NAME -s|-c VALUE: ensures that the account has this shell or comment. Fails if it cannot have it.

@@ -120,8 +120,11 @@ start_script() {
     started_node=$1 started_program=$2
     shift 2
     rm -f "$results/$started_node.status"
+    signed_seconds=${signed_time:+$(date -u -d "$signed_time" +%s)} apply_follows=''
+    if [ "$call" = apply ]; then apply_follows=yes; fi
     # shellcheck disable=SC2016
-    on_node "$started_node" env "PVEGEN_LOGIN=$(print_login_for "$started_node")" sh -c '
+    on_node "$started_node" env "PVEGEN_LOGIN=$(print_login_for "$started_node")" "PVEGEN_TIME=$signed_seconds" \
+        "PVEGEN_APPLIES=$apply_follows" sh -c '
         node=$1 run_folder=$2
         shift 2
         script=$run_folder/$node.sh

@@ -63,6 +63,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    need_no_returns
     warn_of_ending_timers
 {% if has_host_code %}
     need_conditions
@@ -114,6 +115,7 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+    load_removed_access
 {% if has_host_code %}
     case $1 in site-*) guard_site_code ;; esac
 {% endif %}

@@ -41,6 +41,7 @@ begin_changes() {
     guard_killed_step
 {% endif %}
     if [ "$call" = apply ]; then
+        if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
         "${reference_keeper:-true}"

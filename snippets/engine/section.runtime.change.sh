@@ -10,6 +10,7 @@
 #                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
+#   from the shared readers   awk_access_items
 #   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change);
 #                             described_record, guest_record and realm_user_record (the cluster's records)

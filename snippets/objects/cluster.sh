@@ -15,6 +15,7 @@ made_by() {
     set_maker "$1"
     # Root's keys can be revoked from this node's own key files without quorum.
     if [ "$phase $makes" = 'need yes' ] && [ "$step" != root-keys ]; then need_quorum; fi
+    remember_present_access
     last_cluster_step=$step
     built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
     built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '

@@ -32,6 +32,7 @@ want_thing() {
     # The advice is only for this call.
     thing_do=${other_do:-} other_do=''
     shift 3
+    case $thing in user/* | token/*) track_user_returns "$thing" "$@" ;; esac
     if [ "$phase" = need ]; then
         need_matching_fixed_options "$@"
         return 0

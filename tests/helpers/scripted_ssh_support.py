@@ -262,6 +262,9 @@ class Clock:
     def monotonic(self) -> float:
         return 1000 + sum(self.pauses)
 
+    def time(self) -> float:
+        return self.monotonic()
+
     def sleep(self, seconds: float) -> None:
         self.pauses.append(seconds)
         assert sum(self.pauses) < 86400, "the wait has no end"

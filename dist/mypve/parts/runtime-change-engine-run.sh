@@ -38,6 +38,7 @@ begin_changes() {
     open_store
     forget_receipts
     if [ "$call" = apply ]; then
+        if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
         "${reference_keeper:-true}"

@@ -63,6 +63,7 @@ END
     need_database_log
     need_own_store
     need_newest
+    need_no_returns
     warn_of_ending_timers
     need_no_journal
     if [ -n "$plan_from" ]; then need_plan; fi
@@ -110,6 +111,7 @@ step() {
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
     step=$1 touched='' on_change='' changes_of_earlier_steps=${changes:-0}
+    load_removed_access
 }
 
 # can_leave_test_to_verify: returns whether verify follows this apply, and the current step has changed nothing. Use it

@@ -5,15 +5,27 @@ note_revocation() {
     if [ "$call" = check ]; then note "revocation:${1:+ $1}"; fi
 }
 
-# report_pending_revocations: gives the command for each step that would revoke access, and can run on its own.
+# report_pending_revocations: names the access that each step would revoke, and gives the command that runs only this
+# step. A step that would also give back removed access gets no command.
 report_pending_revocations() {
-    if [ "$call" = verify ] || [ -n "$only$plan_from" ] || [ ! -f "$script_file" ]; then return 0; fi
+    if [ "$call" = verify ] || [ ! -f "$script_file" ]; then return 0; fi
+    returning_steps=$(list_refused_returns | awk '{ printf "%s ", $2 }')
+    # The checks below have --only. They only warn of returns, and must not start further checks if they are refused.
+    if [ -n "$only$plan_from" ] && { [ -z "$returning_steps" ] || ! leads_to_changes; }; then return 0; fi
     if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
+        if [ "${only:-$revoking_step}" != "$revoking_step" ]; then continue; fi
         set -- --only "$revoking_step" ${take_back:+--take-back}
-        planning_node=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
+        revocation=$(/bin/sh "$script_file" check --tap "$@" </dev/null 2>/dev/null 8>&- 9>&- | find_revocation) ||
             continue
+        planning_node=${revocation%%:*} revoked_names=${revocation#*:}
+        if is_word "$revoking_step" "$returning_steps"; then
+            report_task --fault returns.revocation_task "$revoking_step: "'access that the description has withdrawn still works' \
+                "TODO by hand: "'the same step would give back removed access, so correct the description first'
+            detail found "$revoked_names"
+            continue
+        fi
         revoking_script=$again revoking_command="sh $again apply $*"
         if [ -n "$planning_node" ]; then
             if [ "$planning_node" != "$node" ]; then revoking_script=$planning_node.sh; fi
@@ -22,6 +34,7 @@ report_pending_revocations() {
         # pvegen reads the step from the start of the text.
         report_task --fault need.revocation "$revoking_step: "'access that the description has withdrawn still works' \
             "TODO by hand: ""to revoke it now, run: $revoking_command"
+        detail found "$revoked_names"
     done
 }
 
@@ -32,7 +45,7 @@ may_be_for_other_site() {
 }
 
 # find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints
-# the node whose plan is needed, if any.
+# "[NODE]:NAMES", with the node whose plan is needed.
 find_revocation() {
     awk "$awk_tap"'
         function restricts(key, old, new,    items, i) {
@@ -41,11 +54,13 @@ find_revocation() {
                 if (!index("," new ",", "," items[i] ",")) return 1
             return (key "=" new) ~ /^(enable=0|privsep=1)$/
         }
-        TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_found = 1; if (TapText != "") node = TapText }
+        function add_result() { is_found = 1; if (!seen[result]++) names = names ", " result }
+        TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_marked = 1; if (TapText != "") node = TapText }
+        TapKind == "point" { result = TapText; if (is_marked) add_result(); is_marked = 0 }
         TapKind == "detail" && TapStep == "access" && split(substr(TapText, 2), option, "=") == 2 {
             if (TapText ~ /^-/) before = option[2]
-            else if (restricts(option[1], before, option[2])) is_found = 1
+            else if (restricts(option[1], before, option[2])) add_result()
         }
-        END { print node; exit !is_found }'
+        END { print node ":" substr(names, 3); exit !is_found }'
 }
 

@@ -425,16 +425,21 @@ judge_dropped_objects() {
 list_present_objects() {
     # While /etc/pve is not mounted, every file seems to be missing.
     pmxcfs_is_up || return 1
-    user_entries=$(read_user_entries) || return 1
-    # The described names are percent-encoded UTF-8, whereas Proxmox VE stores them in Latin-1.
-    printf '%s\n' "$user_entries" |
-        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge' || return 1
+    print_encoded_user_entries || return 1
     named_files=$(printf '%s\n' "$described_objects" "$last_objects" "$recorded_objects" |
         awk '{ sub(/^object /, "") } sub(/[.]cfg\/.*/, ".cfg") && /^[a-z\/]+[.]cfg$/ && !seen[$0]++')
     # shellcheck disable=SC2086 # split into words
     read_section_files storage.cfg domains.cfg jobs.cfg $named_files || return 1
     case $named_files in *sdn/*) if has_unapplied_sdn_files; then echo sdn-pending; fi ;; esac
     pmxcfs_is_up
+}
+
+# print_encoded_user_entries: prints the entries of user.cfg. The described names are percent-encoded UTF-8, whereas
+# Proxmox VE stores them in Latin-1.
+print_encoded_user_entries() {
+    user_entries=$(read_user_entries) || return 1
+    printf '%s\n' "$user_entries" |
+        perl -pe 'utf8::decode($_); utf8::encode($_); s/([^\n -~])/sprintf "%%%02X", ord $1/ge'
 }
 
 # has_unapplied_sdn_files: returns whether an SDN configuration file has changed since the last activation.

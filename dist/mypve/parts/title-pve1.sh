@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8cd7980df1be1f49ea18b56ed32fa8047e0005b1bd042bb54a0ea922398b6398'
+digest='e5cf81fac555d39ba3d6c69c8b29143ec3b0431974215d43cfb7f26546557bb4'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster dbb5a9bf8b31815df8689792ee7156ca088d7482c0e183fbc99cf7bbef025138
+# CHAPTER cluster 5f6652f0ffcbc43be620751d2bf162057482acf51490c2c3e7d000f025acc0c0
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -15,6 +15,7 @@ made_by() {
     set_maker "$1"
     # Root's keys can be revoked from this node's own key files without quorum.
     if [ "$phase $makes" = 'need yes' ] && [ "$step" != root-keys ]; then need_quorum; fi
+    remember_present_access
     last_cluster_step=$step
     built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
     built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '

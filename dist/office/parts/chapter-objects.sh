@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
-# CHAPTER objects ba15dc7bc118beeae1c94ea9bf6d7621162d0017502d7917a2970702b94e591d
+# CHAPTER objects 4d13da36bab7d7c22c98b21404bf10b0f1e57dea8897e6a9c37383f1ff339ed9
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup
@@ -93,6 +93,7 @@ want_thing() {
     # The advice is only for this call.
     thing_do=${other_do:-} other_do=''
     shift 3
+    case $thing in user/* | token/*) track_user_returns "$thing" "$@" ;; esac
     if [ "$phase" = need ]; then
         need_matching_fixed_options "$@"
         return 0

@@ -39,6 +39,7 @@ begin_changes() {
     forget_receipts
     guard_killed_step
     if [ "$call" = apply ]; then
+        if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
         "${reference_keeper:-true}"

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 92a03cdd477e7c25a96dc771ccf6b1f69986f3fc43bb9cbfd77692e4eed8e88f
+# HANDS 6cd953fcffc5e2eba2276154aa7451876346b0b4ed7920b1dc2f15f289007d08
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -10,6 +10,7 @@
 #                             copy_limit_keeper, a function, if it has scheduled copies
 #   from the command line     call, and the options only, from, overwrite, take_back, activate, confirm, receipt_to,
 #                             plan_to, plan_from; secret, the name given to that command
+#   from the shared readers   awk_access_items
 #   from the store            recorded_steps, those of undo_steps that have something to undo
 #   paths                     script_file; state_dir (the store); switch (the directory of a network change);
 #                             described_record, guest_record and realm_user_record (the cluster's records)

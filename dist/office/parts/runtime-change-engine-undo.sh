@@ -31,12 +31,9 @@ forget_entry() {
     if is_changing; then remove_lines entries "$step $1 "; fi
 }
 
-# record_node_removal NAME: lists an entry or a path that the step undoes at a console. An entry "PATH|PART" stands for
-# its path.
+# record_node_removal NAME: lists an entry or a path that the step undoes. An entry "PATH|PART" stands for its path.
 record_node_removal() {
-    is_console_apply || return 0
-    removal_list=$(printf '%s\n' "$step ${1%|*}" | extend_removal_list "$state_dir/removals") || cannot_write
-    save "$state_dir/removals" "$removal_list$line_break"
+    record_node_removals "$step ${1%|*}"
 }
 
 # release_path PATH: removes the step's records of PATH, if the run is making changes. The file stays as it is.

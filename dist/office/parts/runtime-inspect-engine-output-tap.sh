@@ -69,6 +69,7 @@ subtest() {
 # subtest_end: ends the current section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
+    if [ "${phase:-} ${call:-}" = 'want apply' ]; then finish_access_of_step; fi
     if [ -n "${described:-}" ]; then record_applied_keys; fi
     end_guard
     finish_foreign_code

@@ -16,7 +16,8 @@
 #   --text, --tap             print text (default on a terminal), or TAP
 #   --receipt FILE            write the receipt to FILE (also for check)
 #   --overwrite               override a refusal, e.g. discard manual edits
-#   --take-back               revert the changes of a newer script
+#   --take-back               revert a newer script, or give back removed
+#                             access
 #   --confirm-within SECONDS  time limit for testing a new network (180)
 #   --confirm manual          keep a new network only after you run confirm
 #   --activate reboot         activate the new network at the next boot
@@ -64,6 +65,9 @@ if [ "$copy" = "$0" ]; then
             ${PVEGEN_NEW_ADDRESS:+PVEGEN_NEW_ADDRESS="$PVEGEN_NEW_ADDRESS"} \
             ${PVEGEN_NO_MEMBERS:+PVEGEN_NO_MEMBERS=yes} \
             ${PVEGEN_LOGIN:+PVEGEN_LOGIN="$PVEGEN_LOGIN"} \
+            ${PVEGEN_TIME:+PVEGEN_TIME="$PVEGEN_TIME"} \
+            ${PVEGEN_RETURNS:+PVEGEN_RETURNS="$PVEGEN_RETURNS"} \
+            ${PVEGEN_APPLIES:+PVEGEN_APPLIES=yes} \
             /bin/sh "$0" "$@"
     fi
     # Restart in bash if cp is built in. The built-in cp and sed of busybox lack options that we need.

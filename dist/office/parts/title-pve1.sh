@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='223b95638d1e8febe54c6da33cc48c4d34bb4fa71d5f12f005896dcb24341b0e'
+digest='1a5310161babade5162945338e860f60947c481f0ee45cb306f6170fca198dc0'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

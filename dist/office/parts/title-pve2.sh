@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f133d7ab0a985c7fb455c7f9b263f7453336abbe11b1b83efe7f7422e6ffbc9a'
+digest='0c0cb09f40f884f18bba8eb60bd433e7e8d9c02d73b1669f9c23b1b7991f0757'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

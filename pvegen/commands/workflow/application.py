@@ -171,12 +171,12 @@ class Application:
     def _plan(self, *, is_first: bool = True, may_install: bool = False) -> Session:
         """Plan the selected nodes. Raises _Stop if one of them returns no plan, or manual steps must come first."""
         action = "replan" if self.has_started else "plan"
-        session = self._deployment.run("plan", needs_all=True, may_install=may_install)
+        session = self._deployment.run("plan", needs_all=True, may_install=may_install, apply_follows=True)
         if is_first:
             self._announce_manual_steps(session)
         if self._ask_for_secrets(_list_secrets_for_plans(session)):
             self.has_started, action = True, "plan_with_secrets"
-            session = self._deployment.run("plan", needs_all=True)
+            session = self._deployment.run("plan", needs_all=True, apply_follows=True)
         if session.plans.keys() != set(self._deployment.names):
             raise _Stop(describe_failure(self._deployment, session, action))
         self._planned = session

@@ -24,6 +24,7 @@ from pvegen.node_output.built import get_build_folder, load_build
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.output.manifest import hash_description
 from pvegen.output.ownership import is_built_with_parts_only
+from pvegen.pull.returns import CloneHistory
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
 from pvegen.remote.receipt_files import save_receipts
@@ -55,7 +56,8 @@ class Deployment:
     ) -> None:
         self.request, self.view, self.targets, self.dropped = request, view, targets, dropped
         self._description_checksum = hash_description(view)
-        self.cluster = load_cluster(folder, request.hosts, Ssh, request.user)
+        find_returns = CloneHistory(Path(request.file), view, targets).find_returns
+        self.cluster = replace(load_cluster(folder, request.hosts, Ssh, request.user), find_returns=find_returns)
         self.build = load_build(folder)
         self.names = [node.name for node in self.cluster.select_nodes(request.only)]
         self.receipt_folder = Path("receipts", self.cluster.name)
@@ -111,6 +113,7 @@ class Deployment:
         checks_plans: bool = True,
         job_warnings: bool = False,
         may_install: bool = False,
+        apply_follows: bool = False,
     ) -> Session:
         """Run plan, apply or verify on the selected nodes, print the failed checks, and return the ended session.
 
@@ -142,6 +145,7 @@ class Deployment:
                     needs_all=needs_all,
                     checks_plans=checks_plans,
                     may_install=may_install,
+                    apply_follows=apply_follows,
                 )
         except UserError as error:
             if session.unreachable:

@@ -9,6 +9,7 @@ PENDING_REBOOT = "kernel.reboot"
 OTHER_RELEASE = "upgrade.other_release"
 PLANNED_STOP = ("stop.node", "stop.cluster")
 OLDER_SCRIPT = "need.newest"
+RETURNED_ACCESS = "returns.refused"
 MISSING_SECRET = "secret.missing"
 OTHER_BUILD = ("build.other", "build.unrecorded")
 MORE_MEMBERS = "cluster.more_members"
@@ -39,9 +40,11 @@ def is_waiting_for_start(receipt: Receipt) -> bool:
 
 
 def would_revert_changes(receipt: Receipt) -> bool:
-    """Return whether the script refused because it is older than the last one applied."""
+    """Return whether the script refused because it is older than the last one applied, or than a removal."""
     is_refused = receipt.call != "verify" and is_of_other_build(receipt)
-    return is_refused or OLDER_SCRIPT in map(receipt.message_ids.get, receipt.failures)
+    return is_refused or any(
+        receipt.message_ids.get(text) in (OLDER_SCRIPT, RETURNED_ACCESS) for text in receipt.failures
+    )
 
 
 def waits_for_members_to_leave(receipt: Receipt) -> bool:

@@ -1,5 +1,5 @@
 # Prints the time, the digest of the last applied script, and the record of the last applies, if the node has a store.
-# The removals at a console come first. One counts only while its name is not among the applied ones again.
+# The listed removals come first. One counts only while its name is not among the applied ones again.
 store=/var/lib/pvegen/$cluster
 [ -s "$store/builds" ] || exit 0
 {

@@ -145,7 +145,7 @@ def test_logins_follow_the_description_and_nobody_is_locked_out(tmp_path: Path) 
 
         # A described account is usable again, and a rollback on a member undoes all three steps.
         nodes.rebuild(describe(format_table("[ssh]", root_keys=[new], disable_password_login=True), account))
-        run_script("root", "new", "apply --only accounts")
+        run_script("root", "new", "apply --only accounts --take-back")
         assert workstation.run("anna", "anna", "sudo -n id -u").stdout == "0\n" and can_get_ticket(node)
         nodes.call("pve1", "rollback").expect(0)
         nodes.until(lambda: workstation.run("root", "", "true").returncode == 0, "sshd accepts the password again", 30)

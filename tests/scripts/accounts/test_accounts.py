@@ -55,7 +55,8 @@ def test_the_last_entries_are_undone_and_can_be_described_again(box: Sandbox) ->
     assert "passwordauthentication yes" in box.run("/usr/sbin/sshd -T").stdout
     assert nodes.read_root_login_settings(box)[0] != "yes"
     describe(box, declare_account("anna", keys=[ANNA]))
-    run_step(box, "apply").expect(0)
+    assert run_step(box, "apply").expect(78).failure_ids == ["returns.refused"]
+    support.apply(box, "--only", "accounts", "--take-back").expect(0)
     assert read_expiry(box, "anna") == "" and ANNA in box.read("/home/anna/.ssh/authorized_keys")
 
 

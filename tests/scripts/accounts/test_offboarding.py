@@ -9,6 +9,7 @@ from helpers.account_support import ALL_KEY_OPTIONS, declare_account, format_tab
 from helpers.messages import has_script_message
 from sandbox import Sandbox
 
+from pvegen.tables.accounts.model import compute_fingerprint
 from scripts import plan_support, support
 from scripts.login_support import is_key_accepted
 
@@ -25,7 +26,7 @@ ACCOUNTS, ROOT_KEYS = ("--only", "accounts"), ("--only", "root-keys")
 RESTART = "systemctl reset-failed ssh; systemctl restart ssh"
 RESET = f"""
 rm -rf /var/lib/pvegen /var/lib/systemd/linger /etc/sudoers.d/pvegen-* /etc/keys {SECOND_FILE}
-rm -f /etc/pve/pvegen-described /usr/local/sbin/pvegen-bundle
+rm -f /etc/pve/pvegen-described /etc/pve/pvegen-removals* /usr/local/sbin/pvegen-bundle
 for name in $(ls /home); do userdel -f -r "$name"; done
 cp /root/sshd_config /etc/ssh/sshd_config && cp /root/keys {CLUSTER_KEYS}
 {RESTART}
@@ -266,6 +267,24 @@ def test_an_older_script_stays_older_after_a_run_that_reverts_nothing(box: Sandb
     assert can_log_in(box, "anna") and box.read(f"{STORE}/newest.sh") == box.read(OLD)
 
 
+def test_an_outdated_script_gives_no_access_back_without_take_back(box: Sandbox, key: str) -> None:
+    part = ("--from", "accounts")
+    access = format_table("[ssh]", root_keys=[key]) + declare_account("anna", keys=[key], sudo=True)
+    for tables in (access, format_table("[ssh]", root_keys=[make_key("ben")]) + declare_account("ben")):
+        describe(box, tables)
+        support.apply(box, *part).expect(0)
+    # The node has never run this script, so it cannot know its age.
+    describe(box, access + declare_account("carl"))
+    assert has_script_message(plan_support.make_plan(box, *part), "returns.refused")
+    refused = plan_support.apply_plan(box, *part).expect(78)
+    assert refused.failure_ids == ["returns.refused"] and not can_log_in(box, "anna") and not can_log_in(box, "root")
+    assert all(name in refused.stdout for name in ("account/anna (", "anna/sudo (", "anna/key/", "root-key/"))
+    support.apply(box, *part, "--take-back").expect(0)
+    assert can_log_in(box, "anna") and can_log_in(box, "root")
+    listed = box.run(f"cat /etc/pve/pvegen-removals* {STORE}/removals*").stdout
+    assert "accounts ben" in listed and "anna" not in listed and compute_fingerprint(key) not in listed
+
+
 def test_a_renamed_cluster_is_refused_until_its_records_are_moved(box: Sandbox, key: str) -> None:
     describe(box, format_table("[ssh]", disable_password_login=True) + declare_account("anna", keys=[key]))
     support.apply(box, "--from", "accounts").expect(0)
@@ -286,7 +305,7 @@ def test_a_rollback_restores_expiry_dates_and_takes_nothing_that_it_found(box: S
     before = box.run(state).stdout
     for names in (("carl", "dora"), ("dora",), ("dora", "carl")):
         describe(box, "".join(map(declare_account, names)))
-        support.apply(box, *ACCOUNTS).expect(0)
+        support.apply(box, *ACCOUNTS, "--take-back").expect(0)
     assert can_log_in(box, "dora") and box.run(state).stdout.splitlines()[0] == before.splitlines()[0]
     support.run(box, "rollback").expect(0)
     assert box.run(state).stdout == before and not can_log_in(box, "dora")

@@ -39,6 +39,8 @@ SYSTEM = "pve-9:iso-lvm"
 INTERRUPTIONS = ("none", "kill", "reboot")
 GENERATORS = {"/boot/grub/grub.cfg": "run update-grub"}
 """A plan names the command instead of the file that it writes."""
+TAKE_BACK = "--take-back"
+"""A description may give back the access that the one before it has removed."""
 SEEDS = [pytest.param(seed, id=f"seed-{seed:02}") for seed in range(1, 21)]
 
 
@@ -64,7 +66,7 @@ def read_state(box: Sandbox) -> tuple[dict[str, str], set[str], set[str], str]:
 def kill_apply(box: Sandbox, writes: int) -> None:
     box.put("/run/syncs-left", f"{writes}\n")
     box.put("/usr/sbin/sync", SYNC, 0o755)
-    apply_plan(box, tap=False)
+    apply_plan(box, TAKE_BACK, tap=False)
     box.remove("/usr/sbin/sync")
     support.wait_for_lock_release(box)
 
@@ -72,17 +74,17 @@ def kill_apply(box: Sandbox, writes: int) -> None:
 def plan_and_apply(box: Sandbox, interruption: str, writes: int) -> None:
     """Applies the installed script by a plan, and asserts the laws 1 to 4."""
     before = read_state(box)
-    plan = make_plan(box)
+    plan = make_plan(box, TAKE_BACK)
     assert read_state(box) == before, "plan has changed the node"
     if interruption == "none":
-        apply_exactly(box)
+        apply_exactly(box, TAKE_BACK)
     else:
         if interruption == "kill":
             kill_apply(box, writes)
         else:
             box.reboot()
             finish_boot(box)
-        apply_plan(box).expect(0)
+        apply_plan(box, TAKE_BACK).expect(0)
     after = read_state(box)
     is_pending = any(not change.is_conditional for change in parse_changes(plan))
     assert is_pending == (after != before), box.read(PLAN)

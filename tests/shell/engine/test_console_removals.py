@@ -55,11 +55,11 @@ def test_a_described_firewall_rule_counts_once_it_has_left_the_record(tmp_path: 
 
 
 @pytest.mark.parametrize("run", ["", "PVEGEN_RUN=yes", "call=check", "call=rollback"])
-def test_only_an_apply_at_a_console_lists_the_entries_that_it_undoes(tmp_path: Path, run: str) -> None:
-    entries = "accounts anna created\naccounts carl created\n"
+def test_only_an_apply_at_a_console_lists_the_entries_that_give_no_access(tmp_path: Path, run: str) -> None:
+    entries = "units cron enabled\nunits nginx enabled\n"
     (tmp_path / "entries").write_text(entries)
-    run_on_node(tmp_path, f"step=accounts {run}; undo_entries true anna")
-    assert read_removals(tmp_path) == ([] if run else ["node new accounts carl"])
+    run_on_node(tmp_path, f"step=units {run}; undo_entries true cron")
+    assert read_removals(tmp_path) == ([] if run else ["node new units nginx"])
     (tmp_path / "entries").write_text(entries)
     assert read_removals(tmp_path) == []
 

@@ -158,7 +158,7 @@ def test_a_verbose_dry_run_prints_the_commands_that_a_real_run_executes(admin_ho
 
     def strip_id(text: str) -> str:
         # Without logins, a dry run cannot rule out that a node is a member.
-        return re.sub(r"^(id|no_members)=.*", r"\1=", text, flags=re.MULTILINE)
+        return re.sub(r"^(id|no_members|now)=.*", r"\1=", text, flags=re.MULTILINE)
 
     ran = strip_id((admin_host.folder / "log").read_text())
     assert len(texts) > 15 and [text for text in texts if strip_id(text) not in ran] == []
@@ -453,7 +453,18 @@ def test_a_leftover_temporary_key_is_removed_by_the_next_run(admin_host: MockSsh
         (("runs", "put"), ("file", "sum")),
         (
             ("runs", "uploads", "start", "follow"),
-            ("id", "receipt", "checksums", "offset", "input_lines", "answers", "no_members"),
+            (
+                "id",
+                "receipt",
+                "checksums",
+                "offset",
+                "input_lines",
+                "answers",
+                "no_members",
+                "now",
+                "returns",
+                "apply_follows",
+            ),
         ),
         (("follow",), ("id", "offset")),
         (("stop",), ("id",)),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
@@ -168,7 +169,10 @@ def test_a_script_gets_its_input_and_all_its_output_is_printed() -> None:
         "input_lines": "2",
         "answers": "",
         "no_members": "",
+        "returns": "",
+        "apply_follows": "",
     }
+    assert abs(int(started.variables.pop("now")) - time.time()) < 600
     assert started.variables == run_id | expected and finished.variables == run_id | {"file": ""}
 
 

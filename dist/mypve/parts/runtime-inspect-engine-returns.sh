@@ -1,0 +1,90 @@
+# --- Returns: access that an apply has taken away, and that this script would give back. A stale script and an intended
+# return are the same bytes, so a return needs --take-back. The helper scripts and pvegen pass:
+#   PVEGEN_TIME      the workstation's or the signer's time, with which this run lists its removals
+#   PVEGEN_RETURNS   the lines of read_removed_access whose items the workstation's clone has put back since
+#   PVEGEN_APPLIES   set if an apply follows this plan, or this check of a plan
+
+# load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
+load_removed_access() {
+    removed_access=''
+    if [ "$call" = verify ] || ! is_word "$step" 'access accounts root-keys bundle'; then return 0; fi
+    removed_access=$(read_removed_access /etc/pve/pvegen-removals && read_removed_access "$state_dir/removals") ||
+        [ -n "$take_back" ] || stop_for_records
+}
+
+# is_removed_access NAME: returns whether this item of the current step is listed.
+is_removed_access() {
+    case ${removed_access:-}$line_break in *" $step $1$line_break"*) ;; *) return 1 ;; esac
+}
+
+# track_return NAME COMMAND...: notes an item that the current step gives. The command tests whether it is present.
+# apply asks again before the change, because /etc/pve may not have been mounted at its start.
+track_return() {
+    if ! is_removed_access "$1" || [ "$phase $call" = 'want check' ]; then return 0; fi
+    tracked_item="$step $1"
+    described_removals=${described_removals:-}$tracked_item$line_break
+    shift
+    if "$@"; then return 0; fi
+    returned_access=${returned_access:-}$line_break$(printf '%s\n' "$removed_access" |
+        item=$tracked_item awk '$1 > 0 && $2 " " $3 == ENVIRON["item"]')
+    if [ "$phase" = need ]; then return 0; fi
+    late_returns=$(list_refused_returns | name_returns)
+    [ -z "$late_returns" ] || stop "This script would give back access that was removed: $late_returns" "$(print_return_advice)"
+}
+
+# list_refused_returns: prints the entries of the returns that nobody has allowed.
+list_refused_returns() {
+    if [ -n "$take_back" ] || [ -z "${returned_access:-}" ]; then return 0; fi
+    printf '%s\n' "$returned_access" | grep . | grep -v -x -F -e "${PVEGEN_RETURNS:-}"
+}
+
+# need_no_returns: requires that each return is allowed, if this run leads to changes. It only warns in other runs,
+# and if need_newest has refused the script already.
+need_no_returns() {
+    if [ -z "${returned_access:-}" ]; then return 0; fi
+    all_returns=$(printf '%s\n' "$returned_access" | name_returns)
+    if [ -z "$all_returns" ]; then return 0; fi
+    refused_returns=$(list_refused_returns | name_returns)
+    if [ -z "$refused_returns" ]; then
+        note_warning "This script gives back access that was removed: $all_returns"
+    elif leads_to_changes && [ -z "${reverted_changes:-}" ]; then
+        failed --fault 'returns.refused' "This script would give back access that was removed: $refused_returns" help "$(print_return_advice)"
+    else
+        note_warning "This script would give back access that was removed: $all_returns"". $(print_return_advice)"
+    fi
+}
+
+# leads_to_changes: returns whether this run is an apply, or prepares one. A refusal then precedes the question, and the
+# changes of all other nodes.
+leads_to_changes() {
+    if [ "$call" = apply ]; then return 0; fi
+    [ -n "$plan_to$plan_from" ] && [ -n "${PVEGEN_APPLIES:-}${is_part_of_ask:-}" ]
+}
+
+# print_return_advice: prints the advice. A plan that was made without --take-back does not accept that option.
+print_return_advice() {
+    printf '%s\n' "The description may be outdated: run git pull, and build again. If the return is intended, run: sh $again apply${repeated_options%% --plan *} --take-back"
+}
+
+# name_returns <ENTRIES: prints the items on one line, each with its latest date.
+name_returns() {
+    sort -k 2,3 -k 1,1nr | awk 'NF && !seen[$2, $3]++' | while read -r return_time return_step return_name; do
+        case $return_step in
+            accounts) return_name=account/$return_name ;;
+            root-keys) return_name=root-key/$return_name ;;
+            bundle) return_name=bundle-signer/$return_name ;;
+        esac
+        printf '%s, ' "$return_name ($(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC'))"
+    done | sed 's/, $//'
+}
+
+# finish_access_of_step: updates the lists at the end of a step of apply, even if it has stopped part way.
+finish_access_of_step() {
+    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
+    access_before_step=''
+    if [ -z "${described_removals:-}" ] || [ "$points_bad" -gt 0 ] || stays_older; then return 0; fi
+    # Each item is present now, or is allowed and waits for something else, as a token does for "secret".
+    ended_removals=$(printf '%s' "$described_removals" | grep -e "^$step ") || return 0
+    forget_removals "$ended_removals"
+}
+

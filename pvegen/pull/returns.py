@@ -1,0 +1,112 @@
+"""Finds the removed access that a clone has itself put back, which its scripts may therefore give back."""
+
+from __future__ import annotations
+
+import subprocess
+import threading
+import time
+from collections.abc import Sequence
+from functools import cached_property
+from pathlib import Path
+
+from pvegen.comparison.built_folder import open_built_folder
+from pvegen.comparison.reverts import load_committed_description
+from pvegen.comparison.stale_build import find_built_description
+from pvegen.compose.described_objects import list_described_object_lines
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import load_unchecked_description
+from pvegen.probe.records import list_described_keys
+from pvegen.pull.history import list_description_commits
+from pvegen.pve.text import escape_non_ascii
+from pvegen.remote.removed_access import RemovedAccess
+from pvegen.support.git import run_git
+from pvegen.targets import Targets
+
+Item = tuple[str, str]
+"""A step, and the name of one of its records."""
+
+
+class CloneHistory:
+    """The commits of a description. git runs only if the description has an item that a node lists as removed."""
+
+    def __init__(self, path: Path, view: View, targets: Targets) -> None:
+        self._path, self._view, self._targets = path, view, targets
+        self._items: dict[str, dict[str, set[Item]] | None] = {}
+        self._lock = threading.Lock()
+
+    def find_returns(self, node: str, entries: Sequence[RemovedAccess]) -> list[RemovedAccess]:
+        """Return the entries whose items were put back after their removal. Without a full history there are none."""
+        described = [one for one in entries if (one.step, one.name) in self._current_items.get(node, ())]
+        try:
+            with self._lock:  # the nodes ask in parallel, and need the same commits
+                return [one for one in described if self._is_put_back(node, one)]
+        except (OSError, subprocess.TimeoutExpired):
+            return []
+
+    @cached_property
+    def _current_items(self) -> dict[str, set[Item]]:
+        return list_items_by_node(self._view)
+
+    @cached_property
+    def _parents(self) -> dict[str, list[str]]:
+        commits = list_description_commits(self._path, self._view, self._targets)
+        return {commit: parents for commit, *parents in commits}
+
+    @cached_property
+    def _author_times(self) -> dict[str, int]:
+        """A rebase renews only the commit date, so a stale commit keeps its author date."""
+        arguments = ("rev-list", "--no-walk", "--format=%at", "--stdin")
+        words = run_git(self._path.parent, *arguments, stdin="\n".join(self._parents).encode()).stdout.decode().split()
+        # Each commit has the words "commit", its ID, and its time.
+        return {commit: int(seconds) for commit, seconds in zip(words[1::3], words[2::3], strict=False)}
+
+    def _is_put_back(self, node: str, entry: RemovedAccess) -> bool:
+        item = (entry.step, entry.name)
+        if not self._parents:
+            return False
+        if not self._has_item("HEAD", node, item):
+            return time.time() > entry.time
+        later = [commit for commit, seconds in self._author_times.items() if seconds > entry.time]
+        return any(self._has_item(commit, node, item) and self._was_missing(commit, node, item) for commit in later)
+
+    def _was_missing(self, commit: str, node: str, item: Item) -> bool:
+        """Return whether the last valid descriptions before a commit lack the item. A first commit proves nothing."""
+        pending, seen = [commit], {commit}
+        while pending:
+            parents = self._parents.get(pending.pop())
+            if not parents or any(self._has_item(parent, node, item) for parent in parents):
+                return False
+            invalid = {parent for parent in parents if self._load(parent) is None} - seen
+            pending += invalid
+            seen |= invalid
+        return True
+
+    def _has_item(self, commit: str, node: str, item: Item) -> bool:
+        items = self._load(commit) or {}
+        # A commit that only adds the node, or renames it, has put nothing back.
+        return any(item in node_items for name, node_items in items.items() if name == node or node not in items)
+
+    def _load(self, commit: str) -> dict[str, set[Item]] | None:
+        if commit not in self._items:
+            view = load_committed_description(self._path, commit, self._targets)
+            self._items[commit] = list_items_by_node(view) if view else None
+        return self._items[commit]
+
+
+def find_returns_of_build(folder: Path, node: str, entries: Sequence[RemovedAccess]) -> list[RemovedAccess]:
+    """Do the same as `CloneHistory.find_returns` for a build, if its description is in the working directory."""
+    path = find_built_description(open_built_folder(folder).manifest)
+    view = load_unchecked_description(path) if path else None
+    return CloneHistory(path, view, Targets(None)).find_returns(node, entries) if path and view else []
+
+
+def list_items_by_node(view: View) -> dict[str, set[Item]]:
+    """Return the items that each node's script describes, by their names in the lists of removals."""
+    names = list_described_object_lines(view)
+    names += [f"user/{escape_non_ascii(one.name)}/enabled" for one in view.description.user if one.enable is not False]
+    cluster_items = {("access", name) for name in names}
+    items = {}
+    for node in view.nodes:
+        keys = list_described_keys(view, node)
+        items[node.name] = cluster_items | {(step, key) for step in keys for key in keys[step]}
+    return items

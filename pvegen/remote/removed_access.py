@@ -1,0 +1,31 @@
+"""The access that applies have taken away, as the nodes list it. A node's script refuses to give it back."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+_ENTRY = re.compile(r"^pvegen-removed ([0-9]{1,18}) (\S+) (\S+)$", re.MULTILINE)
+
+
+class RemovedAccess(NamedTuple):
+    """A line of the shell function `read_removed_access`. `time` is in seconds since 1970."""
+
+    time: int
+    step: str
+    name: str
+
+
+ReturnFinder = Callable[[str, Sequence[RemovedAccess]], list[RemovedAccess]]
+"""Given a node's name and its entries, returns those that its script may give back without --take-back."""
+
+
+def parse_removed_access(output: str) -> tuple[RemovedAccess, ...]:
+    """Return the entries in the output of programs/greet.sh."""
+    return tuple(RemovedAccess(int(time), step, name) for time, step, name in _ENTRY.findall(output))
+
+
+def format_removed_access(entries: Sequence[RemovedAccess]) -> str:
+    """Return the entries as the nodes list them."""
+    return "\n".join(f"{one.time} {one.step} {one.name}" for one in entries)

@@ -1,0 +1,114 @@
+"""Over ssh, a script may give back the removed access that its clone has put back after the removal."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from helpers.account_support import declare_account, make_key
+from helpers.account_support import format_table as table
+from helpers.pull_support import HEAD_3, TARGETS
+from helpers.scripted_ssh_support import succeed
+from helpers.scripted_workflow_support import Site, make_cached_view
+
+from pvegen.commands.workflow.application import Application, Approval
+from pvegen.pull.returns import CloneHistory
+from pvegen.remote.removed_access import RemovedAccess
+from pvegen.support.git import run_git
+from pvegen.tables.accounts.model import compute_fingerprint
+
+pytestmark = pytest.mark.not_quick
+
+CARL = table("[[user]]", name="carl@pam")
+OTHER = table("[[group]]", name="dev")
+REMOVAL = RemovedAccess(1700000000, "access", "user/carl@pam")
+BEFORE, AFTER = REMOVAL.time - 60, REMOVAL.time + 60
+
+
+@pytest.fixture
+def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
+    return Site(tmp_path, monkeypatch)
+
+
+def git(*arguments: str) -> None:
+    run_git(Path(), "-c", "user.name=ben", "-c", "user.email=ben@example.org", *arguments).check_returncode()
+
+
+def commit(*versions: tuple[str, int]) -> None:
+    """Commits each description with its author date. The commit date is now, as after a rebase."""
+    git("init", "-b", "main")
+    for tables, time in versions:
+        Path("cluster.toml").write_text(HEAD_3 + tables)
+        git("add", "cluster.toml")
+        git("commit", "-m", "Edit", f"--date=@{time} +0000")
+
+
+def find_returns(tables: str, *entries: RemovedAccess, folder: str = ".") -> list[RemovedAccess]:
+    history = CloneHistory(Path(folder, "cluster.toml"), make_cached_view(tables), TARGETS)
+    return history.find_returns("pve1", entries)
+
+
+HISTORIES = {
+    "rehired": ([(CARL, BEFORE), ("", BEFORE), (CARL, AFTER)], True),
+    "stale, with a later edit": ([("", BEFORE), (CARL, BEFORE), (CARL + OTHER, AFTER)], False),
+    "rehired before a second removal": ([(CARL, BEFORE), ("", BEFORE), (CARL, BEFORE)], False),
+    "added in the second of the removal": ([("", BEFORE), (CARL, REMOVAL.time)], False),
+    "rehired without a commit": ([(CARL, BEFORE), ("", BEFORE)], True),
+    "a stale copy in a new repository": ([(CARL, AFTER)], False),
+    "stale, and repaired": ([(CARL, BEFORE), ("broken", AFTER), (CARL, AFTER)], False),
+    "rehired, and repaired": ([("", BEFORE), ("broken", AFTER), (CARL, AFTER)], True),
+    "no commit": ([], False),
+}
+
+
+@pytest.mark.usefixtures("site")
+@pytest.mark.parametrize("name", HISTORIES)
+def test_only_an_edit_after_the_removal_excuses_a_return(name: str) -> None:
+    versions, is_excused = HISTORIES[name]
+    commit(*versions)
+    assert find_returns(CARL, REMOVAL) == [REMOVAL] * is_excused
+
+
+@pytest.mark.usefixtures("site")
+def test_a_merge_of_a_stale_branch_and_a_shallow_clone_excuse_nothing() -> None:
+    commit((CARL, BEFORE), ("", BEFORE))
+    git("switch", "-c", "stale", "HEAD~")
+    commit((CARL + OTHER, AFTER))
+    git("merge", "-s", "ours", "main")
+    assert find_returns(CARL, REMOVAL) == []
+    commit(("", AFTER), (CARL, AFTER))
+    git("clone", "--depth=2", Path().absolute().as_uri(), "shallow")
+    assert find_returns(CARL, REMOVAL) == [REMOVAL] and find_returns(CARL, REMOVAL, folder="shallow") == []
+
+
+@pytest.mark.usefixtures("site")
+def test_each_kind_of_item_is_excused_on_its_own() -> None:
+    key = make_key("carl")
+    fingerprint = compute_fingerprint(key)
+    tables = [
+        OTHER + table("[[user]]", name="dora@pam", enable=True, groups=["dev"]),
+        table("[[token]]", user="dora@pam", name="ci"),
+        table("[[acl]]", path="/", groups=["dev"], roles=["PVEAdmin"]),
+        declare_account("carl", keys=[key], sudo=True, groups=["adm"]),
+        table("[ssh]", root_keys=[key]) + table("[bundle]", signers=[key]),
+    ]
+    names = {
+        "access": ["user/dora@pam/enabled", "user/dora@pam/group/dev", "token/dora@pam!ci", "acl//:@dev:PVEAdmin"],
+        "accounts": ["carl", "carl/sudo", "carl/group/adm", f"carl/key/{fingerprint}"],
+        "root-keys": [fingerprint],
+        "bundle": [fingerprint],
+    }
+    entries = [RemovedAccess(REMOVAL.time, step, name) for step in names for name in names[step]]
+    commit((CARL + table("[[user]]", name="dora@pam", enable=False), BEFORE), (CARL + "".join(tables), AFTER))
+    assert find_returns(CARL + "".join(tables), REMOVAL, *entries) == entries
+
+
+def test_apply_passes_the_excused_entries_and_not_take_back(site: Site) -> None:
+    commit(("", BEFORE), (CARL, AFTER))
+    entry = f"{REMOVAL.time} access user/carl@pam"
+    site.pve1.answer("greet", succeed(f"pvegen-node 0 member\npvegen-removed {entry}\npvegen-removed 1 accounts eve\n"))
+    Application(site.deploy(CARL), Approval(yes=True)).run()
+    calls = site.pve1.list_calls("follow")
+    passed = [(call.arguments[1], call.variables["returns"], call.variables["apply_follows"]) for call in calls]
+    assert passed == [("plan", entry, "yes"), ("apply", entry, ""), ("verify", "", "")]
+    assert not any("--take-back" in call.arguments for call in calls)
