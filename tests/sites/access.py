@@ -55,8 +55,11 @@ def run_on_workstation(site: Site, command: str) -> Result:
 
 
 def run_at_console(site: Site, name: str, command: str) -> Result:
-    """Runs a command on a node's terminal, in the folder of its script, and agrees to every question."""
+    """Runs a command on a node's terminal, in the folder of its script, and agrees to every question.
+
+    The terminal is so wide that each message is one line, as on the workstation.
+    """
     node = site.nodes[name]
     if site.spec.has("access.console") and not node.exists(f"/root/{name}.sh"):
         node.put(f"/root/{name}.sh", support.build(format_description(site.spec))[name])
-    return node.run(command, cwd="/root", answers=CONSOLE_ANSWERS, timeout=TIMEOUT)
+    return node.run(f"stty rows 24 columns 9999\n{command}", cwd="/root", answers=CONSOLE_ANSWERS, timeout=TIMEOUT)

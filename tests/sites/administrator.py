@@ -5,18 +5,18 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from sandbox import Result
 
-from . import access, obstacles, rules
+from . import access, alarms, obstacles, rules
 from .obstacles import Obstacle
 from .rules import Run, Violation
 from .site import Site, open_site
 from .spec import SiteSpec
-from .state import read_states, watch_quorum
+from .state import list_final_faults, read_states, watch_quorum
 
-MAXIMUM_ATTEMPTS = 8
+MAXIMUM_ATTEMPTS = 10
 
 
 @dataclass
@@ -58,8 +58,11 @@ class Administrator:
                 self._visit_consoles()
         except DeadEnd as reason:
             dead_end = str(reason)
-        unnamed = [obstacle.condition for obstacle in self._obstacles if not obstacle.is_recurring]
-        self._result.violations += rules.judge_end(read_states(self._site), unnamed, dead_end)
+        unnamed = [obstacle.name for obstacle in self._obstacles if not obstacle.is_recurring]
+        states = read_states(self._site)
+        for name, faults in list_final_faults(self._site).items():
+            states[name] = replace(states[name], missing=[*states[name].missing, *faults])
+        self._result.violations += rules.judge_end(states, unnamed, dead_end)
         return self._result
 
     def _visit_consoles(self) -> None:
@@ -73,6 +76,10 @@ class Administrator:
                 command += " --fingerprint " + re.findall(r"[0-9A-F:]{95}", output)[0]
             self._console = name
             self._repeat_until_done(command, [name])
+        # The earlier nodes have not yet tested their connections to the later ones.
+        for name in list(self._site.nodes)[:-1]:
+            self._console = name
+            self._repeat_until_done(f"sh {name}.sh verify", [name])
 
     def _repeat_until_done(self, command: str, nodes: Sequence[str]) -> None:
         """Repeats the command until it succeeds and warns of no obstacle."""
@@ -92,7 +99,7 @@ class Administrator:
         with watch_quorum(self._site) as seconds_without_quorum:
             done = self._type(self._console, command)
         output = done.stdout + done.stderr
-        causes = [obstacle.condition for obstacle in obstacles.find_named_obstacles(output, self._obstacles)]
+        causes = [obstacle.name for obstacle in obstacles.find_named_obstacles(output, self._obstacles)]
         run = Run(
             done.status,
             [name for name in nodes if name in before],
@@ -100,7 +107,7 @@ class Administrator:
             read_states(self._site),
             output=output,
             causes=causes,
-            false_alarms=obstacles.find_false_alarms(output, self._obstacles),
+            false_alarms=alarms.find_false_alarms(output, self._site.spec, self._obstacles),
             is_cause_late=any(map(self._appears_on_new_network, causes)),
             seconds_without_quorum=seconds_without_quorum,
         )
@@ -110,7 +117,9 @@ class Administrator:
     def _appears_on_new_network(self, cause: str) -> bool:
         has_moved = self._site.spec.has("network.moved") and self._console == self._site.last
         is_local = cause in ("names.installer", "clock.reset")
-        return cause == "mtu.jumbo-dropped" or (has_moved and not is_local)
+        is_local |= cause.startswith(("sshd.", "resolver."))
+        is_on_new_link = cause in ("filter.udp", "cable.filtered", "cable.unplugged") and self._site.spec["link"] != "none"
+        return cause == "mtu.jumbo-dropped" or is_on_new_link or (has_moved and not is_local)
 
     def _type(self, console: str, command: str) -> Result:
         """Types a command at a node's console, or without one on the workstation."""
@@ -126,7 +135,7 @@ class Administrator:
         instructions = obstacles.find_advice(output, obstacle)
         if not instructions or obstacle not in self._obstacles:
             return False
-        self._result.followed.append(obstacle.condition)
+        self._result.followed.append(obstacle.name)
         for instruction in instructions:
             self._follow(obstacle, instruction)
         if not obstacle.is_recurring:
@@ -138,22 +147,35 @@ class Administrator:
             command = instruction["step"]
             self._repeat_until_done(command, [] if "--only" in command else re.findall(r"--node (\S+)", command))
         elif "command" in instruction:
-            self._type_on_last_node(instruction["command"])
+            site = self._site
+            places = {"first": [site.first], "last": [site.last], "edited": [site.edited], "all": list(site.running)}
+            for name in places[obstacle.place]:
+                self._edit_file(name, instruction)
+                self._type_advice(name, instruction["command"])
+            for name in site.members if instruction.get("on_members") else ():
+                self._type_advice(name, instruction["on_members"])
+                site.wait_for_quorum()
         elif "files" in instruction:
             self._rename_last_node(**instruction)
         else:
-            self._result.log.append(f"The administrator repairs {obstacle.condition}.")
-            self._site.repair(obstacle.condition)
+            self._result.log.append(f"The administrator repairs {obstacle.name}.")
+            self._site.repair(obstacle.name)
 
-    def _type_on_last_node(self, command: str) -> None:
-        now = self._site.nodes[self._site.last].run(f"date -u -d @{time.time():.0f} '+%F %T'").stdout.strip()
+    def _edit_file(self, name: str, instruction: Mapping[str, str]) -> None:
+        if "line" in instruction:
+            self._type_advice(name, f"sed -i {instruction['line']}d {instruction['path']}")
+        elif "lines" in instruction:
+            self._type_advice(name, f"cat >>{instruction['path']} <<'END'\n{instruction['lines']}\nEND")
+
+    def _type_advice(self, name: str, command: str) -> None:
+        now = self._site.nodes[name].run(f"date -u -d @{time.time():.0f} '+%F %T'").stdout.strip()
         # The worst moment to type a time without seconds is the end of a minute.
         command = command.replace("YYYY-MM-DD hh:mm:ss", now).replace("YYYY-MM-DD hh:mm", f"{now} 59 seconds ago")
-        if self._type(self._site.last, command).status != 0:
+        if self._type(name, command).status != 0:
             raise DeadEnd(f"the advised command fails: {command}")
 
     def _rename_last_node(self, old: str, new: str, files: str) -> None:
-        self._type_on_last_node(rf"sed -i 's/\b{old}\b/{new}/g' {files.replace(' and ', ' ')}")
+        self._type_advice(self._site.last, rf"sed -i 's/\b{old}\b/{new}/g' {files.replace(' and ', ' ')}")
         node = self._site.nodes[self._site.last]
         hostname = node.read("/etc/hostname").strip()
         self._site.power_off(self._site.last)

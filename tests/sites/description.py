@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import json
 
 from sandbox.iso import get_default_system
@@ -17,6 +18,10 @@ LIMITS = {"network": 10, "quorum": 60, "join": 180}
 
 def get_mtu(spec: SiteSpec) -> int:
     return 9000 if spec.has("mtu.jumbo.*") else 1500
+
+
+def get_second_nic(spec: SiteSpec) -> str:
+    return load_system(get_default_system(spec["target"])).nics[0].replace("0", "1")
 
 
 def get_time_server(spec: SiteSpec) -> str:
@@ -37,8 +42,16 @@ def format_description(spec: SiteSpec) -> str:
         text += _format_table("[packages]", system=f"{url}/debian", security=f"{url}/security", install=[PACKAGE])
     if spec["packages"] == "proxy":
         text += _format_table("[datacenter]", http_proxy=f"http://{MIRROR}:80")
+    prefix_length = 64 if spec["link"] == "ipv6" else 24
+    link_addresses = {name: f"{address}/{prefix_length}" for name, address in spec.link_addresses.items()}
+    if link_addresses:
+        network = ipaddress.ip_interface(next(iter(link_addresses.values()))).network
+        text += _format_table("[[link]]", network=str(network), number=0 if spec["link"] == "only" else 1)
     for name, address in spec.addresses.items():
         text += _format_table("[[node]]", name=name, address=f"{address}/24")
+        if link_addresses:
+            key = "address6" if spec["link"] == "ipv6" else "address"
+            text += _format_table("[[node.interface]]", name=get_second_nic(spec), **{key: link_addresses[name]})
     return text
 
 

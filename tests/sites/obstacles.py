@@ -15,22 +15,37 @@ from .spec import SiteSpec
 class Obstacle:
     """An obstacle stays until the output has one of its `causes`, and a match of its `advice`.
 
-    condition: a pattern for the conditions that create it.
+    condition: patterns for the conditions that create it, which must all match. The first one is its name.
     causes: the keys of script messages, or TOPIC:KEY for those of the pvegen command.
-    advice: a pattern. Its group `command` is typed on the last node, `step` is typed instead of the set-up, and `old`,
-    `new` and `files` rename a node. Without groups it asks for a repair outside the nodes.
+    advice: a pattern for the output without its margins. Its groups say what to do:
+        `step` is typed instead of the set-up;
+        `command` is typed, after `lines` are added to the file `path`, or its `line` is deleted;
+        `on_members` is then typed on one member at a time;
+        `old`, `new` and `files` rename a node.
+        Without groups it asks for `Site.repair`.
+    effects: the keys of further messages that are true while it stays, but do not name the cause.
+    place: the nodes on which its commands are typed: "first", "last", "edited" or "all".
     is_recurring: whether it may be reported any number of times. Otherwise it must be reported, and is removed once.
     """
 
     condition: str
     causes: tuple[str, ...]
     advice: str
+    effects: tuple[str, ...] = ()
+    place: str = "last"
     is_recurring: bool = False
+
+    @property
+    def name(self) -> str:
+        return self.condition.split()[0]
 
 
 _SET_CLOCK = r'(?P<command>timedatectl set-ntp no; timedatectl set-time "[^"]+"; timedatectl set-ntp yes)'
 _APPLY = r"(?P<step>(sh \S+|pvegen) apply( --(node|only) [\w-]+| --[a-z-]+)+)"
 _NO_MIRROR = ("packages.answers_failed", "packages.no_lists")
+_DEAD_LINK = ("join.links_blocked", "join.link_blocked", "links.work_failed")
+_ALLOW_LINK = r"UDP port 540\d .*\n.*Allow this traffic|until you allow this traffic|UDP ports 5405-5412 are open"
+_DELETE_LINE = r"(?P<path>/etc/\S+):(?P<line>\d+): ?"
 OBSTACLES = (
     Obstacle("member.off", ("quorum.missing",), "Start the members that are off"),
     Obstacle("member.off", ("run:unreachable",), f"apply the other nodes: {_APPLY}", is_recurring=True),
@@ -45,11 +60,41 @@ OBSTACLES = (
     Obstacle("gateway.absent", ("net.gateway_failed", "net.gateway_silent"), "Check the cable"),
     Obstacle("dns.dead", ("net.nameserver_responds_failed",), "Start the server"),
     Obstacle("time.dead", ("health.time_failed",), "answer on UDP port 123"),
+    Obstacle(
+        "time.inaccurate",
+        ("health.time_distance",),
+        r"accept it: (?P<command>.* restart \w+)",
+        effects=("health.time_failed",),
+        place="all",
+    ),
     Obstacle("packages.dead", _NO_MIRROR, "Check that the mirror is running"),
     Obstacle("packages.expired", ("packages.expired_do", *_NO_MIRROR), "Update the mirror"),
-    Obstacle("filter.udp", ("join.links_blocked",), "UDP port 5405 .* Allow this traffic"),
-    Obstacle("filter.ssh", ("path.ssh",), "Allow TCP port 22 "),
+    Obstacle("filter.udp", _DEAD_LINK, _ALLOW_LINK),
+    Obstacle("filter.ssh", ("path.ssh", "join.refused_do"), "Allow TCP port 22 ", ("ssh.reaches_failed",)),
     Obstacle("filter.web", ("path.web",), "Allow TCP port 8006 "),
+    Obstacle("filter.ntp", ("health.time_failed",), "answer on UDP port 123"),
+    Obstacle("cable.filtered", _DEAD_LINK, _ALLOW_LINK),
+    Obstacle("cable.unplugged", ("net.carrier_failed", "join.link_down", *_DEAD_LINK), "[Cc]heck (the|its) cable"),
+    Obstacle(
+        "corosync.(two-node|tie-breaker)",
+        ("join.quorum_options",),
+        r"run on \S+:\n(?P<command>cp (.*\n)+?mv .*)(\nThen, on one online member at a time: (?P<on_members>.*))?",
+        place="first",
+    ),
+    Obstacle(
+        "sshd.allow-users nodes.[23]",
+        ("ssh.root_let_in_failed",),
+        r"root, to (?P<path>\S+), .* or at its end, then run (?P<command>.*):\n(?P<lines>Match .*(\n[A-Z]\w+ [\w./ -]+$)+)",
+        place="edited",
+    ),
+    Obstacle("sshd.(other-port|loopback) nodes.[23]", ("ssh.port",), r"run:\n(?P<command>sed .*\n.*)", place="edited"),
+    Obstacle(
+        "resolver.prepended",
+        ("net.nameservers_first_failed",),
+        rf"{_DELETE_LINE}name_servers.*\n.*Remove the server from the lines found, and run: (?P<command>resolvconf -u)",
+        place="edited",
+    ),
+    Obstacle("resolver.generated", ("net.resolver_generated",), "Set the same servers in that program"),
     Obstacle("mtu.jumbo-dropped", ("health.mtu_failed",), "Allow this MTU"),
     Obstacle("mtu.tunnel", ("health.mtu_failed",), "Allow this MTU"),
     Obstacle("clock.ahead", ("join.clock", "peers.clock_failed"), _SET_CLOCK),
@@ -64,34 +109,29 @@ OBSTACLES = (
 
 
 def list_obstacles(spec: SiteSpec) -> list[Obstacle]:
-    return [obstacle for obstacle in OBSTACLES if spec.has(obstacle.condition)]
+    return [obstacle for obstacle in OBSTACLES if spec.has(*obstacle.condition.split())]
 
 
 def find_named_obstacles(output: str, present: Sequence[Obstacle]) -> list[Obstacle]:
     """Returns those of the site's obstacles whose cause the output names."""
-    return [obstacle for obstacle in present if any(_has_message(output, key) for key in obstacle.causes)]
-
-
-def find_false_alarms(output: str, present: Sequence[Obstacle]) -> list[str]:
-    """Returns the keys of the causes in the output that none of the site's obstacles explains."""
-    known = {key for obstacle in OBSTACLES for key in obstacle.causes}
-    explained = {key for obstacle in present for key in obstacle.causes}
-    return [key for key in sorted(known - explained) if _has_message(output, key)]
+    return [obstacle for obstacle in present if any(has_message(output, key) for key in obstacle.causes)]
 
 
 def find_advice(output: str, obstacle: Obstacle) -> list[dict[str, str]]:
     """Returns the groups of each distinct match of the obstacle's advice, in order."""
-    matches = [match.groupdict() for match in re.finditer(obstacle.advice, _unwrap(output))]
+    matches = [match.groupdict("") for match in re.finditer(obstacle.advice, _remove_margins(output), re.M)]
     return [groups for index, groups in enumerate(matches) if groups not in matches[:index]]
 
 
-def _has_message(output: str, key: str) -> bool:
+def has_message(output: str, key: str) -> bool:
+    """Returns whether the output has the message. Its placeholders match only within a line."""
     if ":" in key:
         topic, name = key.split(":")
-        return has_command_message(_unwrap(output), topic, name)
-    return has_script_message(_unwrap(output), key)
+        return has_command_message(output, topic, name)
+    return has_script_message(output, key)
 
 
-def _unwrap(output: str) -> str:
-    """Returns the output on one line, without the prompts between its pages."""
-    return " ".join(re.sub(r"-- More\..*? --", " ", output).split())
+def _remove_margins(output: str) -> str:
+    """Returns the output without indentation, and without the prompts between its pages."""
+    lines = re.sub(r"-- More\..*? --", "", output).splitlines()
+    return "\n".join(line.strip() for line in lines)

@@ -35,7 +35,7 @@ class Run:
 
     nodes: those that the command is meant to set up completely.
     causes: the obstacles that the site has, and that the output names.
-    false_alarms: the obstacles that the output names, but that the site does not have.
+    false_alarms: the failures, tasks and warnings in the output that nothing at the site explains.
     is_cause_late: whether one of the causes appears only on the new network.
     """
 
@@ -54,8 +54,8 @@ def judge_job(run: Run) -> Iterator[Violation]:
     """Rule 1: a run does the job, or refuses before its first change on that node and names the real cause."""
     if run.status != 0 and not run.causes:
         yield Violation(1, "the run fails without naming a real cause")
-    for obstacle in run.false_alarms:
-        yield Violation(1, f"the run reports {obstacle}, which the site does not have")
+    for alarm in run.false_alarms:
+        yield Violation(1, f"nothing at the site explains: {alarm}")
     for name in run.nodes:
         before, after = run.before[name], run.after[name]
         if not after.missing:

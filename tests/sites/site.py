@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 import tempfile
 import time
@@ -13,28 +12,20 @@ from pathlib import Path
 from sandbox import Sandbox, Switch
 from sandbox.holder import Holder
 from sandbox.iso import get_default_system
+from sandbox.real_chrony import start_real_chrony
 from sandbox.systems import load_system
 from sandbox.waiting import wait_until
 from scripts.nodes import ANSWERS, PASSWORD, get_root_key, is_quorate
 
-from . import mirror
-from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, MIRROR, MIRROR_NAME, TIME_SERVER, WORKSTATION, get_mtu
+from . import existing, filters, mirror
+from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, MIRROR, MIRROR_NAME, TIME_SERVER, WORKSTATION, get_mtu, get_second_nic
 from .spec import SiteSpec
 
 MOCKS = Path(__file__).with_name("mocks")
 GUEST = "/etc/pve/local/qemu-server/100.conf"
 SERVERS = {"gateway.absent": GATEWAY, "dns.dead": DNS_SERVER, "packages.dead": MIRROR}
 """{condition: the server that is off}"""
-SERVER_FILTERS = {"gateway.no-ping": f"-d {GATEWAY} -p icmp", "dns.silent": f"-d {GATEWAY} -p udp --dport 53"}
-NODE_FILTERS = {
-    "filter.ping": "-p icmp",
-    "filter.udp": "-p udp --dport 5404:5412",
-    "filter.ssh": "-p tcp --dport 22",
-    "filter.web": "-p tcp --dport 8006",
-    "mtu.jumbo-dropped": "-m length --length 1501:",
-    "mtu.tunnel": "-m length --length 1401:",
-}
-"""{condition: the packets that are lost between the last node and the others, in the notation of iptables}"""
+DEAD_TIME_SERVERS = f"pool {existing.OLD_TIME_SERVER}"
 YEAR_2010 = 1262304000
 
 
@@ -52,35 +43,54 @@ class Site:
         self.spec = spec
         names = list(spec.addresses)
         self.first, self.last = names[0], names[-1]
+        self.edited = self.first if spec["edited"] == "first" else self.last
         self.off: set[str] = set()
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         addresses = [f"{address}/24" for address in (WORKSTATION, *SERVERS.values())]
         self.switch = stack.enter_context(Switch(*addresses))
-        self._filters = NODE_FILTERS.keys() & spec.conditions
+        self._filters = filters.BETWEEN_NODES.keys() & spec.conditions
         self._start_servers(stack)
+        self._is_plugged = not spec.has("cable.unplugged")
         self.nodes = {name: stack.enter_context(self._make_node(name)) for name in names}
         for name in names:
             self._prepare_node(name)
         self._prepare_members()
+        existing.edit_corosync(self.nodes[self.first], spec)
+        existing.edit_node(self.nodes[self.edited], spec)
+        if spec.has("member.off"):
+            self.power_off(names[1])
+            wait_until(lambda: not is_quorate(self.nodes[self.first]), "the loss of quorum")
         self._configure_ports()
 
     @property
     def running(self) -> dict[str, Sandbox]:
         return {name: node for name, node in self.nodes.items() if name not in self.off}
 
+    @property
+    def members(self) -> dict[str, Sandbox]:
+        return {name: node for name, node in self.running.items() if node.exists("/etc/corosync/authkey")}
+
+    def wait_for_quorum(self) -> None:
+        wait_until(lambda: all(map(is_quorate, self.members.values())), "quorum")
+
     def repair(self, condition: str) -> None:
-        """Ends a condition whose cause is outside the nodes."""
+        """Ends a condition for which the advice has no command."""
         if condition in SERVERS:
             self.switch.ip(f"address add {SERVERS[condition]}/24 dev sw0")
         elif condition == "time.dead":
             for node in self.nodes.values():
-                node.setting("dead-time-servers", "pool")
+                node.setting("dead-time-servers", DEAD_TIME_SERVERS)
+        elif condition == "cable.unplugged":
+            self._is_plugged = True
+            self._configure_ports()
+        elif condition == "resolver.generated":
+            existing.regenerate_resolv_conf(self.nodes[self.edited])
         elif condition == "packages.expired":
             mirror.get_snapshot(self.spec["target"]).publish(self.folder / "mirror")
         elif condition == "member.off":
             [name] = self.off
             self.boot(name)
-            wait_until(lambda: is_quorate(self.nodes[name]) and is_quorate(self.nodes[self.first]), "quorum")
+            self.wait_for_quorum()
         else:
             self._filters.remove(condition)
             self._configure_ports()
@@ -103,7 +113,7 @@ class Site:
         stack.enter_context(closing(Holder([*self.switch.enter(), *program])))
         for condition in SERVERS.keys() & self.spec.conditions:
             self.switch.ip(f"address delete {SERVERS[condition]}/24 dev sw0")
-        _drop_packets(self.switch.enter(), [match for key, match in SERVER_FILTERS.items() if self.spec.has(key)])
+        filters.load_rules(self.switch.enter(), filters.list_server_rules(self.spec))
 
     def _make_node(self, name: str) -> Sandbox:
         system = get_default_system(self.spec["target"])
@@ -121,12 +131,14 @@ class Site:
         if self.spec.has("target.pve-.*"):
             files["/etc/resolv.conf"] = f"search {DOMAIN}\nnameserver {GATEWAY}\n"
         nics = load_system(system).build_default_nics(f"{address}/24")
+        if self.spec.link_addresses:
+            nics[get_second_nic(self.spec)] = []
         return Sandbox(system, hostname, nics, switch=self.switch, gateway=gateway, root_password=PASSWORD, files=files)
 
     def _prepare_node(self, name: str) -> None:
         node = self.nodes[name]
         node.run("cat >>/root/.ssh/authorized_keys", stdin=get_root_key("workstation")[1]).check()
-        node.setting("dead-time-servers", f"pool {TIME_SERVER}" if self.spec.has("time.dead") else "pool")
+        self._prepare_time_service(node)
         if self.spec["packages"] != "none":
             mirror.prepare_apt(node, self.spec["target"])
         if name == self.last and self.spec["clock"] != "right":
@@ -136,31 +148,33 @@ class Site:
         if name == self.first == node.hostname and node.exists("/etc/pve/local"):
             node.run(f"echo 'name: web' >{GUEST}").check()
 
+    def _prepare_time_service(self, node: Sandbox) -> None:
+        dead_server = TIME_SERVER if self.spec.has("time.dead") else ""
+        node.setting("dead-time-servers", f"{DEAD_TIME_SERVERS} {dead_server}")
+        if self.spec.has("time.inaccurate"):
+            node.setting("inaccurate-time-servers", TIME_SERVER)
+        if self.spec.has("time.node"):
+            start_real_chrony(node)
+
     def _prepare_members(self) -> None:
         first = self.nodes[self.first]
         if self.spec.has("member.clone"):
             self.nodes[self.last].put("/etc/machine-id", first.read("/etc/machine-id"))
-        if self.spec.has("member.(alone|off)"):
+        if self.spec.has("member.(alone|off|pair)"):
             first.run(["pvecm", "create", CLUSTER]).check()
-            wait_until(lambda: is_quorate(first), "quorum")
-        if self.spec.has("member.off"):
+            self.wait_for_quorum()
+        if self.spec.has("member.(off|pair)"):
             second = list(self.nodes)[1]
             self.nodes[second].run(f"pvecm add {self.spec.addresses[self.first]} --use_ssh 1", answers=ANSWERS).check()
-            self.power_off(second)
-            wait_until(lambda: not is_quorate(first), "the loss of quorum")
+            self.wait_for_quorum()
 
     def _configure_ports(self) -> None:
-        """Sets the MTUs and the filters. A node has no program that would show the rules in its namespace."""
+        """Sets the MTUs, filters and cables. A node has no program that would show the rules in its namespace."""
         self.switch.set_port_mtu(get_mtu(self.spec))
         for name, node in self.running.items():
             # Otherwise several TCP segments travel as one packet of any size.
             node.run(["ip", "link", "set", next(iter(node.nics)), "gso_max_segs", "1"]).check()
-            peers = self.nodes.keys() - {name} if name == self.last else {self.last}
-            matches = [f"-s {self.spec.addresses[peer]} {NODE_FILTERS[key]}" for peer in peers for key in self._filters]
-            _drop_packets(["nsenter", "-t", str(node.pid), "-n"], matches)
-
-
-def _drop_packets(enter: list[str], matches: list[str]) -> None:
-    """Makes a network namespace drop exactly these incoming packets."""
-    rules = ["*raw", *(f"-A PREROUTING {match} -j DROP" for match in matches), "COMMIT\n"]
-    subprocess.run([*enter, "iptables-restore"], input="\n".join(rules), text=True, check=True)
+            rules = filters.list_node_rules(self.spec, name, self._filters)
+            filters.load_rules(["nsenter", "-t", str(node.pid), "-n"], rules)
+        if self.spec.link_addresses:
+            self.switch.cable(self.nodes[self.last].hostname, get_second_nic(self.spec), plugged=self._is_plugged)

@@ -38,6 +38,14 @@ class SiteSpec:
         names = NODE_NAMES.get(self["names"], ("pve1", "pve2", "pve3"))[: int(self["nodes"])]
         return {name: f"10.0.0.{number}" for number, name in enumerate(names, 251)}
 
+    @property
+    def link_addresses(self) -> dict[str, str]:
+        """{name: address} of the nodes on their second NICs, if the site has a corosync link there."""
+        if self["link"] == "none":
+            return {}
+        prefix = "fd00:1::" if self["link"] == "ipv6" else "10.0.1."
+        return {name: f"{prefix}{number}" for number, name in enumerate(self.addresses, 251)}
+
 
 def _list_possible_forms(dimension: str, earlier: Sequence[str]) -> dict[str, int]:
     """Returns {condition: weight} of the forms that fit the earlier conditions."""

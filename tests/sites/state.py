@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from sandbox import Sandbox
 
 from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, PACKAGE, TIMEZONE, get_mtu, get_time_server
+from .existing import COROSYNC_CONF, COROSYNC_OPTIONS
 from .rules import NodeState
 from .site import GUEST, Site
 from .spec import SiteSpec
@@ -25,15 +26,24 @@ def read_states(site: Site) -> dict[str, NodeState]:
     return {name: _read_state(node, _build_job_tests(site.spec, name)) for name, node in site.running.items()}
 
 
-def _read_state(node: Sandbox, tests: Mapping[str, str]) -> NodeState:
+def list_final_faults(site: Site) -> dict[str, list[str]]:
+    """Returns {node: the effects that it lacks}, of those that also depend on other nodes or on manual tasks."""
+    return {name: _list_failures(node, _build_final_tests(site.spec, name)) for name, node in site.running.items()}
+
+
+def _list_failures(node: Sandbox, tests: Mapping[str, str]) -> list[str]:
     script = "".join(f"{{ {command}; }} >/dev/null || echo '{part}'\n" for part, command in tests.items())
+    return node.run(script).check().stdout.splitlines()
+
+
+def _read_state(node: Sandbox, tests: Mapping[str, str]) -> NodeState:
     configuration: dict[str, object] = {
         path: (entry.content, entry.mode) for path, entry in node.changes().items() if path.startswith(CONFIGURATION)
     }
     configuration["routes"] = node.run(["ip", "-4", "route"]).check().stdout
     return NodeState(
         configuration,
-        missing=node.run(script).check().stdout.splitlines(),
+        missing=_list_failures(node, tests),
         is_member=node.exists("/etc/corosync/authkey"),
         has_quorum=_has_quorum(node),
         has_guest=node.exists(GUEST),
@@ -52,6 +62,8 @@ def _build_job_tests(spec: SiteSpec, name: str) -> dict[str, str]:
     if spec["network"] != "kept":
         tests["bridge"] = f"ip address show vmbr0 up | grep -F {spec.addresses[name]}/24"
         tests["MTU"] = f"ip link show master vmbr0 | grep -w 'mtu {get_mtu(spec)}'"
+    if spec.link_addresses:
+        tests["link address"] = f"ip address show up | grep -F {spec.link_addresses[name]}/"
     if spec["gateway"] != "none":
         tests["default route"] = f"ip route show default | grep -w -F {GATEWAY}"
     if spec.has("dns.(server|dead)"):
@@ -64,6 +76,29 @@ def _build_job_tests(spec: SiteSpec, name: str) -> dict[str, str]:
         tests["package"] = PACKAGE
     if spec["nodes"] != "1":
         tests["membership"] = f'grep -F \'"name": "{CLUSTER}"\' /etc/pve/.members'
+    return tests
+
+
+def _build_final_tests(spec: SiteSpec, name: str) -> dict[str, str]:
+    """Works like _build_job_tests, for the end of the set-up."""
+    tests = {}
+    for other, address in spec.addresses.items():
+        if other != name:
+            login = f"ssh -n -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null {address}"
+            tests[f"login to {other}"] = f"{login} true"
+    if spec["nodes"] != "1":
+        tests["working links"] = "corosync-cmapctl -m stats | grep 'connected.* = 0'; [ $? = 1 ]"
+    if spec.link_addresses:
+        tests["link"] = f"grep -w -F {spec.link_addresses[name]} {COROSYNC_CONF}"
+    if spec.has("corosync.(two-node|tie-breaker)"):
+        tests["safe quorum options"] = f"! grep -E '(two_node|last_man_standing): 1' {COROSYNC_CONF}"
+    elif spec.has("corosync.tuned"):
+        for lines in COROSYNC_OPTIONS["tuned"].values():
+            tests |= {line: f"grep -F '{line}' {COROSYNC_CONF}" for line in lines}
+    if spec.has("dns.(server|dead)"):
+        tests["first DNS server"] = f"grep -m 1 '^nameserver' /etc/resolv.conf | grep -w -F {DNS_SERVER}"
+    if spec.has("time.node") and (server := get_time_server(spec)) != spec.addresses[name]:
+        tests[f"time from {server}"] = f"chronyc -c -n tracking | grep -F ,{server},"
     return tests
 
 
