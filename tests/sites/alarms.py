@@ -9,6 +9,7 @@ from .obstacles import Obstacle, has_message
 from .spec import SiteSpec
 
 TRUE_REMARKS = {
+    "": ("backup.no_job",),
     "time.none": ("health.time_undescribed",),
     "time.node": ("time.own_clock",),
     "nodes.[23]": ("join.storage_at_risk",),

@@ -95,6 +95,13 @@ OBSTACLES = (
         place="edited",
     ),
     Obstacle("resolver.generated", ("net.resolver_generated",), "Set the same servers in that program"),
+    Obstacle(
+        "chrony.(deny|no-port|loopback) edited.first",
+        ("health.time_not_served",),
+        rf"{_DELETE_LINE}.* Delete these lines, and run: (?P<command>.*)",
+        effects=("health.time_failed",),
+        place="first",
+    ),
     Obstacle("mtu.jumbo-dropped", ("health.mtu_failed",), "Allow this MTU"),
     Obstacle("mtu.tunnel", ("health.mtu_failed",), "Allow this MTU"),
     Obstacle("clock.ahead", ("join.clock", "peers.clock_failed"), _SET_CLOCK),

@@ -144,6 +144,13 @@ def test_output_uses_the_width_of_the_terminal(ours: str, tmp_path: Path, column
     assert max(map(len, shown.splitlines())) == width, shown
 
 
+def test_a_refusal_that_ask_pages_uses_the_width_of_the_terminal(ours: str, tmp_path: Path) -> None:
+    commands = f"is_part_of_ask=yes; stty cols 130; echo '# {'x ' * 200}' | convert_tap_to_text | cat"
+    (tmp_path / "script").write_text(ours + commands)
+    _, shown = run_on_terminal(["setsid", "--ctty", "--wait", "sh", "script"], tmp_path, dict(os.environ), "")
+    assert max(map(len, shown.splitlines())) == 129, shown
+
+
 def test_lines_are_not_wrapped_for_pvegen_run(ours: str) -> None:
     shown = subprocess.check_output(
         ["sh"], input=f"{ours}PVEGEN_RUN=yes; echo '# {'x ' * 200}' | convert_tap_to_text", text=True
