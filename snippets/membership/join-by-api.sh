@@ -73,7 +73,8 @@ is_right_member() {
         wrong={{ m("api.other_certificate", member=v("$join_member"), found=v("$shown_print"), wanted=v("$member_print")) }} wrong_do={{ m("api.compare_do", member=v("$join_member")) }}
         if [ -z "$shown_print" ]; then
             wrong={{ m("api.silent", member=v("$join_member")) }} wrong_do={{ m("api.silent_do", member=v("$join_member"), address=v("$join_address")) }}
-            find_path_fault "$join_member" "$join_address" 8006
+            find_path_fault "$join_member" "$join_address" 8006 ||
+                find_refused_port "$join_member" "$join_address" 8006 pveproxy
         fi
     elif ! answers_large_request; then
         find_path_fault "$join_member" "$join_address" 8006

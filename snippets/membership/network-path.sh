@@ -39,6 +39,13 @@ find_mtu_fault() {
     set_path_fault {{ fault("health.mtu", name=v("$1"), address=v("$2"), mtu=v("$path_mtu")) }} {{ m("health.mtu_do") }}
 }
 
+# find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
+# Without a login, a filter's REJECT cannot be told from a stopped service.
+find_refused_port() {
+    [ "$(get_port_state "$2" "$3")" = closed ] || return 1
+    wrong_do={{ m("path.refused_do", name=v("$1"), port=v("$3"), unit=v("$4")) }}
+}
+
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
 set_path_fault() {
     path_fault=$2 wrong=$3 wrong_do=$4
@@ -46,8 +53,11 @@ set_path_fault() {
 
 # explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
 explain_failed_login() {
-    find_path_fault "$1" "$2" 22 || return 0
-    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    if find_path_fault "$1" "$2" 22; then
+        fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    elif find_refused_port "$1" "$2" 22 "$sshd_unit"; then
+        fail_or_warn health {{ fault("path.refused", name=v("$1"), address=v("$2")) }} '' "$wrong_do"
+    fi
 }
 
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a

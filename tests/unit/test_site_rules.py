@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from sites import obstacles
+from sites import alarms, obstacles
 from sites.rules import NodeState, Run, judge_end, judge_job, judge_members
 from sites.spec import DIMENSIONS, generate_spec, parse_spec
 
@@ -66,15 +66,41 @@ def test_causes_and_commands_come_only_from_the_output() -> None:
     advice = str(Messages().format_plain_message("join.copy_do", dir="/etc/ssh", unit="other"))
     assert obstacles.find_named_obstacles(cause, [clone]) == [clone]
     assert obstacles.find_named_obstacles(advice, [clone]) == []
-    assert obstacles.find_false_alarms(cause, []) == ["join.copy"]
     assert obstacles.find_advice(cause, clone) == []
-    [instruction] = obstacles.find_advice(advice.replace(" ", "\n  "), clone)
+    [instruction] = obstacles.find_advice(f"-- More. Enter: next page --    {advice}", clone)
     assert instruction["command"].endswith("systemctl restart other")
 
 
 @pytest.mark.not_quick
+def test_parts_of_two_messages_are_no_third_one() -> None:
+    [dead_server] = obstacles.list_obstacles(parse_spec("dns.dead"))
+    output = "DNS server 10.0.0.53 is in /etc/resolv.conf\nmember pve1 does not respond\n"
+    assert obstacles.find_named_obstacles(output, [dead_server]) == []
+
+
+@pytest.mark.not_quick
+@pytest.mark.parametrize(
+    "row",
+    ["  FAILED  join          ", "  TO DO   join          ", "  also    join          ", "Warning: pve1, pve2: join: "],
+)
+def test_every_alarm_is_false_unless_the_site_explains_it(row: str) -> None:
+    spec = parse_spec("nodes.2 member.clone")
+    cause = str(Messages().format_plain_message("join.copy", member="pve1"))
+    output = f"  pve1: edit /etc/hosts\n{row}{cause}\n{row}a message of no catalogue\n  ok      host, time\n"
+    assert alarms.find_false_alarms(output, spec, obstacles.list_obstacles(spec)) == ["a message of no catalogue"]
+    assert alarms.find_false_alarms(output, spec, []) == [cause, "a message of no catalogue"]
+
+
+@pytest.mark.not_quick
+def test_the_sites_name_only_existing_messages() -> None:
+    keys = [key for obstacle in obstacles.OBSTACLES for key in (*obstacle.causes, *obstacle.effects)]
+    keys += [key for remarks in alarms.TRUE_REMARKS.values() for key in remarks]
+    assert [key for key in keys if obstacles.has_message("", key)] == []
+
+
+@pytest.mark.not_quick
 def test_seeds_reach_every_condition_and_names_reproduce_their_sites() -> None:
-    specs = [generate_spec(seed) for seed in range(300)]
+    specs = [generate_spec(seed) for seed in range(500)]
     reached = {condition for spec in specs for condition in spec.conditions}
     assert reached == {f"{dimension}.{form}" for dimension, forms in DIMENSIONS.items() for form in forms}
     assert [parse_spec(str(spec)) for spec in specs] == specs
