@@ -30,4 +30,5 @@ def _list_alarms(output: str, spec: SiteSpec) -> list[str]:
     """A console prints an alarm as "WORD STEP TEXT" in columns, and the workstation as "NODES: STEP: TEXT"."""
     console = r"  (?:FAILED|TO DO|also)  +\S+ +"
     workstation = rf"\b(?:{'|'.join(spec.addresses)}): [a-z-]+: "
-    return list(dict.fromkeys(re.findall(rf"(?:{console}|{workstation})(.+)", output)))
+    findings = re.sub(r"(?m)^\w+ing \(\d+ s\): .*", "", output)  # without the workstation's progress lines
+    return list(dict.fromkeys(re.findall(rf"(?:{console}|{workstation})(.+)", findings)))

@@ -170,7 +170,7 @@ def test_a_login_with_other_output_fails_only_as_a_login(member: Member, noise: 
         ("works", "closed", 65536, []),
         ("fails", "blocked", 65536, ["ssh.reaches", "path.ssh"]),
         ("fails", "blocked", 0, ["ssh.reaches"]),
-        ("fails", "closed", 1400, ["ssh.reaches"]),
+        ("fails", "closed", 1400, ["ssh.reaches", "path.refused"]),
         ("fails", "open", 1400, ["ssh.reaches", "health.mtu"]),
         ("fails", "open", 65536, ["ssh.reaches"]),
     ],
