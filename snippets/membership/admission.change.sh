@@ -6,18 +6,13 @@ call_admit() {
     take_lock 0
     end_admission
     undo=end_admission
-    (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"
-# pvegen
-Match User root
- PermitRootLogin yes
- PasswordAuthentication yes
-END
+    (umask 077 && print_admitting_config <"$sshd_config" >"$admission") || cannot_write "$admission"
     shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop {{ m("admit.forbidden", found=v("$shut_out")) }} {{ m("admit.forbidden_do") }}; fi
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
-sed -i '/^# pvegen\$/,\$d' $admission
+sed -i '/^# pvegen admit\$/,/^# END pvegen admit\$/d' $admission
 rm -f $admission_unit
 systemctl daemon-reload
 systemctl reset-failed $sshd_unit

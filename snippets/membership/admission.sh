@@ -7,6 +7,18 @@ admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
 
+# print_admitting_config <SSHD-CONFIG: prints it with the lines that allow root's password. The first matching block
+# wins, so they also go into a block like the one that need_root_let_in advises.
+print_admitting_config() {
+    awk '
+        { print }
+        /^[ \t]*Match User root Address / { admit("") }
+        END { admit("Match User root\n") }
+        function admit(heading) {
+            print "# pvegen admit\n" heading " PermitRootLogin yes\n PasswordAuthentication yes\n# END pvegen admit"
+        }'
+}
+
 # is_join_pending: returns whether a described node is not a member yet.
 is_join_pending() {
     look_member

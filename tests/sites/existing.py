@@ -30,6 +30,7 @@ SSHD_LINES = {
         "Port 2222",
     ],
     "allow-users": [f"AllowUsers admin root@{WORKSTATION}"],
+    "no-root": ["PermitRootLogin no"],
     "other-port": ["Port 2222"],
     "loopback": ["ListenAddress 127.0.0.1"],
 }

@@ -82,12 +82,20 @@ OBSTACLES = (
         place="first",
     ),
     Obstacle(
-        "sshd.allow-users nodes.[23]",
+        "sshd.(allow-users|no-root) nodes.[23]",
         ("ssh.root_let_in_failed",),
         r"root, to (?P<path>\S+), .* or at its end, then run (?P<command>.*):\n(?P<lines>Match .*(\n[A-Z]\w+ [\w./ -]+$)+)",
         place="edited",
     ),
     Obstacle("sshd.(other-port|loopback) nodes.[23]", ("ssh.port",), r"run:\n(?P<command>sed .*\n.*)", place="edited"),
+    # sshd was restarted before the node had its new address.
+    Obstacle(
+        "sshd.loopback network.moved edited.last",
+        ("path.refused",),
+        r"If not, run there: (?P<command>systemctl restart \w+)",
+        effects=("ssh.reaches_failed",),
+        is_recurring=True,
+    ),
     Obstacle(
         "resolver.prepended",
         ("net.nameservers_first_failed",),
