@@ -44,7 +44,7 @@ _SET_CLOCK = r'(?P<command>timedatectl set-ntp no; timedatectl set-time "[^"]+";
 _APPLY = r"(?P<step>(sh \S+|pvegen) apply( --(node|only) [\w-]+| --[a-z-]+)+)"
 _NO_MIRROR = ("packages.answers_failed", "packages.no_lists")
 _DEAD_LINK = ("join.links_blocked", "join.link_blocked", "links.work_failed")
-_ALLOW_LINK = r"UDP port 540\d .*\n.*Allow this traffic|until you allow this traffic|UDP ports 5405-5412 are open"
+_ALLOW_LINK = r"UDP port 540\d .*\n.*Allow this traffic|or allow its traffic|UDP ports 5405-5412 are open"
 _DELETE_LINE = r"(?P<path>/etc/\S+):(?P<line>\d+): ?"
 OBSTACLES = (
     Obstacle("member.off", ("quorum.missing",), "Start the members that are off"),
@@ -74,7 +74,7 @@ OBSTACLES = (
     Obstacle("filter.web", ("path.web", "path.refused_do"), "Allow TCP port 8006 ", ("api.silent",)),
     Obstacle("filter.ntp", ("health.time_failed",), "answer on UDP port 123"),
     Obstacle("cable.filtered", _DEAD_LINK, _ALLOW_LINK),
-    Obstacle("cable.unplugged", ("join.link_down", "links.work_failed"), "[Cc]heck (the|its) cable", _DEAD_LINK),
+    Obstacle("cable.unplugged", ("join.link_down", "links.work_failed"), "Check the cable", _DEAD_LINK),
     Obstacle(
         "corosync.(two-node|tie-breaker)",
         ("join.quorum_options",),

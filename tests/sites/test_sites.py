@@ -15,7 +15,10 @@ from .spec import parse_spec
     [
         pytest.param("nodes.2 access.console names.capitals filter.web clock.ahead", marks=pytest.mark.ci),
         pytest.param("gateway.none dns.server packages.by-dns", marks=pytest.mark.ci),
+        pytest.param("nodes.2 access.console time.node sshd.allow-users chrony.deny", marks=pytest.mark.ci),
         "nodes.2 names.installer filter.ssh",
+        "nodes.2 filter.ssh action.reset direction.to-last link.only cable.unplugged",
+        "nodes.3 member.pair dns.server corosync.two-node resolver.generated",
         "nodes.2 join.api filter.web mtu.tunnel",
         "nodes.2 member.off time.node",
         "target.alt-p8 nodes.2 access.console network.bridge mtu.jumbo-dropped",

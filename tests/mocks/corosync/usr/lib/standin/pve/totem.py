@@ -31,6 +31,7 @@ VIEW = RUNNING / "corosync.json"  # corosync's view of the cluster
 CMAP = RUNNING / "corosync.cmap"  # the process ID, and the keys for corosync-cmapctl
 EXPECTED = RUNNING / "corosync.expected"  # `pvecm expected` writes its number here, then signals corosync
 PORT = 5405
+IP_FREEBIND = 15
 
 
 class Corosync:
@@ -104,6 +105,7 @@ class Corosync:
         own = resolve(name)
         wire = socket.socket(socket.AF_INET6 if own and ":" in own else socket.AF_INET, socket.SOCK_DGRAM)
         wire.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        wire.setsockopt(socket.SOL_IP, IP_FREEBIND, 1)  # as in knet's _configure_transport_socket
         with contextlib.suppress(OSError):
             wire.bind((own or "127.0.0.1", PORT))
         return wire

@@ -52,11 +52,20 @@ def resolve(name: str) -> str | None:
 
 
 def is_local(address: str) -> bool:
-    """Returns whether ADDRESS is on one of this node's interfaces."""
+    """Returns whether ADDRESS is on one of this node's interfaces.
+
+    A tentative IPv6 address cannot be bound, but counts (PVE/Network.pm: get_local_ip_from_cidr).
+    """
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with socket.socket(family, socket.SOCK_DGRAM) as probe:
         try:
             probe.bind((address, 0))
         except OSError:
-            return False
+            return family == socket.AF_INET6 and _is_listed_ipv6_address(address)
     return True
+
+
+def _is_listed_ipv6_address(address: str) -> bool:
+    with contextlib.suppress(OSError):
+        return socket.inet_pton(socket.AF_INET6, address).hex() in Path("/proc/net/if_inet6").read_text().split()
+    return False
