@@ -118,7 +118,9 @@ class Administrator:
         has_moved = self._site.spec.has("network.moved") and self._console == self._site.last
         is_local = cause in ("names.installer", "clock.reset")
         is_local |= cause.startswith(("sshd.", "resolver."))
-        is_on_new_link = cause in ("filter.udp", "cable.filtered", "cable.unplugged") and self._site.spec["link"] != "none"
+        is_on_new_link = (
+            cause in ("filter.udp", "cable.filtered", "cable.unplugged") and self._site.spec["link"] != "none"
+        )
         return cause == "mtu.jumbo-dropped" or is_on_new_link or (has_moved and not is_local)
 
     def _type(self, console: str, command: str) -> Result:

@@ -73,7 +73,9 @@ def regenerate_resolv_conf(node: Sandbox) -> None:
 
 def _edit_resolver(node: Sandbox, form: str) -> None:
     if form == "stale":
-        node.put("/etc/resolv.conf", f"search {DOMAIN}\nnameserver {GATEWAY}\nnameserver {DNS_SERVER}\noptions ndots:2\n")
+        node.put(
+            "/etc/resolv.conf", f"search {DOMAIN}\nnameserver {GATEWAY}\nnameserver {DNS_SERVER}\noptions ndots:2\n"
+        )
     elif form == "generated":
         node.put("/etc/resolv.conf", f"{GENERATED_HEADER}nameserver {GATEWAY}\n")
     elif form == "prepended":

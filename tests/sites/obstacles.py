@@ -70,7 +70,12 @@ OBSTACLES = (
     Obstacle("packages.dead", _NO_MIRROR, "Check that the mirror is running"),
     Obstacle("packages.expired", ("packages.expired_do", *_NO_MIRROR), "Update the mirror"),
     Obstacle("filter.udp", _DEAD_LINK, _ALLOW_LINK),
-    Obstacle("filter.ssh", ("path.ssh", "path.refused", "path.refused_do", "join.refused_do"), "Allow TCP port 22 ", ("ssh.reaches_failed", "join.silent")),
+    Obstacle(
+        "filter.ssh",
+        ("path.ssh", "path.refused", "path.refused_do", "join.refused_do"),
+        "Allow TCP port 22 ",
+        ("ssh.reaches_failed", "join.silent"),
+    ),
     Obstacle("filter.web", ("path.web", "path.refused_do"), "Allow TCP port 8006 ", ("api.silent",)),
     Obstacle("filter.ntp", ("health.time_failed",), "answer on UDP port 123"),
     Obstacle("cable.filtered", _DEAD_LINK, _ALLOW_LINK),

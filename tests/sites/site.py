@@ -18,7 +18,18 @@ from sandbox.waiting import wait_until
 from scripts.nodes import ANSWERS, PASSWORD, get_root_key, is_quorate
 
 from . import existing, filters, mirror
-from .description import CLUSTER, DNS_SERVER, DOMAIN, GATEWAY, MIRROR, MIRROR_NAME, TIME_SERVER, WORKSTATION, get_mtu, get_second_nic
+from .description import (
+    CLUSTER,
+    DNS_SERVER,
+    DOMAIN,
+    GATEWAY,
+    MIRROR,
+    MIRROR_NAME,
+    TIME_SERVER,
+    WORKSTATION,
+    get_mtu,
+    get_second_nic,
+)
 from .spec import SiteSpec
 
 MOCKS = Path(__file__).with_name("mocks")
