@@ -70,7 +70,15 @@ Match User root Address $root_from
     AllowUsers root
     AllowGroups root
     DenyUsers nobody
-    DenyGroups nobody" test -z "$shut_out"
+    DenyGroups nobody" locate_login_blockers "$shut_out"
+}
+
+# locate_login_blockers BLOCKERS: returns whether there are none. Otherwise sets $actual to the lines with their keywords.
+locate_login_blockers() {
+    if [ -z "$1" ]; then return 0; fi
+    blocking_keywords=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
+    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keywords)[[:blank:]=]" "$sshd_config" "$sshd_config.d"/*.conf)
+    return 1
 }
 
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
