@@ -114,6 +114,10 @@ class Site:
     def boot(self, name: str) -> None:
         self.nodes[name].boot()
         self.off.remove(name)
+        # A renamed sandbox has other MAC addresses, unlike a real node.
+        self.switch.ip("neighbour flush dev sw0")
+        for node in self.running.values():
+            node.run("ip neighbour flush all").check()
         self._configure_ports()
 
     def _start_servers(self, stack: ExitStack) -> None:
