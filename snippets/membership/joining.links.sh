@@ -204,6 +204,7 @@ test_links_of() {
     link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
+        if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
         link_states="$link_states $link_state"
         case $link_state in
             blocked) link_text={{ m("join.link", member=v("$1"), theirs=v("$member_end"), node=v("$node"), ours=v("$own_end"), port=v("$link_port")) }} ;;
@@ -237,6 +238,18 @@ get_link_state() {
         *"blocked $1"*) echo blocked ;;
         *) echo untested ;;
     esac
+}
+
+# get_blocked_link_state MEMBER MEMBER-ADDRESS OWN-ADDRESS: prints down-here or down-there if that end has no carrier,
+# and otherwise blocked. An IPv4 address can be bound without a carrier, so its link looks filtered.
+get_blocked_link_state() {
+    if ip address show to "$3" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-here
+    elif run_on_member "$1" "$(as_typed ip address show to "$2")" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-there
+    else
+        echo blocked
+    fi
 }
 
 # list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number

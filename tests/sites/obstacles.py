@@ -72,7 +72,7 @@ OBSTACLES = (
     Obstacle("filter.udp", _DEAD_LINK, _ALLOW_LINK),
     Obstacle(
         "filter.ssh",
-        ("path.ssh", "path.refused", "path.refused_do", "join.refused_do"),
+        ("path.ssh", "path.refused", "join.refused_do"),
         "Allow TCP port 22 ",
         ("ssh.reaches_failed", "join.silent"),
     ),

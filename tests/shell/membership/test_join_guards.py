@@ -147,6 +147,15 @@ def test_a_link_gets_time_only_after_a_network_change(joiner: Joiner, step: str,
     assert joiner.run(f"{requirements}\n{slow_port}\n{join}", BLOCKED).endswith("JOINS\n") == joins
 
 
+@pytest.mark.parametrize(("address", "node"), [("10.0.0.2", "pve2"), ("10.0.0.1", "pve1")])
+def test_an_ipv4_link_without_a_carrier_is_not_called_filtered(joiner: Joiner, address: str, node: str) -> None:
+    mocks = f"""ip() {{ if [ "$4" = {address} ]; then echo '3: nic1: <NO-CARRIER,UP>'; fi; }}
+        run_on_member() {{ case $2 in ip*) eval "$2" ;; *) echo blocked 0 ;; esac; }}"""
+    output = joiner.run(f"{mocks}\nstop_for_unsafe_links", {})
+    assert has_script_message(output, "join.link_down", address=address, node=node)
+    assert not has_script_message(output, "join.links_blocked_do")
+
+
 def test_custom_ports_with_ha_are_refused_before_any_change(joiner: Joiner) -> None:
     output = joiner.run('phase=need member_said="$member_said\ncustom-ports"; need_open_links', RESOURCE)
     assert has_failure(output, "join.untested_with_ha")
