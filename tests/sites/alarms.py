@@ -12,6 +12,7 @@ TRUE_REMARKS = {
     "": ("backup.no_job",),
     "time.none": ("health.time_undescribed",),
     "time.node": ("time.own_clock",),
+    "time.server target.(pve-6|alt-p8.*)": ("health.time_untested",),
     "nodes.[23]": ("join.storage_at_risk",),
     "join.api": ("join.links_untested",),
     "target.alt-p8.*": ("join.links_untested",),
