@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='e5cf81fac555d39ba3d6c69c8b29143ec3b0431974215d43cfb7f26546557bb4'
+digest='91bf4c9c7cb1bbb217436973ebf0b3e7eb2c65eb475337ec36af4496cdeb53d5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -389,12 +389,24 @@ step_health() {
 
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 7fe153b79f2b12f2a3ed88db72c0499fe8e5eacc90c6dd6d4c539137d2fa1e88
+# CHAPTER admission 3091f9a5c8167d38a25b88f4eac264c8fcedb14f53e01ba7a5e244dad91a4cac
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
+
+# print_admitting_config <SSHD-CONFIG: prints it with the lines that allow root's password. The first matching block
+# wins, so they also go into a block like the one that need_root_let_in advises.
+print_admitting_config() {
+    awk '
+        { print }
+        /^[ \t]*Match User root Address / { admit("") }
+        END { admit("Match User root\n") }
+        function admit(heading) {
+            print "# pvegen admit\n" heading " PermitRootLogin yes\n PasswordAuthentication yes\n# END pvegen admit"
+        }'
+}
 
 # is_join_pending: returns whether a described node is not a member yet.
 is_join_pending() {
@@ -436,18 +448,13 @@ call_admit() {
     take_lock 0
     end_admission
     undo=end_admission
-    (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"
-# pvegen
-Match User root
- PermitRootLogin yes
- PasswordAuthentication yes
-END
+    (umask 077 && print_admitting_config <"$sshd_config" >"$admission") || cannot_write "$admission"
     shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
-sed -i '/^# pvegen\$/,\$d' $admission
+sed -i '/^# pvegen admit\$/,/^# END pvegen admit\$/d' $admission
 rm -f $admission_unit
 systemctl daemon-reload
 systemctl reset-failed $sshd_unit
@@ -1703,7 +1710,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
+# CHAPTER network-path 2d8a497d9d703891c7ba080580e9656381546587c6a11b5a6e068c900b1a6acb
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -1742,6 +1749,13 @@ find_mtu_fault() {
     set_path_fault --fault "health.mtu|name=$1|address=$2|mtu=$path_mtu" "$1 answers small packets at $2, but none of $path_mtu bytes" 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
 }
 
+# find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
+# Without a login, a filter's REJECT cannot be told from a stopped service.
+find_refused_port() {
+    [ "$(get_port_state "$2" "$3")" = closed ] || return 1
+    wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
 set_path_fault() {
     path_fault=$2 wrong=$3 wrong_do=$4
@@ -1749,8 +1763,11 @@ set_path_fault() {
 
 # explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
 explain_failed_login() {
-    find_path_fault "$1" "$2" 22 || return 0
-    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    if find_path_fault "$1" "$2" 22; then
+        fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    elif find_refused_port "$1" "$2" 22 "$sshd_unit"; then
+        fail_or_warn health --fault "path.refused|name=$1|address=$2" "$1 is up, but refuses SSH connections to $2" '' "$wrong_do"
+    fi
 }
 
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
@@ -2199,7 +2216,7 @@ advise_on_local_file() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
+# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -2271,7 +2288,16 @@ Match User root Address $root_from
     AllowUsers root
     AllowGroups root
     DenyUsers nobody
-    DenyGroups nobody" test -z "$shut_out"
+    DenyGroups nobody" locate_login_blockers "$shut_out"
+}
+
+# locate_login_blockers BLOCKERS: returns whether there are none. If not, sets $actual to the lines that set them.
+locate_login_blockers() {
+    if [ -z "$1" ]; then return 0; fi
+    blocking_keys=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
+    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keys)[[:blank:]=]" \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    return 1
 }
 
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
@@ -3342,7 +3368,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 41bad664fa05b32a17121d81da3e3eac054420f0f07b4eb473c2668e23cc5825
+# RUNTIME 0.12.0 etcnet 099e8ade68c6655dcbbfb338938d7c2dba41e94f74ea9b4637afa21de7ebdfd3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5975,9 +6001,11 @@ changed() {
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
 # screen. With --quiet and TAP output, the rows are printed as TAP comments.
 convert_tap_to_text() {
-    # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
+    # "pvegen run" wraps the lines itself, and "apply --ask" pages them. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
-    if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
+    if [ -t 1 ] || [ -n "${is_part_of_ask:-}" ]; then
+        terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''
+    fi
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \

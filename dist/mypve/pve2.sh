@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='76998db91e83949bc6a8dfc536dfe72274ed8c74f1bfc8dff8988823e0b5f644'
+digest='8c49217c786cb38a53a6c8061862e35b965c244bbe8ecc5a70997a827267c638'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1377,7 +1377,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining e42e6198e8a4dab6f3e256498bc040c833436f81527bb17f7efeea72c0d04f2b
+# CHAPTER joining 5c56e68f58ab9847cbee32a614e90a8ddb2306a46c90e7ed6732f3be3667f1b5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -1847,6 +1847,7 @@ test_links_of() {
     link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
+        if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
         link_states="$link_states $link_state"
         case $link_state in
             blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
@@ -1880,6 +1881,18 @@ get_link_state() {
         *"blocked $1"*) echo blocked ;;
         *) echo untested ;;
     esac
+}
+
+# get_blocked_link_state MEMBER MEMBER-ADDRESS OWN-ADDRESS: prints down-here or down-there if that end has no carrier,
+# and otherwise blocked. An IPv4 address can be bound without a carrier, so its link looks filtered.
+get_blocked_link_state() {
+    if ip address show to "$3" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-here
+    elif run_on_member "$1" "$(as_typed ip address show to "$2")" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-there
+    else
+        echo blocked
+    fi
 }
 
 # list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number
@@ -2447,7 +2460,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
+# CHAPTER network-path 2d8a497d9d703891c7ba080580e9656381546587c6a11b5a6e068c900b1a6acb
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -2486,6 +2499,13 @@ find_mtu_fault() {
     set_path_fault --fault "health.mtu|name=$1|address=$2|mtu=$path_mtu" "$1 answers small packets at $2, but none of $path_mtu bytes" 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
 }
 
+# find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
+# Without a login, a filter's REJECT cannot be told from a stopped service.
+find_refused_port() {
+    [ "$(get_port_state "$2" "$3")" = closed ] || return 1
+    wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
 set_path_fault() {
     path_fault=$2 wrong=$3 wrong_do=$4
@@ -2493,8 +2513,11 @@ set_path_fault() {
 
 # explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
 explain_failed_login() {
-    find_path_fault "$1" "$2" 22 || return 0
-    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    if find_path_fault "$1" "$2" 22; then
+        fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    elif find_refused_port "$1" "$2" 22 "$sshd_unit"; then
+        fail_or_warn health --fault "path.refused|name=$1|address=$2" "$1 is up, but refuses SSH connections to $2" '' "$wrong_do"
+    fi
 }
 
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a
@@ -2990,7 +3013,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
+# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -3062,7 +3085,16 @@ Match User root Address $root_from
     AllowUsers root
     AllowGroups root
     DenyUsers nobody
-    DenyGroups nobody" test -z "$shut_out"
+    DenyGroups nobody" locate_login_blockers "$shut_out"
+}
+
+# locate_login_blockers BLOCKERS: returns whether there are none. If not, sets $actual to the lines that set them.
+locate_login_blockers() {
+    if [ -z "$1" ]; then return 0; fi
+    blocking_keys=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
+    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keys)[[:blank:]=]" \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    return 1
 }
 
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the
@@ -4116,7 +4148,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 41bad664fa05b32a17121d81da3e3eac054420f0f07b4eb473c2668e23cc5825
+# RUNTIME 0.12.0 etcnet 099e8ade68c6655dcbbfb338938d7c2dba41e94f74ea9b4637afa21de7ebdfd3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6749,9 +6781,11 @@ changed() {
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
 # screen. With --quiet and TAP output, the rows are printed as TAP comments.
 convert_tap_to_text() {
-    # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
+    # "pvegen run" wraps the lines itself, and "apply --ask" pages them. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
-    if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
+    if [ -t 1 ] || [ -n "${is_part_of_ask:-}" ]; then
+        terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''
+    fi
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \

@@ -73,11 +73,12 @@ Match User root Address $root_from
     DenyGroups nobody" locate_login_blockers "$shut_out"
 }
 
-# locate_login_blockers BLOCKERS: returns whether there are none. Otherwise sets $actual to the lines with their keywords.
+# locate_login_blockers BLOCKERS: returns whether there are none. If not, sets $actual to the lines that set them.
 locate_login_blockers() {
     if [ -z "$1" ]; then return 0; fi
-    blocking_keywords=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
-    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keywords)[[:blank:]=]" "$sshd_config" "$sshd_config.d"/*.conf)
+    blocking_keys=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
+    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keys)[[:blank:]=]" \
+        "$sshd_config" "$sshd_config.d"/*.conf)
     return 1
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 579e745ce5cff33b6e8e51242f98dd5080caa9cf15b07c87156074af6f38f96b
+# CHAPTER network-path 2d8a497d9d703891c7ba080580e9656381546587c6a11b5a6e068c900b1a6acb
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -39,6 +39,13 @@ find_mtu_fault() {
     set_path_fault --fault "health.mtu|name=$1|address=$2|mtu=$path_mtu" "$1 answers small packets at $2, but none of $path_mtu bytes" 'Large transfers in this network hang. Allow this MTU on every switch port between the nodes, or lower mtu on the nodes.'
 }
 
+# find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
+# Without a login, a filter's REJECT cannot be told from a stopped service.
+find_refused_port() {
+    [ "$(get_port_state "$2" "$3")" = closed ] || return 1
+    wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
 set_path_fault() {
     path_fault=$2 wrong=$3 wrong_do=$4
@@ -46,8 +53,11 @@ set_path_fault() {
 
 # explain_failed_login NAME ADDRESS: reports the fault of the network, if any, that keeps root from logging in.
 explain_failed_login() {
-    find_path_fault "$1" "$2" 22 || return 0
-    fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    if find_path_fault "$1" "$2" 22; then
+        fail_or_warn health --fault "$path_fault" "$wrong" '' "$wrong_do"
+    elif find_refused_port "$1" "$2" 22 "$sshd_unit"; then
+        fail_or_warn health --fault "path.refused|name=$1|address=$2" "$1 is up, but refuses SSH connections to $2" '' "$wrong_do"
+    fi
 }
 
 # expect_open_api_port NAME ADDRESS: reports a filter on the port through which this node's web interface manages a

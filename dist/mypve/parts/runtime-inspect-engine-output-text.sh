@@ -4,9 +4,11 @@
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
 # screen. With --quiet and TAP output, the rows are printed as TAP comments.
 convert_tap_to_text() {
-    # "pvegen run" wraps the lines itself. A serial console reports the size "0 0".
+    # "pvegen run" wraps the lines itself, and "apply --ask" pages them. A serial console reports the size "0 0".
     terminal_size=${PVEGEN_RUN:+0 99999}
-    if [ -t 1 ]; then terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''; fi
+    if [ -t 1 ] || [ -n "${is_part_of_ask:-}" ]; then
+        terminal_size=$(stty size 2>/dev/null </dev/tty) || terminal_size=''
+    fi
     # These reasons for a skip are common, and are shown only with --text. "@" is the start of a variable part.
     common_skips=$(printf '%s\n' 'SKIP not installed on this system' 'SKIP the unit'\''s start condition is not met on this node' \
         'SKIP set together with the token @' 'SKIP checked when this node has joined the cluster' \

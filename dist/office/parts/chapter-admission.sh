@@ -1,11 +1,23 @@
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 7fe153b79f2b12f2a3ed88db72c0499fe8e5eacc90c6dd6d4c539137d2fa1e88
+# CHAPTER admission 3091f9a5c8167d38a25b88f4eac264c8fcedb14f53e01ba7a5e244dad91a4cac
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
 admission_unit=/run/systemd/system/$sshd_unit.service.d/pvegen.conf
 admission_ends=/run/pvegen/close # a script
+
+# print_admitting_config <SSHD-CONFIG: prints it with the lines that allow root's password. The first matching block
+# wins, so they also go into a block like the one that need_root_let_in advises.
+print_admitting_config() {
+    awk '
+        { print }
+        /^[ \t]*Match User root Address / { admit("") }
+        END { admit("Match User root\n") }
+        function admit(heading) {
+            print "# pvegen admit\n" heading " PermitRootLogin yes\n PasswordAuthentication yes\n# END pvegen admit"
+        }'
+}
 
 # is_join_pending: returns whether a described node is not a member yet.
 is_join_pending() {
@@ -47,18 +59,13 @@ call_admit() {
     take_lock 0
     end_admission
     undo=end_admission
-    (umask 077 && awk 1 "$sshd_config" - >"$admission") <<'END' || cannot_write "$admission"
-# pvegen
-Match User root
- PermitRootLogin yes
- PasswordAuthentication yes
-END
+    (umask 077 && print_admitting_config <"$sshd_config" >"$admission") || cannot_write "$admission"
     shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
     cat >"$admission_ends" <<END || cannot_write "$admission_ends"
-sed -i '/^# pvegen\$/,\$d' $admission
+sed -i '/^# pvegen admit\$/,/^# END pvegen admit\$/d' $admission
 rm -f $admission_unit
 systemctl daemon-reload
 systemctl reset-failed $sshd_unit

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining e42e6198e8a4dab6f3e256498bc040c833436f81527bb17f7efeea72c0d04f2b
+# CHAPTER joining 5c56e68f58ab9847cbee32a614e90a8ddb2306a46c90e7ed6732f3be3667f1b5
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -470,6 +470,7 @@ test_links_of() {
     link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
+        if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
         link_states="$link_states $link_state"
         case $link_state in
             blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
@@ -503,6 +504,18 @@ get_link_state() {
         *"blocked $1"*) echo blocked ;;
         *) echo untested ;;
     esac
+}
+
+# get_blocked_link_state MEMBER MEMBER-ADDRESS OWN-ADDRESS: prints down-here or down-there if that end has no carrier,
+# and otherwise blocked. An IPv4 address can be bound without a carrier, so its link looks filtered.
+get_blocked_link_state() {
+    if ip address show to "$3" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-here
+    elif run_on_member "$1" "$(as_typed ip address show to "$2")" 2>/dev/null | grep -q -e NO-CARRIER; then
+        echo down-there
+    else
+        echo blocked
+    fi
 }
 
 # list_link_ends MEMBER: prints "LINK MEMBER-ADDRESS NEW-ADDRESS PORT" for each link. Corosync 3 adds the link's number

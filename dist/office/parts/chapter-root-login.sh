@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 641b22933688752ea64abc23f745c6e15e584d96e18849e9d4c724b1bee8868b
+# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -72,7 +72,16 @@ Match User root Address $root_from
     AllowUsers root
     AllowGroups root
     DenyUsers nobody
-    DenyGroups nobody" test -z "$shut_out"
+    DenyGroups nobody" locate_login_blockers "$shut_out"
+}
+
+# locate_login_blockers BLOCKERS: returns whether there are none. If not, sets $actual to the lines that set them.
+locate_login_blockers() {
+    if [ -z "$1" ]; then return 0; fi
+    blocking_keys=$(printf '%s\n' "$1" | sed 's/ [^;]*//g; s/;/|/g')
+    actual=$(grep -s -H -n -i -E -e "^[[:blank:]]*($blocking_keys)[[:blank:]=]" \
+        "$sshd_config" "$sshd_config.d"/*.conf)
+    return 1
 }
 
 # list_root_login_blockers pubkey|password [OPTION VALUE]: prints the settings that would block root logins from the

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 ifupdown2 8eaae12a259a56f5df3bbf9416c5c20020256baeb9b79c4c2ef0eb7f8cec2bfd
+# RUNTIME 0.12.0 ifupdown2 0ca9af9f585c279d4a47f218d0664143fe040027e4a5aa89d6f58b4ee749c6d5
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

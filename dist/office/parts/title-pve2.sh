@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0c0cb09f40f884f18bba8eb60bd433e7e8d9c02d73b1669f9c23b1b7991f0757'
+digest='463131061010ee5906947827be13a961330eae7aa7c04c42aa27cbfe978da3bc'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
