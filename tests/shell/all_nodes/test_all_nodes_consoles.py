@@ -22,7 +22,9 @@ apply_node() { echo "apply $1" | tee "$1.output"; }
 """
 UPDATE = """
 id() { echo 0; }
-for name in need_intact_scripts find_members begin_run check_bundle_date; do eval "$name() { true; }"; done
+for name in need_intact_scripts find_members need_own_site begin_run check_bundle_date need_described_machines; do
+    eval "$name() { true; }"
+done
 is_bundled() { true; }
 is_update_unfinished() { false; }
 is_update_script() { true; }
