@@ -277,7 +277,9 @@ def test_an_outdated_script_gives_no_access_back_without_take_back(box: Sandbox,
     describe(box, access + declare_account("carl"))
     assert has_script_message(plan_support.make_plan(box, *part), "returns.refused")
     refused = plan_support.apply_plan(box, *part).expect(78)
-    assert refused.failure_ids == ["returns.refused"] and not can_log_in(box, "anna") and not can_log_in(box, "root")
+    # Ben's account and key would be revoked, but by the same steps.
+    assert refused.failure_ids == ["returns.refused", *["returns.revocation_task"] * 2]
+    assert "account/ben" in refused.stdout and not can_log_in(box, "anna") and not can_log_in(box, "root")
     assert all(name in refused.stdout for name in ("account/anna (", "anna/sudo (", "anna/key/", "root-key/"))
     support.apply(box, *part, "--take-back").expect(0)
     assert can_log_in(box, "anna") and can_log_in(box, "root")
