@@ -94,8 +94,8 @@ class CloneHistory:
 
 
 def find_returns_of_build(folder: Path, node: str, entries: Sequence[RemovedAccess]) -> list[RemovedAccess]:
-    """Do the same as `CloneHistory.find_returns` for a build, if its description is in the working directory."""
-    path = find_built_description(open_built_folder(folder).manifest)
+    """Do the same as `CloneHistory.find_returns` for a build, if a description still matches it."""
+    path = find_built_description(open_built_folder(folder).manifest, folder)
     view = load_unchecked_description(path) if path else None
     return CloneHistory(path, view, Targets(None)).find_returns(node, entries) if path and view else []
 

@@ -87,6 +87,18 @@ def test_a_driven_script_sees_the_administrators_login_at_its_own_address(tmp_pa
     assert run(tmp_path, commands).stdout == "ssh anna publickey SHA256:x\n192.0.2.7 5000 10.0.0.1 22\n"
 
 
+@pytest.mark.parametrize(("call", "follows"), [("apply", "yes"), ("plan", "")])
+def test_a_driven_script_gets_the_signers_time_and_whether_apply_follows(
+    tmp_path: Path, call: str, follows: str
+) -> None:
+    commands = f"""
+        on_node() {{ shift; "$@"; }}
+        call={call} here=pve1 run_folder=/nonexistent signed_time=2027-01-15T08:00:00Z
+        start_script pve1 'echo "$PVEGEN_TIME $PVEGEN_APPLIES"' 2>/dev/null
+    """
+    assert run(tmp_path, commands).stdout == f"1800000000 {follows}\n"
+
+
 def test_an_older_build_that_passes_gets_only_a_notice(tmp_path: Path) -> None:
     remark = Messages().format_plain_message("older.end", state="/var/lib/pvegen/office")
     files = {f"{node}.receipt": "call verify\nstatus 0\n" for node in ("pve1", "pve2")}

@@ -52,7 +52,7 @@ def log_in(answer: Answer, *, may_be_joining: bool = False) -> Login:
     ],
 )
 def test_the_last_greeting_gives_the_nodes_state(output: str, state: str, needs_installation: bool) -> None:
-    assert log_in(succeed(output))[1:] == ("", state, "", needs_installation)
+    assert log_in(succeed(output))[1:] == ("", state, "", needs_installation, ())
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_the_last_greeting_gives_the_nodes_state(output: str, state: str, needs_
     ],
 )
 def test_a_failed_login_names_its_cause(answer: Answer, error: str, ssh_error: str) -> None:
-    assert log_in(answer)[1:] == (error, "", ssh_error, False)
+    assert log_in(answer)[1:] == (error, "", ssh_error, False, ())
 
 
 def test_only_a_rejected_key_is_blamed_on_an_unfinished_join() -> None:

@@ -11,8 +11,11 @@ from helpers.pull_support import HEAD_3, TARGETS
 from helpers.scripted_ssh_support import succeed
 from helpers.scripted_workflow_support import Site, make_cached_view
 
+from pvegen.commands import run
 from pvegen.commands.workflow.application import Application, Approval
+from pvegen.main import run as run_pvegen
 from pvegen.pull.returns import CloneHistory
+from pvegen.remote.nodes import Cluster
 from pvegen.remote.removed_access import RemovedAccess
 from pvegen.support.git import run_git
 from pvegen.tables.accounts.model import compute_fingerprint
@@ -43,8 +46,8 @@ def commit(*versions: tuple[str, int]) -> None:
         git("commit", "-m", "Edit", f"--date=@{time} +0000")
 
 
-def find_returns(tables: str, *entries: RemovedAccess, folder: str = ".") -> list[RemovedAccess]:
-    history = CloneHistory(Path(folder, "cluster.toml"), make_cached_view(tables), TARGETS)
+def find_returns(tables: str, *entries: RemovedAccess) -> list[RemovedAccess]:
+    history = CloneHistory(Path("cluster.toml"), make_cached_view(tables), TARGETS)
     return history.find_returns("pve1", entries)
 
 
@@ -77,8 +80,9 @@ def test_a_merge_of_a_stale_branch_and_a_shallow_clone_excuse_nothing() -> None:
     git("merge", "-s", "ours", "main")
     assert find_returns(CARL, REMOVAL) == []
     commit(("", AFTER), (CARL, AFTER))
-    git("clone", "--depth=2", Path().absolute().as_uri(), "shallow")
-    assert find_returns(CARL, REMOVAL) == [REMOVAL] and find_returns(CARL, REMOVAL, folder="shallow") == []
+    assert find_returns(CARL, REMOVAL) == [REMOVAL]
+    Path(".git/shallow").write_bytes(run_git(Path(), "rev-parse", "HEAD~").stdout)
+    assert find_returns(CARL, REMOVAL) == []
 
 
 @pytest.mark.usefixtures("site")
@@ -87,7 +91,7 @@ def test_each_kind_of_item_is_excused_on_its_own() -> None:
     fingerprint = compute_fingerprint(key)
     tables = [
         OTHER + table("[[user]]", name="dora@pam", enable=True, groups=["dev"]),
-        table("[[token]]", user="dora@pam", name="ci"),
+        table("[[token]]", user="dora@pam", name="ci", privsep=False),
         table("[[acl]]", path="/", groups=["dev"], roles=["PVEAdmin"]),
         declare_account("carl", keys=[key], sudo=True, groups=["adm"]),
         table("[ssh]", root_keys=[key]) + table("[bundle]", signers=[key]),
@@ -112,3 +116,20 @@ def test_apply_passes_the_excused_entries_and_not_take_back(site: Site) -> None:
     passed = [(call.arguments[1], call.variables["returns"], call.variables["apply_follows"]) for call in calls]
     assert passed == [("plan", entry, "yes"), ("apply", entry, ""), ("verify", "", "")]
     assert not any("--take-back" in call.arguments for call in calls)
+
+
+def test_run_finds_the_history_of_a_build(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    commit(("", BEFORE), (CARL, AFTER))
+    assert run_pvegen(["build", "--no-lint"]) == 0
+
+    def check_session(cluster: Cluster, *_: object) -> None:
+        assert cluster.find_returns and cluster.find_returns("pve1", [REMOVAL]) == [REMOVAL]
+        # The build is no longer that of the description.
+        Path("cluster.toml").write_text(HEAD_3 + CARL + OTHER)
+        assert cluster.find_returns("pve1", [REMOVAL]) == []
+        raise StopIteration
+
+    monkeypatch.setattr(run, "Session", check_session)
+    with pytest.raises(StopIteration):
+        run.run_on_nodes("apply", [], built=None, only=(), hosts=(), user="root", receipts=Path("receipts"))
