@@ -273,7 +273,7 @@ print_cluster_objects() {
     done
 }
 
-# print_firewall_details: prints the firewalls of all nodes, and the comments, for "pvegen pull".
+# print_firewall_details: prints the comments, and for "pvegen pull" the firewalls of all nodes.
 print_firewall_details() {
     [ ! -r /etc/pve/firewall/cluster.fw ] || print_firewall_comments - /etc/pve/firewall/cluster.fw
     for node_firewall in /etc/pve/nodes/*/host.fw; do

@@ -1,4 +1,4 @@
-"""Imports cluster.fw as [firewall], and each host.fw as [node.firewall]. Only `pvegen pull` takes their comments."""
+"""Imports cluster.fw as [firewall], and each host.fw as [node.firewall]."""
 
 from __future__ import annotations
 
@@ -16,20 +16,14 @@ from pvegen.document.source import Path
 from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext, Validator
 from pvegen.probe.facts import Facts, Notes
-from pvegen.pve.firewall import ALLOW_GROUP, CEPH_PORTS, LOCAL_NETWORK, MACROS, MANAGEMENT, OWN
-from pvegen.tables.firewall.lines import RULE_OPTIONS
+from pvegen.pve.firewall import CEPH_PORTS, LOCAL_NETWORK, MANAGEMENT, OWN
+from pvegen.tables.firewall.comments import import_comments
 from pvegen.tables.firewall.model import Firewall, NodeFirewall
+from pvegen.tables.firewall.parsing import Data, Sections, parse_rule, parse_sections
 from pvegen.tables.firewall.plan import list_cluster_traffic_lines, list_vnet_lines, plan_firewall_step
 
-Data = dict[str, Any]
-Sections = dict[str, list[str]]
-
-_HEAD = re.compile(r"\[(\w+)(?:\s+([^\] ]+))?\]")
 # The form of the rules that the key `allow` gives.
 _OPEN_PORT = re.compile(r"IN ACCEPT(?: -source ([0-9a-f.:/]+))? -p (tcp|udp) -dport ([0-9:]+)")
-_NETWORK = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*/[0-9]+")
-_RULE_KEYS = {option.lstrip("-"): key for key, option in RULE_OPTIONS.items()} | {"proto": "proto"}
-_MACROS = {name.lower(): name for name in MACROS}
 _OWN_RULE = f"GROUP {OWN}"
 # A documentation address (RFC 5737), which no node has.
 _NOBODY = "192.0.2.1/32"
@@ -53,8 +47,8 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, validate: Validator)
 
     `all_facts` are in the order of the nodes.
     """
-    cluster = _parse_sections(all_facts[0].lines["firewall"])
-    hosts = [_parse_sections(facts.lines["host-firewall"]) for facts in all_facts]
+    cluster = parse_sections(all_facts[0].lines["firewall"])
+    hosts = [parse_sections(facts.lines["host-firewall"]) for facts in all_facts]
     if not any(lines for sections in (cluster, *hosts) for lines in sections.values()):
         return []
     view = validate({**data, "firewall": {"management": [_NOBODY]}}).view
@@ -78,6 +72,8 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, validate: Validator)
     _drop_invalid_entries(data, validate, left)
     if "firewall" in data:
         _drop_dependent_rules(rule_lists, _list_undescribed_own_rules(cluster, data, validate), left)
+        node_tables = {node["name"]: node["firewall"] for node in data["node"] if "firewall" in node}
+        import_comments(all_facts[0], data["firewall"], node_tables)
     notes = [import_message("other_thing", thing=f"firewall {thing}".strip()) for thing in left]
     if "firewall" in data and _lacks_own_entries(cluster, hosts, data, validate):
         notes.append(import_message("firewall_additions"))
@@ -86,7 +82,7 @@ def import_firewall(all_facts: Sequence[Facts], data: Data, validate: Validator)
 
 def read_cluster_firewall(facts: Facts, view: View) -> tuple[Data, list[str]]:
     """Return [firewall] for a described cluster, including its invalid entries, and the keys that cannot be read."""
-    cluster = _parse_sections(facts.lines["firewall"])
+    cluster = parse_sections(facts.lines["firewall"])
     bare = Firewall(management=(ipaddress.ip_network(_NOBODY),))
     view = derive_cluster_settings(Description(**vars(view.description) | {"firewall": bare}))
     implied, left = plan_firewall_step(view), list[str]()
@@ -104,19 +100,11 @@ def read_node_firewalls(facts: Facts, view: View) -> dict[str, Data]:
     for name, _, line in (fact.partition(" ") for fact in facts.lines["node-firewall"]):
         lines.get(name, []).append(line)
     tables = {}
-    for name, sections in zip(lines, map(_parse_sections, lines.values()), strict=True):
+    for name, sections in zip(lines, map(parse_sections, lines.values()), strict=True):
         rules = _import_rules(sections.get("rules", []), list_vnet_lines(view))
         tables[name] = _import_options(sections, NodeFirewall) | rules
         _invalidate_unknown_rules(tables[name])
     return tables
-
-
-def read_line(header: str, line: str) -> tuple[str, Data]:
-    """Return the name of a section, and the rule or the name of the alias in one of its lines, which may be empty."""
-    section, lines = next(iter(_parse_sections([header, line]).items()), ("", []))
-    if not any(lines):
-        return section, {}
-    return section, {"name": lines[0].partition(" ")[0]} if section == "aliases" else _parse_rule(lines[0])
 
 
 def _invalidate_unknown_rules(owner: Data) -> None:
@@ -124,32 +112,6 @@ def _invalidate_unknown_rules(owner: Data) -> None:
     for rule in owner.get("rule", ()):
         if "unknown" in rule:
             rule["action"] += "?"
-
-
-def _parse_sections(lines: Sequence[str]) -> Sections:
-    """Group the lines of a file by section: "options", "aliases", "rules", "ipset NAME" or "group NAME"."""
-    found: Sections = {}
-    section: list[str] = []
-    for line in map(_merge_own_groups, lines):
-        if head := _HEAD.fullmatch(line):
-            section = found.setdefault(" ".join(filter(None, head.groups())).lower(), [])
-        else:
-            words = _NETWORK.sub(_clear_host_bits, " ".join(line.split()))
-            section.append(re.sub(r"(^|[ +!])dc/", r"\1", words).removesuffix(" -log nolog"))
-    return found
-
-
-def _merge_own_groups(line: str) -> str:
-    """Read the group that has the ports of `allow` since format 3 as a part of the group that had them before."""
-    return re.sub(rf"(?i)^([\[|]?group\s+){ALLOW_GROUP}(?![-\w])", rf"\g<1>{OWN}", line)
-
-
-def _clear_host_bits(network: re.Match[str]) -> str:
-    """Proxmox VE accepts 10.0.0.1/24, which the kernel and the scripts read as 10.0.0.0/24."""
-    try:
-        return str(ipaddress.ip_network(network[0], strict=False))
-    except ValueError:
-        return network[0]
 
 
 def _find_trusted_network(cluster: Sections, first: Facts, view: View) -> str:
@@ -239,21 +201,8 @@ def _import_objects(cluster: Sections) -> Data:
 def _import_rules(lines: Sequence[str], first_lines: Sequence[str] = ()) -> Data:
     """Return the key `rule`, without the group pvegen and the `first_lines`, which scripts put at the top."""
     lines = [line for line in lines if line.lstrip("|").split()[:2] != _OWN_RULE.split()]
-    rules = [_parse_rule(line) for line in dropwhile(lambda line: line in first_lines, lines)]
+    rules = [parse_rule(line) for line in dropwhile(lambda line: line in first_lines, lines)]
     return {"rule": rules} if rules else {}
-
-
-def _parse_rule(line: str) -> Data:
-    """Convert a rule to a table (parse_fw_rule in PVE::Firewall). A malformed rule gives an invalid table."""
-    kind, action, *words = [*line.removeprefix("|").split(), "", ""]
-    rule: Data = {"type": kind.lower(), "action": action}
-    if macro := re.fullmatch(r"(.+)\((\w+)\)", action):
-        rule |= {"action": macro[2], "macro": _MACROS.get(macro[1].lower(), macro[1])}
-    for option, value in zip(words[::2], words[1::2], strict=False):
-        if option and (option, value) != ("-log", "nolog"):
-            key = _RULE_KEYS.get(option.lstrip("-"), "unknown")
-            rule[key] = int(value) if key.endswith("port") and re.fullmatch("[1-9][0-9]{0,4}", value) else value
-    return rule | ({"enable": False} if line.startswith("|") else {})
 
 
 def _drop_invalid_entries(data: Data, validate: Validator, left: list[str]) -> None:
@@ -282,7 +231,7 @@ def _list_rule_owners(data: Data) -> Iterator[tuple[str, Data]]:
 def _list_undescribed_own_rules(cluster: Sections, data: Data, validate: Validator) -> list[Data]:
     view = validate(data).view
     described = [*plan_firewall_step(view)["lines"], *list_cluster_traffic_lines(view)]
-    return [_parse_rule(line) for line in cluster.get(f"group {OWN}", []) if line not in described]
+    return [parse_rule(line) for line in cluster.get(f"group {OWN}", []) if line not in described]
 
 
 def _drop_dependent_rules(rule_lists: Sequence[_RuleList], own_rules: list[Data], left: list[str]) -> None:
@@ -331,7 +280,7 @@ def _lacks_own_entries(cluster: Sections, hosts: Sequence[Sections], data: Data,
     view = validate(data).view
     planned = plan_firewall_step(view)
     own_lines = list(list_cluster_traffic_lines(view))
-    wanted = _parse_sections([f"[group {OWN}]", *planned["lines"], *own_lines])
+    wanted = parse_sections([f"[group {OWN}]", *planned["lines"], *own_lines])
     wanted |= {f"ipset {MANAGEMENT}": planned["members"], "rules": list_vnet_lines(view)}
     if any(set(lines) - {"@complete", *cluster.get(section, [])} for section, lines in wanted.items()):
         return True

@@ -11,11 +11,11 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.probe.facts import Facts
 from pvegen.tables.firewall import pull_new_access
+from pvegen.tables.firewall.comments import add_comments
 from pvegen.tables.firewall.kinds import format_network
 from pvegen.tables.firewall.lines import format_rule
 from pvegen.tables.firewall.model import FirewallRule, NodeFirewall
 from pvegen.tables.firewall.probe import read_cluster_firewall, read_node_firewalls
-from pvegen.tables.firewall.pull_comments import add_comments
 from pvegen.tables.pull_rules import Entry, PullRules, Reading, Values
 from pvegen.targets import Target
 

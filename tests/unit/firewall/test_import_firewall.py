@@ -101,3 +101,24 @@ def test_a_rule_is_left_out_if_an_earlier_one_that_is_left_out_may_override_it()
         ["in", "DROP", "udp"], ["in", "ACCEPT", "SSH"], ["out", "DROP"],
     ]  # fmt: skip
     assert text.count("Left unchanged: firewall rule") == 2
+
+
+def test_comments_are_imported_unless_a_script_would_respell_them() -> None:
+    comments = [
+        "- [ALIASES] desk 10.0.5.7 # Büro, 100%41",
+        "- [group web] # for #www",
+        "- [group web] IN ACCEPT -p tcp -dport 80 -log nolog # HTTP",
+        "- [RULES] GROUP web # two  spaces",
+        "- [RULES] OUT DROP -p 47 # \x1b[31m",
+        "pve1 [RULES] OUT DROP -p 47 # GRE",
+    ]
+    data, _ = import_firewall(
+        f"{MANAGED};[ALIASES];desk 10.0.5.7;[RULES];GROUP web;OUT DROP -p 47;[group web];IN ACCEPT -p tcp -dport 80",
+        "host-firewall [RULES]",
+        "host-firewall OUT DROP -p 47",
+        *(f"firewall-comment {comment}" for comment in comments),
+    )
+    firewall, [node] = data["firewall"], data["node"]
+    [group] = firewall["group"]
+    tables = [*firewall["alias"], group, *group["rule"], *firewall["rule"], *node["firewall"]["rule"]]
+    assert [table.get("comment") for table in tables] == ["Büro, 100%41", "for #www", "HTTP", None, None, "GRE"]

@@ -1,32 +1,45 @@
-"""Adds the comments in cluster.fw and host.fw to the tables that `pvegen pull` has read."""
+"""Adds the comments in cluster.fw and host.fw to the tables that `pvegen import` or `pvegen pull` has read."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Hashable, Iterator, Mapping
 
+from pvegen.describe.model.characters import find_invalid_comment_characters
 from pvegen.probe.facts import Facts
-from pvegen.tables.firewall.probe import read_line
-from pvegen.tables.pull_rules import Values
+from pvegen.tables.firewall.parsing import Data, read_line
 
 _CLUSTER = "-"
 # The node, the section's header, the line within it if any, and the comment (print_firewall_comments in the probe).
 _FACT = re.compile(r"(\S+) (\[[^]]*\]) ?([^#]*?) ?# ?(.+)")
 
 
-def add_comments(facts: Facts, cluster: Values, nodes: Mapping[str, Values]) -> None:
+def add_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> None:
     """Set the key `comment` of the aliases, IP sets, groups and rules that have one."""
+    for table, comment in _match_comments(facts, cluster, nodes):
+        table["comment"] = " ".join(comment.split())
+
+
+def import_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> None:
+    """Set only the comments that a script would write exactly as they are. Scripts leave the others unchanged."""
+    for table, comment in _match_comments(facts, cluster, nodes):
+        if comment == " ".join(comment.split()) and not find_invalid_comment_characters(comment):
+            table["comment"] = comment
+
+
+def _match_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> Iterator[tuple[Data, str]]:
+    """Yield each table whose line has a comment, with that comment."""
     comments: dict[Hashable, str] = {}
     for found in filter(None, map(_FACT.fullmatch, facts.lines["firewall-comment"])):
         section, identity = read_line(found[2], found[3])
-        comments.setdefault((found[1], section, frozenset(identity.items())), " ".join(found[4].split()))
+        comments.setdefault((found[1], section, frozenset(identity.items())), found[4].strip())
     for owner, firewall in {_CLUSTER: cluster, **nodes}.items():
         for section, identity, table in _list_tables(firewall):
             if comment := comments.get((owner, section, frozenset(identity.items()))):
-                table["comment"] = comment
+                yield table, comment
 
 
-def _list_tables(firewall: Values) -> Iterator[tuple[str, Values, Values]]:
+def _list_tables(firewall: Data) -> Iterator[tuple[str, Data, Data]]:
     """Yield each table that can have a comment, after the result of `read_line` for its line."""
     for alias in firewall.get("alias", ()):
         yield "aliases", {"name": alias["name"]}, alias
