@@ -46,6 +46,9 @@ SHUTDOWN_UNITS = (
     "system-update-cleanup",
 )
 
+# Only HA needs these. Node scripts skip them if they are masked, but a description cannot know whether HA is in use.
+HA_UNITS = ("pve-ha-lrm", "pve-ha-crm")
+
 # Node scripts start these if they are installed, but Proxmox VE works without them.
 OPTIONAL_UNITS = ("ksmtuned",)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.describe.checks.context import CheckContext
-from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
+from pvegen.pve.units import HA_UNITS, NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
 from pvegen.tables.units.model import Service
 
 
@@ -17,6 +17,8 @@ def check_services(context: CheckContext) -> None:
 
 def _find_error(context: CheckContext, service: Service) -> str:
     """Return the name of the entry's error, or "" if it has none."""
+    if service.name in HA_UNITS and service.state != "running":
+        return "ha_service_stopped"
     if matches_unit(service.name, _list_managed_units(context)):
         return (
             "service_already_managed"
