@@ -93,7 +93,7 @@ def print_diff(
     - `runbook`: a folder in which to write instructions for applying the change.
     - `replaced`: the nodes that get a new machine.
 
-    Returns 4 if there are changes and `exit_code` is set, otherwise 0.
+    Returns 1 if no runbook can lead to the description, 4 if there are changes and `exit_code` is set, otherwise 0.
     """
     known = Targets(targets)
     new = load_description(described, known)
@@ -134,6 +134,8 @@ def print_diff(
         print(format_diff_markdown(report), end="")
     else:
         print(wrap_for_terminal(format_diff_text(report, colour=supports_colour(sys.stdout))), end="")
+    if report.obstacle:
+        return errors.EXIT_FAILURE
     return errors.EXIT_CHANGES if exit_code and report.has_changes else 0
 
 

@@ -163,7 +163,8 @@ def test_a_member_admits_the_address_of_a_new_node_before_the_join(
 def test_the_runbook_for_a_replaced_first_node_says_to_move_a_member_to_the_top(tmp_path: Path) -> None:
     (tmp_path / "cluster.toml").write_text(describe_cluster(1, 2))
     call = ("diff", "--against", "cluster.toml", "--runbook", "change", "--replaced", "pve1")
-    assert "such as pve2, to the top" in workstation.run_pvegen(*call, cwd=tmp_path).stdout
+    refusal = workstation.run_pvegen(*call, cwd=tmp_path)
+    assert refusal.returncode == 1 and "such as pve2, to the top" in refusal.stdout
     text = (tmp_path / "change" / MARKDOWN).read_text()
     assert "such as `pve2`, to the top" in text and "sh pve1.sh" not in text
     kinds = build_change_runbook(tmp_path, describe_cluster(1, 2), describe_cluster(2, 1), "pve1")[0]
