@@ -58,11 +58,14 @@ print_orphan_return() {
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
-    set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
-    orphan_move={{ m("guest.orphan_move", node=v("$1"), command=v("$2")) }}
+    orphan_target=${2:-$node} orphan_folder=${1%/*} orphan_id=$(basename "$1" .conf)
+    orphan_command="mv -n $1 /etc/pve/nodes/$orphan_target/${orphan_folder##*/}/"
     # change.sh takes a saved guest out of HA.
-    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$orphan_id\) ignored .*/\1/p")
+    if [ -z "$orphan_resource" ] && has_onboot_option "$1" && ! is_ha_guest "$orphan_id"; then
+        orphan_command="$orphan_command && $(get_guest_tool "$1") start $orphan_id"
+    fi
+    orphan_move={{ m("guest.orphan_move", node=v("$orphan_target"), command=v("$orphan_command")) }}
     if [ -n "$orphan_resource" ]; then
         orphan_move={{ m("guest.orphan_ha", move=v("$orphan_move"), sid=v("$orphan_resource")) }}
     fi

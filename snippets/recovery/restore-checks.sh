@@ -65,7 +65,7 @@ refuse_working_node() {
     survey_nodes
     [ -z "$quorate" ] || refuse "the cluster is working on$quorate, with a complete /etc/pve. See: sh dead_cluster.sh"
 {% else %}
-    running_guests=$(list_running_guests)
+    running_guests=$(list_guests_with_process)
     [ -z "$running_guests" ] || refuse "these guests are running:$running_guests." \
         'Shut them down first: qm shutdown ID, pct shutdown ID, or from inside if /etc/pve does not work.' \
         "To restore single files while they run: sh dead_cluster.sh unpack $1 FOLDER"

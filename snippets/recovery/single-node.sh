@@ -14,14 +14,3 @@ diagnose() {
     fi
     return 1
 }
-
-# list_running_guests: prints their numbers on one line. Unlike "qm list", it works without /etc/pve
-# (instance_running_locally in PVE::QemuServer::Helpers, list_active_containers in PVE::LXC).
-list_running_guests() {
-    for pid_file in /run/qemu-server/*.pid; do
-        if grep -q -s -a -F -e "$pid_file" "/proc/$(cat "$pid_file" 2>/dev/null)/cmdline"; then
-            printf ' %s' "$(basename "$pid_file" .pid)"
-        fi
-    done
-    sed -n 's|.* @/var/lib/lxc/\([0-9]*\)/command$| \1|p' /proc/net/unix | sort -u | tr -d '\n'
-}

@@ -80,6 +80,32 @@ find_guest_node() {
     done
 }
 
+# get_guest_tool FILE: prints the command that manages the guest with this configuration.
+get_guest_tool() {
+    case $1 in
+        */lxc/*) echo pct ;;
+        *) echo qm ;;
+    esac
+}
+
+# has_onboot_option FILE: returns whether the guest starts at boot, unless HA manages it. A template never does.
+has_onboot_option() {
+    print_guest_lines "$1" | awk "$awk_properties$awk_guests"'
+        Section == "-" && is_true($0) { is_set[Key] = 1 }
+        END { exit !is_set["onboot"] || is_set["template"] }'
+}
+
+# list_guests_with_process: prints the running guests on one line. Unlike "qm list", it is fast, and works without
+# /etc/pve (instance_running_locally in PVE::QemuServer::Helpers, list_active_containers in PVE::LXC).
+list_guests_with_process() {
+    for pid_file in /run/qemu-server/*.pid; do
+        if grep -q -s -a -F -e "$pid_file" "/proc/$(cat "$pid_file" 2>/dev/null)/cmdline"; then
+            printf ' %s' "$(basename "$pid_file" .pid)"
+        fi
+    done
+    sed -n 's|.* @/var/lib/lxc/\([0-9]*\)/command$| \1|p' /proc/net/unix | sort -u | tr -d '\n'
+}
+
 # list_boot_guests STORAGE: prints the guests of this node that start at boot and use the storage, on one line.
 list_boot_guests() {
     print_guest_lines /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf |

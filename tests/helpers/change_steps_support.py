@@ -20,6 +20,7 @@ MOCKS = {
             print "stats.knet.node" id ".link" substr($1, 5, 1) ".connected (u8) = 1" }' $box/pve/corosync.conf""",
     "ping": """for last do :; done; grep -q -x -e "$last" $box/answers""",
     "ip": ":",
+    "hostname": "echo example.org",
     "ssh-keyscan": """grep -s "^$3 " $box/keys""",
     "poweroff": """sed -i "/$(cat $box/host)\\"/s/online\\": 1/online\\": 0/" $box/pve/.members""",
     "pvecm": """case "$1 $2" in
@@ -93,6 +94,7 @@ class MockCluster:
         moved = {
             "/etc/pve": str(self.pve),
             "/etc/corosync/": f"{folder}/corosync/",
+            "/etc/*ssh/": f"{folder}/ssh/",
             "/root/": f"{folder}/root/",
             "$(id -u)": "0",
             "PATH=": f"PATH={folder}/bin:",

@@ -119,7 +119,7 @@ def plan_node_removals(
         # The step "off" waits until this address is silent, which it never is if a new machine has it.
         address = "" if old_address in reused else old_address
         facts = {"address": address, "left": left, "back": name in rejoining, "moved": name in moved}
-        yield Part("leaves", {"node": name, "by": stay[0], **facts})
+        yield Part("leaves", {"node": name, "by": stay[0], "old_address": old_address, **facts})
 
 
 def build_address_part(changes: Mapping[str, AddressChange]) -> Part:

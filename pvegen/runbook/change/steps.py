@@ -87,7 +87,7 @@ def render_change_script(
         for one in all_steps
     ]
     leaving = "empty" in kinds
-    files = [*kinds, "migrate", "replication", "votes", "node_files"] if leaving else [*kinds]
+    files = [*kinds, "migrate", "replication", "votes", "node_files", "host_keys"] if leaving else [*kinds]
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
@@ -118,7 +118,8 @@ def _list_node_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     yield by, _change_message("no_device", node=node), "no_device", ("out", node)
     yield node, _change_message("off", node=node), "off", (node,) if facts["back"] else (node, facts["address"])
     yield by, _change_message("out", node=node), "out", (node,)
-    yield by, _change_message("clean", node=node), "clean", (node, "returns") if facts["back"] else (node,)
+    returns = "returns" if facts["back"] else ""
+    yield by, _change_message("clean", node=node), "clean", (node, returns, facts["old_address"])
     yield by, _change_message("no_ceph", node=node), "no_ceph", (node,)
     if not facts["back"]:
         yield by, _change_message("named", node=node), "named", (node,)

@@ -101,7 +101,6 @@ SOURCES = {
                 health/ha-health.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh jobs/backup-results.sh",
             "names a path of the API": "update/inspect/ha.sh",
-            "reads the process IDs in /run/qemu-server": "recovery/single-node.sh",
         },
     ),
     "TAP": Source(

@@ -52,6 +52,11 @@ def test_an_orphan_fails_a_single_node_and_is_a_task_in_a_cluster(functions: str
     assert "TODO" not in alone and "# TODO by hand" in member
 
 
+def test_an_orphan_with_onboot_is_started_after_its_move(functions: str, tmp_path: Path) -> None:
+    write_files(tmp_path, {"pve/nodes/old/lxc/100.conf": "onboot: 1\n"})
+    assert "/etc/pve/nodes/pve1/lxc/ && pct start 100\n" in verify(functions, tmp_path)
+
+
 def test_guests_of_members_and_other_files_are_not_reported(functions: str, tmp_path: Path) -> None:
     paths = ("pve1/lxc/100.conf", "undescribed/lxc/101.conf", "old/lxc/102-copy.conf", "old/pve-ssl.pem")
     write_files(tmp_path / "pve/nodes", dict.fromkeys(paths, GUEST))

@@ -106,13 +106,14 @@ def test_a_replicated_guest_waits_for_a_node_that_is_replaced(tmp_path: Path) ->
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 2, 3), "pve2")
     pve.set_offline("pve2")
     guest = pve.pve / "nodes/pve2/qemu-server/100.conf"
-    guest.write_text("scsi0: tank:vm-100-disk-0\n")
+    guest.write_text("scsi0: tank:vm-100-disk-0\nonboot: 1\n")
     (pve.pve / "replication.cfg").write_text("local: 100-0\n\ttarget pve3\n\tsource pve2\n")
     assert pve.call("pve1", REMOVE_NODE, "anyway")[0] == 0
-    wait, *comments, move = pve.call("pve1", "5")[1].splitlines()[2:]
+    wait, *comments, move, start = pve.call("pve1", "5")[1].splitlines()[2:]
     assert f"mv -n {guest} {pve.pve}/nodes/pve2-saved/qemu-server/ " in wait
     assert "replication overwrites the disks" in comments[-1]
     assert move == f"  #   mv -n {guest} {pve.pve}/nodes/pve3/qemu-server/"
+    assert start == "  #   pvesh create /nodes/pve3/qemu/100/status/start"
     # HA moves a guest to its replica without asking.
     guest.rename(pve.pve / "nodes/pve3/qemu-server/100.conf")
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n")

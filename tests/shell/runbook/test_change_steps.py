@@ -126,9 +126,11 @@ def test_removing_a_dead_node_of_two_requires_it_to_be_off_and_recovers_its_gues
     saved = f"{pve.pve}/nodes/pve2-saved/qemu-server"
     assert status == 78 and [line.partition("#")[0].strip() for line in out.splitlines()[2:]] == [
         f"mv -n {pve.pve}/nodes/pve2/lxc/200.conf {pve.pve}/nodes/pve1/lxc/",
+        "",
         f"mkdir -p {saved} && mv -n {machines}/100.conf {saved}/",
         "",
         f"mv -n {machines}/101.conf {pve.pve}/nodes/pve1/qemu-server/",
+        "",
     ]
     assert "# Guest 101 moves to its replica, and loses all changes" in out
     for line in out.splitlines()[2:]:

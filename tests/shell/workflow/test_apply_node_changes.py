@@ -81,7 +81,7 @@ def test_a_replacement_is_shown_before_the_question_if_only_the_new_node_is_sele
 def test_a_replacement_waits_until_the_files_of_the_old_machine_are_removed(user: User) -> None:
     run_cluster(user, 2, fresh="pve3")
     write_files(user.host.get_node_folder("pve1"), {"etc/pve/nodes/pve3/pve-ssl.pem": ""})
-    assert " clean pve3 returns\n" in expect_manual_steps(user)
+    assert " clean pve3 returns " in expect_manual_steps(user)
 
 
 def test_a_join_waits_for_the_removal_of_the_qdevice(user: User) -> None:

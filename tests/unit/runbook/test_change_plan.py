@@ -58,14 +58,15 @@ def test_an_address_in_either_network_of_ceph_is_in_use(key: str) -> None:
 
 def test_a_node_that_leaves_is_emptied_removed_and_forgotten() -> None:
     parts = compare(THREE, TWO)
-    facts = {"node": "pve3", "by": "pve1", "address": "10.0.0.3", "left": 2, "back": False, "moved": False}
+    facts = {"node": "pve3", "by": "pve1", "address": "10.0.0.3", "old_address": "10.0.0.3", "left": 2}
+    facts |= {"back": False, "moved": False}
     assert parts == [("leaves", facts)]
     assert list_steps(parts) == [
         ("1 0 pve3 empty pve3", result("empty", node="pve3")),
         ("2 1 pve1 no_device out pve3", result("no_device", node="pve3")),
         ("3 2 pve3 off pve3 10.0.0.3", result("off", node="pve3")),
         ("4 3 pve1 out pve3", result("out", node="pve3")),
-        ("5 4 pve1 clean pve3", result("clean", node="pve3")),
+        ("5 4 pve1 clean pve3  10.0.0.3", result("clean", node="pve3")),
         ("6 5 pve1 no_ceph pve3", result("no_ceph", node="pve3")),
         ("7 6 pve1 named pve3", result("named", node="pve3")),
     ]
@@ -76,12 +77,13 @@ def test_a_replaced_or_moved_node_leaves_and_joins_again(address: str, replaced:
     parts = compare(THREE, THREE.replace("10.0.0.3/", f"{address}/"), *replaced)
     node = {"node": "pve3", "by": "pve1"}
     joining = {"left": 3, "others_left": True, "opening_steps": [], "certificate_command": "", "rejoins": True}
+    leaving = {"address": "" if replaced else "10.0.0.3", "old_address": "10.0.0.3", "left": 2, "back": True}
     assert parts == [
-        ("leaves", node | {"address": "" if replaced else "10.0.0.3", "left": 2, "back": True, "moved": not replaced}),
+        ("leaves", node | leaving | {"moved": not replaced}),
         ("comes", node | joining | {"address": address}),
     ]
     steps = [step for step, _ in list_steps(parts)]
-    assert steps[2::2] == ["3 2 pve3 off pve3", "5 4 pve1 clean pve3 returns", "7 6 pve3 join pve3 pve1"]
+    assert steps[2::2] == ["3 2 pve3 off pve3", "5 4 pve1 clean pve3 returns 10.0.0.3", "7 6 pve3 join pve3 pve1"]
 
 
 def test_a_new_node_joins_between_the_removal_and_the_setup_of_the_qdevice() -> None:
@@ -242,7 +244,15 @@ def test_a_running_qdevice_is_removed_for_a_join_and_replaced_only_by_a_describe
 
 def test_the_folder_of_a_former_member_is_a_leftover_unless_it_holds_saved_guests() -> None:
     configuration, folders = format_corosync_conf({1: "a", 2: "b"}), ["pve1", "pve3", "pve4", "pve5-saved"]
-    facts = {"node": "pve4", "by": "pve1", "address": "", "left": 2, "back": False, "moved": False}
+    facts = {
+        "node": "pve4",
+        "by": "pve1",
+        "address": "",
+        "old_address": "",
+        "left": 2,
+        "back": False,
+        "moved": False,
+    }
     assert find_removed_node_leftovers(configuration, folders, make_view(THREE), ["pve2"]) == [("leaves", facts)]
     returning = facts | {"node": "pve3", "back": True}
     assert find_removed_node_leftovers(configuration, folders, make_view(THREE), ["pve3"]) == [("leaves", returning)]

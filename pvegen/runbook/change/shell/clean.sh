@@ -1,4 +1,4 @@
-# is_done_clean NODE [returns]: "returns" is given if a machine with this name joins afterwards.
+# is_done_clean NODE RETURNS ADDRESS: RETURNS is empty unless a machine with this name joins afterwards.
 is_done_clean() {
     ! is_member "$1" || return 0
     [ ! -e "/etc/pve/nodes/$1" ] && ! grep -q -s -e " root@$1\$" /etc/pve/priv/authorized_keys || return 1
@@ -39,11 +39,25 @@ print_recovery() {
     fi
 }
 
-# print_move FILE NODE: prints the commands that give guest $id to the node, and back to HA.
+# print_move FILE NODE: prints the commands that give guest $id to the node, and start it or give it back to HA.
 print_move() {
     echo "mv -n $1 /etc/pve/nodes/$2/$kind/"
-    [ -z "$sid" ] ||
+    if [ -n "$sid" ]; then
         echo "while grep -qw $sid /etc/pve/ha/manager_status; do sleep 5; done; ha-manager set $sid --state ${resource#* }"
+    elif has_onboot_option "$1"; then
+        format_guest_start "$1" "$2"
+    elif [ "$(get_guest_option "$1" template)" != 1 ]; then
+        echo "# If guest $id should run: $(format_guest_start "$1" "$2")"
+    fi
+}
+
+# format_guest_start FILE NODE: prints a command for this console that starts guest $id on the node.
+format_guest_start() {
+    if [ "$2" = "$host" ]; then
+        echo "$(get_guest_tool "$1") start $id"
+    else
+        echo "pvesh create /nodes/$2/${kind%-server}/$id/status/start"
+    fi
 }
 
 # print_replica_alternative FILE NODE: prints, as comments, how guest $id moves to its replica instead of waiting. The
@@ -62,6 +76,7 @@ do_clean() {
     fi
     keys=/etc/pve/priv/authorized_keys
     { grep -v -e " root@$1\$" "$keys" >"$keys.new" && run mv "$keys.new" "$keys"; } || rm -f "$keys.new"
+    forget_host_keys "$1" "${3:-}"
     run rm -r "/etc/pve/nodes/$1"
     for job in $(list_jobs_to "$1"); do warn_of_overwritten_disks "$job" "$1"; done
 }

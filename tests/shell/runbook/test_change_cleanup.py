@@ -1,0 +1,61 @@
+"""After a dead node is removed, change.sh has its guests started, and its host keys forgotten."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+from helpers.change_steps_support import MockCluster, create_mock_cluster
+from helpers.change_support import describe_cluster
+from helpers.library_support import write_files
+
+pytestmark = pytest.mark.not_quick
+
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIE5BGy/RghwvSxkc6pE1tSXGfQnfAm1ETDH0MZDoizQj"
+CLEAN = "5"
+
+
+def remove_dead_node(folder: Path, *offline: str) -> MockCluster:
+    five = describe_cluster(1, 2, 3, 4, 5)
+    pve = create_mock_cluster(folder, five, five, "pve2")
+    pve.set_offline("pve2")
+    assert pve.call("pve1", "4")[0] == 0
+    for name in offline:
+        pve.set_offline(name)
+    return pve
+
+
+def test_a_recovered_guest_with_onboot_is_started(tmp_path: Path) -> None:
+    pve = remove_dead_node(tmp_path)
+    guests = {"lxc/100.conf": "onboot: 1\n", "qemu-server/101.conf": "", "qemu-server/102.conf": "template: 1\n"}
+    write_files(pve.pve / "nodes/pve2", guests)
+    lines = [line.strip() for line in pve.call("pve1", CLEAN)[1].splitlines()[2:]]
+    assert ["mv" if line.startswith("mv -n ") else line for line in lines] == [
+        "mv",
+        "pct start 100",
+        "mv",
+        "# If guest 101 should run: qm start 101",
+        "mv",
+    ]
+
+
+@pytest.mark.needs("ssh-keygen")
+def test_only_the_undescribed_host_keys_of_the_node_are_removed(tmp_path: Path) -> None:
+    pve = remove_dead_node(tmp_path, "pve5")
+    write_files(tmp_path, {"hashed": f"10.0.0.2 {KEY}\n", "pve/priv/known_hosts": f"pve2 {KEY}\npve3 {KEY}\n"})
+    subprocess.run(["ssh-keygen", "-H", "-f", tmp_path / "hashed"], capture_output=True, check=True)
+    kept = f"10.0.0.22 {KEY}\n\npve* {KEY}\n@revoked pve2 {KEY}\n"
+    kept += f"# BEGIN pvegen mypve: keys\npve2,10.0.0.2 {KEY}\n# END pvegen mypve: keys\n"
+    old = f"{(tmp_path / 'hashed').read_text()}pve2.example.org {KEY} a comment\n"
+    own_file, system_file = tmp_path / "root/.ssh/known_hosts", tmp_path / "ssh/ssh_known_hosts"
+    write_files(tmp_path, {"root/.ssh/known_hosts": kept + old})
+    own_file.chmod(0o600)
+    system_file.parent.mkdir()
+    system_file.symlink_to(pve.pve / "priv/known_hosts")
+    status, output = pve.call("pve1", CLEAN)
+    assert status == 0, output
+    assert own_file.read_text() == kept and own_file.stat().st_mode & 0o777 == 0o600
+    assert system_file.is_symlink() and system_file.read_text() == f"pve3 {KEY}\n"
+    [warning] = [line for line in output.splitlines() if line.startswith("Warning")]
+    assert "pve5" in warning and "10.0.0.2; do ssh-keygen -R" in warning
