@@ -4,6 +4,7 @@ step_health() {
 {% endif %}
     expect_healthy_disks {{ own_pools | string }} {{ other_mount_points | string }}
     expect_working_ha
+    report_failed_guests
     expect_time_source {{ chrony_unit }} {{ time_role }}
 {% if time_role in ("server", "relay") %}
     expect_time_serving {{ chrony_unit }}

@@ -99,3 +99,12 @@ def test_a_gateway_that_drops_ping_passes_after_an_idle_period(make: Make) -> No
     box.put("/usr/sbin/ping", '#!/bin/sh\n/usr/bin/ping "$@"\nexit 1\n', 0o755)
     box.run("ping -c 1 10.0.0.1; ip neighbour change 10.0.0.1 dev vmbr0 nud stale").check()
     support.run(box, "verify", "--only", "bridge").expect(0)
+
+
+def test_verify_fails_on_a_guest_whose_start_at_boot_has_failed(cluster: Nodes) -> None:
+    config, tasks = "/etc/pve/nodes/pve1/qemu-server/4711.conf", "/var/log/pve/tasks/index"
+    fail = f"""mkdir -p $(dirname {config} {tasks}) && echo 'onboot: 1' >{config}
+        printf 'UPID:pve1:00000400:00000800:%08X:qmstart:4711:root@pam: 00000000 no disk\\n' $(date +%s) >>{tasks}"""
+    with inject_drift(cluster["pve1"], fail, f"rm {config}"):
+        verdict = cluster.call("pve1", "verify", "--only", "health").expect(1)
+        assert verdict.failure_ids == ["health.guest_start|guest=4711"]

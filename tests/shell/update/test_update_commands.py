@@ -371,6 +371,14 @@ def test_faults_that_stopped_guests_would_not_fix_are_only_warnings(node: Script
     assert (done.returncode, done.stdout) == (0, "Warning: manager: fault\n" * len(keys))
 
 
+def test_a_guest_that_has_failed_to_start_does_not_keep_the_others_away(node: ScriptedNode) -> None:
+    node.write(LOCK, EVACUATED)
+    report = "# Subtest: health\n    # id: health.guest_start|guest=100\n    not ok 1 - fault"
+    (node.folder / "pve1.sh").write_text(f"echo '{report}'\nexit 1\n")
+    done = node.call("require_no_new_failures")
+    assert (done.returncode, done.stdout) == (0, "Warning: health: fault\n")
+
+
 def test_a_build_that_another_run_has_recorded_during_the_update_is_only_a_warning(node: ScriptedNode) -> None:
     node.write(LOCK, EVACUATED)
     report = "# Subtest: requirements\n    # id: build.other\n    not ok 1 - host: another build"
