@@ -101,7 +101,7 @@ def test_the_first_node_is_replaced_with_its_guest_and_then_remains_alone(lab: M
     [command] = re.findall(r"run on pve1: (mv -n .*)", administrator.run(4, "verify", "--no-lint").stdout)
     run(pve1, command)
     run(pve1, "qm start 100 && ha-manager add vm:100")
-    run(pve2, "qm start 101")
+    run(pve2, "qm status 101 | grep -q running")  # change.sh has printed its start
     administrator.run(0, "verify", "--no-lint")
 
     nodes.until(lambda: "lrm pve1 (active" in pve1.run("ha-manager status").stdout, "HA is active", 180, every=5)
