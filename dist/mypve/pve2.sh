@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8c49217c786cb38a53a6c8061862e35b965c244bbe8ecc5a70997a827267c638'
+digest='159f16ab5083ec12903f22e5e85eed1b1638191415ce5da0ceb9cd542ec25f27'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -384,11 +384,12 @@ step_manager() {
     check_undescribed_backups # checks the backups in a script without the step "backup"
 }
 
-# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
-# synchronized. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
+# failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
 }
 
@@ -799,6 +800,77 @@ need_name_servers() {
     # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
     lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
     [ -z "$lent" ] || need_failed --fault "net.servers_lent|servers=$lent" "the DNS servers $lent come from DHCP, and would be lost with the lease" "Add them to [network] in the description: nameservers = [\"...\"]. To continue without DNS servers: sh $again apply --overwrite"
+}
+
+# ---------------------------------------------------------------------------
+# Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
+# a start has failed (startall in PVE::API2::Nodes).
+# CHAPTER failed-guests 2f957d5a79f68b405f180c7411e1c1c1d408cc7f9bbec8079bae457a12a85909
+
+# shellcheck disable=SC2016 # for awk
+awk_failed_starts='
+# --- health/failed_starts.awk
+# Prints "VMID ERROR" for each guest whose last start or stop is a start that has failed since the boot.
+#
+# It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
+# (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
+# is "UPID:NODE:PID:TICKS:START:TYPE:ID:USER:". It also reads /proc/stat, for the time of the boot.
+
+$1 == "btime" { BootTime = sprintf("%08X", $2) }
+
+split($1, Upid, ":") < 8 || Upid[1] != "UPID" { next }
+
+# This task starts the guests at each boot. If the clock was set forward afterwards, it seems to precede the boot.
+Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
+
+FILENAME ~ /active$/ { next }
+
+Upid[6] ~ /^(qm|vz)(stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    delete StartError[Upid[7]]
+}
+
+Upid[6] ~ /^(qm|vz)start$/ {
+    Status = $0
+    sub(/^[^ ]* [^ ]* /, "", Status)
+    StartError[Upid[7]] = Status
+    StartTime[Upid[7]] = Upid[5]
+    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) delete StartError[Upid[7]]
+}
+
+END {
+    # The times have eight digits, so they can be compared as text.
+    if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
+    for (Guest in StartError) {
+        if (Guest !~ /^[0-9]+$/ || StartTime[Guest] "" < BootTime) continue
+        gsub(/[^ -~]/, "?", StartError[Guest])
+        print Guest, substr(StartError[Guest], 1, 200)
+    }
+}
+'
+
+# report_failed_guests: reports each guest with the option onboot whose start has failed, and that is still off.
+report_failed_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    while read -r failed_guest start_error; do
+        if [ -z "$failed_guest" ]; then continue; fi
+        failed_config=$(list_guest_configs "$node" | grep -e "/${failed_guest}[.]conf\$") || continue
+        if ! has_onboot_option "$failed_config" || is_ha_guest "$failed_guest"; then continue; fi
+        if is_word "$failed_guest" "$(list_guests_with_process)"; then continue; fi
+        failed_tool=$(get_guest_tool "$failed_config")
+        fail_or_warn health --fault "health.guest_start|guest=$failed_guest" "guest $failed_guest should start at boot, but is off: its start failed with \"$start_error\"" '' \
+            "Fix that error, and run: $failed_tool start $failed_guest. If the guest is to stay off, run: $failed_tool set $failed_guest --onboot 0"
+    done <<END
+$(list_failed_starts)
+END
+}
+
+# list_failed_starts: prints the result of the awk program above.
+list_failed_starts() {
+    set -- /proc/stat
+    for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
+        if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
+    done
+    awk "$awk_failed_starts" "$@" | sort -n
 }
 
 # ---------------------------------------------------------------------------
@@ -2547,7 +2619,7 @@ is_api_port_rejected() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 16064cd8af28bbdce7b70d69c71673e49e336dd158c0e40be2bcfeb01e182999
+# CHAPTER orphaned-guests b8e218122f6420a6937d6762d31f7e864565d5abd2516990996b985c44c22e8f
 
 # report_orphaned_guests: reports each such guest, with the command that gives it to a node.
 report_orphaned_guests() {
@@ -2604,11 +2676,14 @@ print_orphan_return() {
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
-    set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
-    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $1: $2"
+    orphan_target=${2:-$node} orphan_folder=${1%/*} orphan_id=$(basename "$1" .conf)
+    orphan_command="mv -n $1 /etc/pve/nodes/$orphan_target/${orphan_folder##*/}/"
     # change.sh takes a saved guest out of HA.
-    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$orphan_id\) ignored .*/\1/p")
+    if [ -z "$orphan_resource" ] && has_onboot_option "$1" && ! is_ha_guest "$orphan_id"; then
+        orphan_command="$orphan_command && $(get_guest_tool "$1") start $orphan_id"
+    fi
+    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $orphan_target: $orphan_command"
     if [ -n "$orphan_resource" ]; then
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi
@@ -3691,6 +3766,49 @@ print_guest_lines() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-list_guest_configs b8fd919eca5c64a2885de0fb701df2770f331e600b5bfce87d246d8e09c35b5b
+
+# list_guest_configs NODE: prints the configuration files of the node's guests.
+list_guest_configs() {
+    find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-get_guest_tool 6480cd00c0c9b179a32f96d0a3a72188162a5edd266c188f8d54ba18524d9a4c
+
+# get_guest_tool FILE: prints the command that manages the guest with this configuration.
+get_guest_tool() {
+    case $1 in
+        */lxc/*) echo pct ;;
+        *) echo qm ;;
+    esac
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-has_onboot_option eb9db88dcde50b653324326b5547a5c5991954aed5681418c5ced564cb579f20
+
+# has_onboot_option FILE: returns whether the guest starts at boot, unless HA manages it. A template never does.
+has_onboot_option() {
+    print_guest_lines "$1" | awk "$awk_properties$awk_guests"'
+        Section == "-" && is_true($0) { is_set[Key] = 1 }
+        END { exit !is_set["onboot"] || is_set["template"] }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-list_guests_with_process f9392c377681cb8ef354c0969f8285076e3ad20df19615e8475bc361743ba52e
+
+# list_guests_with_process: prints the running guests on one line. Unlike "qm list", it is fast, and works without
+# /etc/pve (instance_running_locally in PVE::QemuServer::Helpers, list_active_containers in PVE::LXC).
+list_guests_with_process() {
+    for pid_file in /run/qemu-server/*.pid; do
+        if grep -q -s -a -F -e "$pid_file" "/proc/$(cat "$pid_file" 2>/dev/null)/cmdline"; then
+            printf ' %s' "$(basename "$pid_file" .pid)"
+        fi
+    done
+    sed -n 's|.* @/var/lib/lxc/\([0-9]*\)/command$| \1|p' /proc/net/unix | sort -u | tr -d '\n'
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-list_boot_guests 71a502199f7f939086f9d2a550582ec23cdeb789f2cdab946757794a642f0e1d
 
 # list_boot_guests STORAGE: prints the guests of this node that start at boot and use the storage, on one line.
@@ -3729,6 +3847,22 @@ read_ha_resources() {
 # has_ha: returns whether the cluster has HA resources.
 has_ha() {
     [ -n "$(read_ha_resources)" ]
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-get_requested_ha_state 699b28b0c99f233346f3eb77bd49048f22c041bf2231e4b59c2fcbc42db5fc14
+
+# get_requested_ha_state VMID: prints the guest's configured state; nothing if it is not an HA resource.
+get_requested_ha_state() {
+    read_ha_resources | awk -v id="$1" '$1 == "vm:" id || $1 == "ct:" id { print $2 }'
+}
+
+# ---------------------------------------------------------------------------
+# CHAPTER shared-is_ha_guest 9973c135490a9fdff5591daa21883bd7bf380631f6f25e459ceed93af097d771
+
+# is_ha_guest VMID: returns whether requests for this guest go through HA (vm_is_ha_managed).
+is_ha_guest() {
+    case $(get_requested_ha_state "$1") in '' | ignored) false ;; *) [ "$(get_disarm_mode)" != ignore ] ;; esac
 }
 
 # ---------------------------------------------------------------------------

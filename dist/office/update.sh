@@ -2617,7 +2617,9 @@ require_no_new_failures() {
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
     # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
     health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
-    tolerated="$health_fault|$job_failure|$other_build|$old_zfs"
+    # A guest that cannot start must not keep the others away.
+    failed_guest='[[:blank:]]health: health[.]guest_start[|]'
+    tolerated="$health_fault|$failed_guest|$job_failure|$other_build|$old_zfs"
     say "$failures" | grep -E -e "$tolerated" | cut -f 1 | sed 's/^/Warning: /'
     failures=$(say "$failures" | grep -v -E -e "$tolerated" | drop_noted_failures)
     for offline in $(list_offline_nodes); do

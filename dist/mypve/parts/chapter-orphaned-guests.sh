@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests 16064cd8af28bbdce7b70d69c71673e49e336dd158c0e40be2bcfeb01e182999
+# CHAPTER orphaned-guests b8e218122f6420a6937d6762d31f7e864565d5abd2516990996b985c44c22e8f
 
 # report_orphaned_guests: reports each such guest, with the command that gives it to a node.
 report_orphaned_guests() {
@@ -58,11 +58,14 @@ print_orphan_return() {
 
 # print_orphan_move FILE NODE: prints how to give the guest to that node; to this one if NODE is empty.
 print_orphan_move() {
-    set -- "$1" "${2:-$node}" "${1%/*}"
-    set -- "$2" "mv -n $1 /etc/pve/nodes/$2/${3##*/}/" "$(basename "$1" .conf)"
-    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $1: $2"
+    orphan_target=${2:-$node} orphan_folder=${1%/*} orphan_id=$(basename "$1" .conf)
+    orphan_command="mv -n $1 /etc/pve/nodes/$orphan_target/${orphan_folder##*/}/"
     # change.sh takes a saved guest out of HA.
-    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$3\) ignored .*/\1/p")
+    orphan_resource=$(read_ha_resources | sed -n "s/^\([a-z]*:$orphan_id\) ignored .*/\1/p")
+    if [ -z "$orphan_resource" ] && has_onboot_option "$1" && ! is_ha_guest "$orphan_id"; then
+        orphan_command="$orphan_command && $(get_guest_tool "$1") start $orphan_id"
+    fi
+    orphan_move="make sure that no other machine still runs it. For lost disks, see docs/cluster.md. To move it, run on $orphan_target: $orphan_command"
     if [ -n "$orphan_resource" ]; then
         orphan_move="$orphan_move. After that, to start it under HA: ha-manager set $orphan_resource --state started"
     fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='91bf4c9c7cb1bbb217436973ebf0b3e7eb2c65eb475337ec36af4496cdeb53d5'
+digest='0514fd93b8b7707ca0cd0bd5ce499936fd78b0f4e91f8f358557dc7414cc27ec'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

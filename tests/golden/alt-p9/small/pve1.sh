@@ -243,11 +243,12 @@ step_datacenter() {
     want_no_deleted_options
 }
 
-# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, and that the clock is
-# synchronized. It changes nothing.
+# Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
+# failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
     expect_healthy_disks '' '' # tests everything that list_used_disks finds
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
+    report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
     expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
 }
 

@@ -1,0 +1,71 @@
+# ---------------------------------------------------------------------------
+# Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
+# a start has failed (startall in PVE::API2::Nodes).
+# CHAPTER failed-guests 2f957d5a79f68b405f180c7411e1c1c1d408cc7f9bbec8079bae457a12a85909
+
+# shellcheck disable=SC2016 # for awk
+awk_failed_starts='
+# --- health/failed_starts.awk
+# Prints "VMID ERROR" for each guest whose last start or stop is a start that has failed since the boot.
+#
+# It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
+# (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
+# is "UPID:NODE:PID:TICKS:START:TYPE:ID:USER:". It also reads /proc/stat, for the time of the boot.
+
+$1 == "btime" { BootTime = sprintf("%08X", $2) }
+
+split($1, Upid, ":") < 8 || Upid[1] != "UPID" { next }
+
+# This task starts the guests at each boot. If the clock was set forward afterwards, it seems to precede the boot.
+Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
+
+FILENAME ~ /active$/ { next }
+
+Upid[6] ~ /^(qm|vz)(stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    delete StartError[Upid[7]]
+}
+
+Upid[6] ~ /^(qm|vz)start$/ {
+    Status = $0
+    sub(/^[^ ]* [^ ]* /, "", Status)
+    StartError[Upid[7]] = Status
+    StartTime[Upid[7]] = Upid[5]
+    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) delete StartError[Upid[7]]
+}
+
+END {
+    # The times have eight digits, so they can be compared as text.
+    if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
+    for (Guest in StartError) {
+        if (Guest !~ /^[0-9]+$/ || StartTime[Guest] "" < BootTime) continue
+        gsub(/[^ -~]/, "?", StartError[Guest])
+        print Guest, substr(StartError[Guest], 1, 200)
+    }
+}
+'
+
+# report_failed_guests: reports each guest with the option onboot whose start has failed, and that is still off.
+report_failed_guests() {
+    if [ "$phase" != want ]; then return 0; fi
+    while read -r failed_guest start_error; do
+        if [ -z "$failed_guest" ]; then continue; fi
+        failed_config=$(list_guest_configs "$node" | grep -e "/${failed_guest}[.]conf\$") || continue
+        if ! has_onboot_option "$failed_config" || is_ha_guest "$failed_guest"; then continue; fi
+        if is_word "$failed_guest" "$(list_guests_with_process)"; then continue; fi
+        failed_tool=$(get_guest_tool "$failed_config")
+        fail_or_warn health --fault "health.guest_start|guest=$failed_guest" "guest $failed_guest should start at boot, but is off: its start failed with \"$start_error\"" '' \
+            "Fix that error, and run: $failed_tool start $failed_guest. If the guest is to stay off, run: $failed_tool set $failed_guest --onboot 0"
+    done <<END
+$(list_failed_starts)
+END
+}
+
+# list_failed_starts: prints the result of the awk program above.
+list_failed_starts() {
+    set -- /proc/stat
+    for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
+        if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
+    done
+    awk "$awk_failed_starts" "$@" | sort -n
+}
+
