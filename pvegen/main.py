@@ -33,6 +33,7 @@ COMMANDS = {
     "diff": ("diff", "Show the effects and risks of a description change."),
     "explain": ("explain", "Explain an error code or a description key."),
     "import": ("import_", "Create the description of an existing cluster."),
+    "medium": ("medium", "Download the packages that air-gapped nodes need."),
     "probe": ("probe", "Print a script that collects a node's facts for import."),
     "receipts": ("receipts", "Combine the receipts of all nodes into one table."),
     "runtime": ("runtime", "Print the runtime, the code that all scripts share."),
@@ -47,7 +48,7 @@ COMMANDS = {
 
 EVERYDAY_COMMANDS = (
     *("init", "import", "check", "diff", "build", "plan", "apply", "verify"),
-    *("pull", "status", "log", "update", "stop", "start", "secret", "bundle", "explain"),
+    *("pull", "status", "log", "update", "stop", "start", "secret", "bundle", "medium", "explain"),
 )
 """The commands that `pvegen --help` lists, in the order in which a new user meets them."""
 

@@ -14,7 +14,7 @@
 #   --plan REPORT     with apply: apply the reviewed plans of this report
 #   --take-back       revert a newer build, or give back removed access
 #   --overwrite       override a refusal, e.g. discard manual edits
-# plan, apply and verify write a report, which you carry to the workstation.
+# All but check write a report, which you carry to the workstation.
 # Exit status: 0 done; 4 something is left to do; 1 failed; 2 usage error.
 set -u
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C HOME=/root

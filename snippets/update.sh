@@ -116,6 +116,10 @@ node_script=$(dirname "$0")/$here.sh
 {% include 'update/inspect/rpm.sh' %}
 {% else %}
 {% include 'update/inspect/dpkg.sh' %}
+
+{% include 'update/inspect/medium-faults.sh' %}
+
+{% include 'update/inspect/package-data.sh' %}
 {% endif %}
 
 {% include 'update/inspect/nic-names.sh' %}

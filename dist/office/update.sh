@@ -2902,7 +2902,7 @@ select_medium() {
     elif [ "$action" = due ]; then
         medium_id=$wanted_medium
     else
-        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
+        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted? Is it complete?"
     fi
 }
 
@@ -2923,16 +2923,19 @@ has_medium_sources() {
     [ -n "$source_dir" ] && has_source_files "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"
 }
 
-# get_medium_sources: prints the directory with the sources that are due. A medium can have one for each release.
-get_medium_sources() {
+# get_medium_sources: prints the directory with the sources that are due. A medium can have one for each release,
+# and below that one for each node with further repositories.
+get_medium_sources() (
     if has_source_files "$source_dir"; then
-        say "$source_dir"
+        folder=$source_dir
     elif [ "$(get_major_version)" -lt "$oldest_major" ] && [ ! -d "$staged_sources" ]; then
-        say "$source_dir/$previous_suite"
+        folder=$source_dir/$previous_suite
     else
-        say "$source_dir/$suite"
+        folder=$source_dir/$suite
     fi
-}
+    if has_source_files "$folder" && has_source_files "$folder/nodes/$here"; then folder=$folder/nodes/$here; fi
+    say "$folder"
+)
 
 # lacks_medium: whether this run is for a medium, and this node has none, or it was replaced during the run.
 lacks_medium() {
@@ -2949,7 +2952,7 @@ describe_other_medium() {
 # identify_medium: prints a checksum that changes with any package, or "unknown" unless all repositories are on it.
 identify_medium() (
     checksums=$(
-        for folder in "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"; do
+        for folder in "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite" "$source_dir/$suite"/nodes/*; do
             list_source_entries "$folder"
         done | print_index_checksums
     ) || checksums=''
@@ -2958,7 +2961,7 @@ identify_medium() (
 
 # print_index_checksums <ENTRIES: covers Debian's layout, a flat repository and ALT's layout. Fails without an index.
 print_index_checksums() (
-    cut -f 5-7 | while IFS=$(printf '\t') read -r uri suites components; do
+    cut -f 5-7 | sort -u | while IFS=$(printf '\t') read -r uri suites components; do
         for name in $suites; do
             root=/${uri#*:/}
             sha256sum "$root/dists/$name"/*Release "$root/$name"/Packages* "$root/$name/base/release" 2>/dev/null |
@@ -3187,6 +3190,10 @@ run_checker() {
     if say "$checker_lines" | grep -q '^FAIL: systemd-boot meta-package' && [ "$(get_major_version)" -ge 9 ]; then
         say 'To remove it and keep the boot loader: apt-get install systemd-boot-efi systemd-boot-tools systemd-boot-'
     fi
+    if [ -n "$source_dir" ] && say "$checker_lines" | grep -q -e systemd-boot -e grub-efi -e microcode; then
+        say 'To install an advised package from the medium, mount it, and add these options to apt-get:' \
+            "  -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+    fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
@@ -3329,6 +3336,7 @@ list_repository_faults() {
             check_security()
         }
     ' | uniq
+    list_medium_faults "$1" "$2"
 }
 
 # check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.
@@ -3411,6 +3419,157 @@ list_kernel_predecessors() {
             [ ! -e "/boot/vmlinuz-$new_release" ] || continue
             find /boot/ -maxdepth 1 -name "vmlinuz-*-${new_release##*-}" | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
         done
+}
+
+# list_medium_faults MAJOR SIMULATION: prints lines for check_repositories about what a medium lacks. MAJOR is the
+# wanted Proxmox VE version.
+list_medium_faults() {
+    if [ -n "$(say "$2" | list_changed_packages)" ] && list_source_entries | cut -f 5 | grep -q -E '^(file|copy):'; then
+        missing_files=$(list_missing_packages | join_lines ' ')
+        [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
+    fi
+    # Before an upgrade, the node's own repositories are those of the old release.
+    if [ -n "$source_dir" ] && [ "$1" = "$(get_major_version)" ]; then
+        omitted_sources=$(list_omitted_repositories | join_lines ', ')
+        [ -z "$omitted_sources" ] || say "notice the medium omits these APT repositories: $omitted_sources"
+    fi
+}
+
+advise_new_medium() {
+    report_command="pvegen-bundle FILE update${source_dir:+ $source_dir}"
+    [ -z "${PVEGEN_MARKERS:-}" ] || report_command="pvegen update --report $cluster.report"
+    say "Get a new report with \"$report_command\", and then run: pvegen medium $cluster.report DIR"
+}
+
+# list_missing_packages: prints the packages of the update whose local file is absent or cut off. APT's simulation
+# reads only the indexes.
+list_missing_packages() {
+    call_apt get -q --print-uris -y dist-upgrade 2>/dev/null | list_local_downloads |
+        while read -r package_name package_size package_path; do
+            [ "$(stat -L -c %s "$package_path" 2>/dev/null)" = "$package_size" ] || say "$package_name"
+        done | sort -u
+}
+
+# list_local_downloads: reads the lines "'URI' FILE SIZE HASH" of --print-uris, and prints "PACKAGE SIZE PATH" for those
+# in local repositories. APT encodes characters such as + and ~ in a URI.
+list_local_downloads() {
+    awk '
+        BEGIN { for (n = 32; n < 256; n++) Character[sprintf("%02x", n)] = sprintf("%c", n) }
+        sub(/^.(file|copy):\/+/, "/", $1) {
+            sub(/.$/, "", $1)
+            sub(/_.*/, "", $2)
+            count = split($1, part, "%")
+            path = part[1]
+            for (n = 2; n <= count; n++) path = path Character[tolower(substr(part[n], 1, 2))] substr(part[n], 3)
+            print $2, $3, path
+        }'
+}
+
+# list_omitted_repositories: prints "FILE (SUITE COMPONENT...)" for each repository of this node that the medium lacks.
+list_omitted_repositories() {
+    {
+        list_source_entries | classify_apt_sources "$suite"
+        say ''
+        (source_dir='' && list_source_entries) | classify_apt_sources "$suite"
+    } | awk -F '\t' '
+        # Reads the records of classify_apt_sources: those of the medium, an empty line, and those of the node. A copy
+        # has another address than its original, so they are compared by suite and component. Vendors use the same
+        # names as Debian, so the medium needs as many repositories with a name as the node has.
+        function count_repository(side, name,    identity) {
+            identity = $8 == "" ? $5 : $8
+            if (!IsCounted[side, name, identity]++) Count[side, name]++
+        }
+        function list_components(component) {
+            return split($7 == "" ? "-" : $7, component, " ")
+        }
+        function has_ceph_release(    release) {
+            match($5, /\/ceph-[a-z]+/)
+            release = substr($5, RSTART + 6, RLENGTH - 6)
+            return index(CephUris, release) || HasUnnamedCeph
+        }
+        function find_omitted_components(    component, total, n, name, needed, omitted) {
+            if ($8 == "ceph") return has_ceph_release() ? "" : " " $7
+            total = list_components(component)
+            for (n = 1; n <= total; n++) {
+                name = $6 " " component[n]
+                needed = $8 == "" ? Count["node", name] : 1
+                if (Count["medium", name] < needed) omitted = omitted " " component[n]
+            }
+            return omitted
+        }
+        BEGIN { Side = "medium" }
+        $0 == "" { Side = "node"; next }
+        # check_package reports a medium without Proxmox VE.
+        $4 !~ /(^| )deb( |$)/ || $5 ~ /^cdrom:/ || $8 == "proxmox" { next }
+        Side == "medium" { IsOnMedium[$5, $6, $7] = 1 }
+        Side == "medium" && $5 ~ /ceph/ {
+            CephUris = CephUris " " $5
+            if ($8 != "ceph") HasUnnamedCeph = 1
+        }
+        Side == "node" { Record[++RecordCount] = $0 }
+        $8 != "ceph" { for (N = list_components(Component); N > 0; N--) count_repository(Side, $6 " " Component[N]) }
+        END {
+            for (N = 1; N <= RecordCount; N++) {
+                $0 = Record[N]
+                Omitted = find_omitted_components()
+                if (Omitted == "" || ($5, $6, $7) in IsOnMedium) continue
+                print $1 " (" $6 ($7 == "" ? "" : Omitted) ")"
+            }
+        }
+    '
+}
+
+# print_package_data: prints what APT needs to decide as on this node, for `pvegen medium`. Each line starts with its
+# kind. No address of a repository and no comment is printed, because they may contain credentials.
+print_package_data() {
+    [ -r /var/lib/dpkg/status ] || return 1
+    say 'pvegen-packages 1' "cluster $cluster" "architecture $(dpkg --print-architecture)"
+    dpkg --print-foreign-architectures | sed 's/^/architecture /'
+    apt-config dump --no-empty --format 'option %f %v%n' APT::Install-Recommends APT::Default-Release
+    relations='Pre-Depends|Depends|Recommends|Suggests|Enhances|Conflicts|Breaks|Replaces|Provides'
+    properties='Status|Version|Architecture|Multi-Arch|Source|Section|Priority|Essential|Protected|Installed-Size'
+    print_stanza_fields status "Package|$properties|$relations" /var/lib/dpkg/status
+    print_stanza_fields automatic 'Package|Architecture|Auto-Installed' /var/lib/apt/extended_states
+    for pin_file in /etc/apt/preferences /etc/apt/preferences.d/*; do
+        # APT ignores other names (GetListOfFilesInDir in fileutl.cc).
+        say "${pin_file##*/}" | grep -q -x -E -e '[A-Za-z0-9_:-]+|[A-Za-z0-9_:.-]+[.]pref' || continue
+        print_stanza_fields pin 'Package|Pin|Pin-Priority' "$pin_file"
+    done
+    for key_file in /etc/apt/trusted.gpg /etc/apt/trusted.gpg.d/*.gpg /etc/apt/trusted.gpg.d/*.asc \
+        /usr/share/keyrings/*-archive-keyring.gpg /etc/apt/keyrings/pvegen-repository-*.asc; do
+        if is_public_keyring "$key_file"; then say "key $key_file $(base64 -w 0 "$key_file")"; fi
+    done
+    list_source_entries | classify_apt_sources "$suite" | awk -F '\t' '
+        $8 == "system" { print "components", $7 }
+        $8 == "ceph" && match($5, /\/ceph-[a-z]+/) { print "ceph", substr($5, RSTART + 6, RLENGTH - 6) }' | sort -u
+    say end
+}
+
+# print_stanza_fields KIND FIELDS FILE: prints the fields whose names match, each on one line, and KIND alone between
+# the stanzas.
+print_stanza_fields() {
+    [ -f "$3" ] || return 0
+    awk -v kind="$1" -v names="$2" '
+        function end_field() {
+            gsub(/[^ -~]/, " ", field)
+            if (tolower(field) ~ pattern) print kind, field
+            field = ""
+        }
+        BEGIN { pattern = "^(" tolower(names) "):" }
+        /^#/ { next }
+        /^[ \t\r]*$/ { end_field(); print kind; next }
+        /^[ \t]/ { field = field $0; next }
+        { end_field(); field = $0 }
+        END { end_field(); print kind }' "$3"
+}
+
+# is_public_keyring FILE: APT reads keys as an ordinary user. A binary file starts with the tag of a public key.
+is_public_keyring() {
+    [ -n "$(find -L "$1" -prune -type f -perm -004 2>/dev/null)" ] || return 1
+    case $(od -A n -t x1 -N 1 "$1") in
+        *98 | *99 | *c6) true ;;
+        *) grep -q 'BEGIN PGP PUBLIC KEY' "$1" && ! grep -q 'PRIVATE KEY' "$1" ;;
+    esac
 }
 
 # The file names must not start with 50-pve- or 50-pmx-. Proxmox's virtual-function-naming-helper renames the virtual
@@ -3707,6 +3866,7 @@ read_arguments() {
             medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
+            package-data) action=$1 ;;
             *) exit_with_usage "Unknown argument: $1" ;;
         esac
         shift
@@ -3771,6 +3931,10 @@ require_pve_cluster() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
+    if [ "$action" = package-data ]; then
+        print_package_data </dev/null
+        exit
+    fi
     [ "$action" = locate ] || select_medium
     if [ "$action" = install ]; then
         install_packages

@@ -24,12 +24,22 @@ def can_upgrade_directly(old: str, new: str) -> bool:
     return _PREVIOUS_TARGET.get(new) == old
 
 
+def load_previous_target(target: Target, targets: Targets) -> Target:
+    """Return the target from which update.sh upgrades to this one."""
+    return targets.load(_PREVIOUS_TARGET[target.name])
+
+
+def get_kernel_package_prefix(target: Target) -> str:
+    """Return what precedes a kernel series in the name of its package."""
+    return "pve-kernel-" if target.pve["series"][0] == "7" else "proxmox-kernel-"
+
+
 def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]]:
     """Return {file name: template values} for the rolling update script update.sh, or nothing if it is not built."""
     target = targets.load(view.description.cluster.target)
     if not has_update_script(view, target):
         return {}
-    older = targets.load(_PREVIOUS_TARGET[target.name])
+    older = load_previous_target(target, targets)
     first, last = int(target.pve["series"][0]), int(target.pve["series"][-1])
     values = {
         "cluster": view.description.cluster.name,
@@ -48,7 +58,7 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
         # The oldest Ceph release of this target is also the newest of the previous target.
         "ceph": (target.packages["ceph"] or [""])[0],
         "kernel_pins": _list_kernel_pins(view),
-        "kernel_package_prefix": "pve-kernel-" if first == 7 else "proxmox-kernel-",
+        "kernel_package_prefix": get_kernel_package_prefix(target),
         "kernel_removers": [node.name for node in view.nodes if removes_old_kernels(view.description, node.node)],
     }
     return {UPDATE: values}

@@ -1,4 +1,4 @@
-"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of receipts, plans and facts."""
+"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of the nodes' results."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from typing import Literal, NamedTuple
 from pvegen.messages import catalogue
 from pvegen.output.manifest import NAME
 
-FileKind = Literal["receipt", "plan", "facts"]
+FileKind = Literal["receipt", "plan", "facts", "packages"]
 
 MAX_SIZE = 64 << 20
 _HEADER_FILE = "report"
@@ -48,6 +48,8 @@ class ClusterReport(NamedTuple):
     def list_files(self, kind: FileKind) -> list[tuple[str, bytes]]:
         """Returns the files of one kind, each with its name for messages. Raises UserError if there is none."""
         found = [(f"{self.source}:{name}", data) for name, data in self.files.items() if name.endswith(f".{kind}")]
+        if not found and self.call == "update" and kind in ("receipt", "plan"):
+            raise _make_error("only_for_medium", path=self.source)
         if not found:
             raise _make_error(f"no_{kind}", path=self.source)
         return found

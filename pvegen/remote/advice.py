@@ -47,7 +47,7 @@ class Advice:
     """
 
     COMMAND: ClassVar[re.Pattern[str]] = re.compile(
-        r"\bpvegen (?:run |(?=update|secret))(?P<action>check|plan|apply|verify|update|secret)(?![\w-])"
+        r"\bpvegen (?:run |(?=update(?! --report)|secret))(?P<action>check|plan|apply|verify|update|secret)(?![\w-])"
     )
     """The workstation commands that get the options with which they reach the same nodes."""
 

@@ -1,7 +1,8 @@
-# --- The report: a tar archive with the nodes' receipts and plans, and the facts of one node. It never has a log
+# --- The report: a tar archive with the nodes' receipts, plans and package data, and the facts of one node. It never
+# has a log
 
 writes_report() {
-    is_word "$call" 'plan apply verify'
+    is_word "$call" 'plan apply verify update'
 }
 
 # write_report_once: a command that names the report has it written before the run ends.
@@ -16,7 +17,10 @@ write_report_once() {
 # write_report: writes it beside the bundle, or else to /root, and prints where it is.
 write_report() {
     print_progress_line 'Writing the report ...'
-    if [ -z "$is_interrupted" ]; then fetch_facts; fi
+    if [ -z "$is_interrupted" ]; then
+        fetch_facts
+        run_in_parallel fetch_package_data "${reached_nodes:-$selected_nodes}"
+    fi
     print_progress_line ''
     # The new report may replace the reviewed one. A repeated apply --plan must find the same plans, and no others.
     if [ -n "$reviewed_report" ]; then
@@ -92,7 +96,7 @@ save_report() {
 }
 
 pack_report() {
-    for packed_file in "$results/report" "$results"/*.receipt "$results"/*.plan "$results"/*.facts; do
+    for packed_file in "$results/report" "$results"/*.receipt "$results"/*.plan "$results"/*.facts "$results"/*.packages; do
         if [ -e "$packed_file" ]; then echo "${packed_file##*/}"; fi
     done | tar -c -f - --format=ustar -C "$results" -T -
 }
@@ -106,6 +110,14 @@ fetch_facts() {
         fi
         rm -f "$results/$probed_node.facts"
     done
+}
+
+# fetch_package_data NODE: gets what "pvegen medium" needs. ALT Linux has none.
+fetch_package_data() {
+    is_bundled update.sh || return 0
+    on_node "$1" timeout 120 sh -s package-data <"$folder/update.sh" >"$results/$1.fetched" 2>/dev/null || return 0
+    # Root's login shell may print something first.
+    sed -n '/^pvegen-packages /,$p' "$results/$1.fetched" >"$results/$1.packages"
 }
 
 # extract_reviewed_plans: reads the plans of --plan REPORT. The report is not signed, so no path comes from it, and a

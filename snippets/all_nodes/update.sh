@@ -17,6 +17,7 @@ prepare_update() {
         print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
         has_current_copy "$here" update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
     fi
+    write_report_once
     on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
     case $? in
         0) conclude 0 ;;

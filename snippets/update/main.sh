@@ -18,6 +18,9 @@ read_arguments() {
             medium=*) wanted_medium=${1#*=} ;;
             # These are for `pvegen update`.
             preview | locate) action=$1 ;;
+{% if not by_rpm %}
+            package-data) action=$1 ;;
+{% endif %}
             *) exit_with_usage "Unknown argument: $1" ;;
         esac
         shift
@@ -82,6 +85,12 @@ require_pve_cluster() {
 main() {
     read_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'run this script as root.'
+{% if not by_rpm %}
+    if [ "$action" = package-data ]; then
+        print_package_data </dev/null
+        exit
+    fi
+{% endif %}
     [ "$action" = locate ] || select_medium
     if [ "$action" = install ]; then
         install_packages

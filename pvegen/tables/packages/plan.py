@@ -36,8 +36,7 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     has_backports = shared.backports if own.backports is None else own.backports
     backports = f"{target.packages['suite']}-backports" if has_backports else ""
     repositories = select_node_entries(shared.repository, node.name, "name")
-    install = sorted({*shared.install} - {*own.remove} | {*own.install})
-    remove = sorted({*shared.remove} - {*own.install} | {*own.remove})
+    install, remove = list_described_packages(view, node)
     steps = []
     if sources := plan_apt_repositories(view, target):
         steps.append(Step("packages", "packages", {"sources": sources, "further": [*components, *backports.split()]}))
@@ -51,6 +50,19 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     if proxy := view.description.datacenter.http_proxy:
         return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]
     return steps
+
+
+def list_described_packages(view: View, node: NodeView) -> tuple[list[str], list[str]]:
+    """Return the packages that a node must have, and those that it must not have."""
+    shared, own = view.description.packages, node.node.packages
+    install = {*shared.install} - {*own.remove} | {*own.install}
+    remove = {*shared.remove} - {*own.install} | {*own.remove}
+    return sorted(install), sorted(remove)
+
+
+def get_repository_keyring(name: str) -> str:
+    """Return the path on a node of the key of a [[packages.repository]]."""
+    return f"{_KEYRINGS}repository-{name}.asc"
 
 
 def _list_described_sources(view: View, target: Target, node: NodeView) -> list[str]:
@@ -107,7 +119,7 @@ def _list_repository_files(stated: Repository, target: Target) -> Iterator[dict[
     if is_rpm:
         one = _Repository(kind, stated.url.replace("file://", "file:"), suites, components, stated.signer or "")
     else:
-        one = _Repository(kind, stated.url, suites, components, f"{_KEYRINGS}{kind}.asc")
+        one = _Repository(kind, stated.url, suites, components, get_repository_keyring(stated.name))
         yield {"path": one.key, "text": (stated.key and armor_public_keys(stated.key.data)) or ""}
     yield {"path": _get_source_path(one, target), "text": _format_source_file(one, target)}
 
@@ -139,15 +151,16 @@ def _list_repositories(view: View, target: Target) -> Iterator[_Repository]:
         yield _Repository("system", stated.system.replace("file://", "file:"), suites, "classic", key)
     elif stated.system is not None:
         yield _Repository(
-            "system", stated.system, [suite, f"{suite}-updates"], known["components"], _get_debian_keyring(target)
+            "system", stated.system, [suite, f"{suite}-updates"], known["components"], get_debian_keyring(target)
         )
     if stated.security is not None:
         yield _Repository(
-            "security", stated.security, [known["security"]], known["components"], _get_debian_keyring(target)
+            "security", stated.security, [known["security"]], known["components"], get_debian_keyring(target)
         )
 
 
-def _get_debian_keyring(target: Target) -> str:
+def get_debian_keyring(target: Target) -> str:
+    """Return the keyring that entries for Debian name, or "" if they rely on APT's trusted keys."""
     return _DEBIAN_KEY if target.packages["form"] == "sources" else ""
 
 

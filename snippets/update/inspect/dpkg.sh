@@ -40,6 +40,10 @@ run_checker() {
     if say "$checker_lines" | grep -q '^FAIL: systemd-boot meta-package' && [ "$(get_major_version)" -ge 9 ]; then
         say 'To remove it and keep the boot loader: apt-get install systemd-boot-efi systemd-boot-tools systemd-boot-'
     fi
+    if [ -n "$source_dir" ] && say "$checker_lines" | grep -q -e systemd-boot -e grub-efi -e microcode; then
+        say 'To install an advised package from the medium, mount it, and add these options to apt-get:' \
+            "  -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+    fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
     fi
@@ -55,6 +59,7 @@ list_repository_faults() {
         -v older_suite="$previous_suite" -v newer_suite="$suite" -v uses_ceph="$(! has_ceph || say 1)" '
 {% include 'update/inspect/dpkg-policy.awk' %}
     ' | uniq
+    list_medium_faults "$1" "$2"
 }
 
 # check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.

@@ -15,7 +15,7 @@ select_medium() {
     elif [ "$action" = due ]; then
         medium_id=$wanted_medium
     else
-        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted?"
+        refuse "$source_dir contains no APT source files (*.list, *.sources). Is the medium mounted? Is it complete?"
     fi
 }
 
@@ -36,16 +36,19 @@ has_medium_sources() {
     [ -n "$source_dir" ] && has_source_files "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"
 }
 
-# get_medium_sources: prints the directory with the sources that are due. A medium can have one for each release.
-get_medium_sources() {
+# get_medium_sources: prints the directory with the sources that are due. A medium can have one for each release,
+# and below that one for each node with further repositories.
+get_medium_sources() (
     if has_source_files "$source_dir"; then
-        say "$source_dir"
+        folder=$source_dir
     elif [ "$(get_major_version)" -lt "$oldest_major" ] && [ ! -d "$staged_sources" ]; then
-        say "$source_dir/$previous_suite"
+        folder=$source_dir/$previous_suite
     else
-        say "$source_dir/$suite"
+        folder=$source_dir/$suite
     fi
-}
+    if has_source_files "$folder" && has_source_files "$folder/nodes/$here"; then folder=$folder/nodes/$here; fi
+    say "$folder"
+)
 
 # lacks_medium: whether this run is for a medium, and this node has none, or it was replaced during the run.
 lacks_medium() {
@@ -62,7 +65,7 @@ describe_other_medium() {
 # identify_medium: prints a checksum that changes with any package, or "unknown" unless all repositories are on it.
 identify_medium() (
     checksums=$(
-        for folder in "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite"; do
+        for folder in "$source_dir" "$source_dir/$previous_suite" "$source_dir/$suite" "$source_dir/$suite"/nodes/*; do
             list_source_entries "$folder"
         done | print_index_checksums
     ) || checksums=''
@@ -71,7 +74,7 @@ identify_medium() (
 
 # print_index_checksums <ENTRIES: covers Debian's layout, a flat repository and ALT's layout. Fails without an index.
 print_index_checksums() (
-    cut -f 5-7 | while IFS=$(printf '\t') read -r uri suites components; do
+    cut -f 5-7 | sort -u | while IFS=$(printf '\t') read -r uri suites components; do
         for name in $suites; do
             root=/${uri#*:/}
             sha256sum "$root/dists/$name"/*Release "$root/$name"/Packages* "$root/$name/base/release" 2>/dev/null |

@@ -42,7 +42,14 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
     medium.carry(describe(MOTD + EVE))
     output = medium.run(0, f"{ALL_NODES} apply")
     assert output.count("+Hello") == 1 and "Access to pve1 from outside is untested" in output
-    assert medium.fetch_report() == ["report", "pve1.receipt", "pve2.receipt", "pve1.facts"]
+    assert medium.fetch_report() == [
+        "report",
+        "pve1.receipt",
+        "pve2.receipt",
+        "pve1.facts",
+        "pve1.packages",
+        "pve2.packages",
+    ]
     signed_time = nodes["pve1"].read("/etc/pve/pvegen-bundle").split()[0]
     assert f" {signed_time} unknown\n" in (tmp_path / "mypve.tar.sig").read_text()
     assert "pve1: files ..." in output and "pve2: files ..." in output

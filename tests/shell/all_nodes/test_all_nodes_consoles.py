@@ -30,6 +30,7 @@ is_update_unfinished() { false; }
 is_update_script() { true; }
 reach_selected_nodes() { selected_nodes='pve1 pve2'; }
 record_bundle_date() { echo date; }
+write_report() { echo report; }
 print_wrapped() { true; }
 on_node() { echo "$*"; return 2; }
 finish() { echo "$1"; exit; }
@@ -113,8 +114,8 @@ def test_plan_names_the_report_where_it_was_written(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("setup", "events"),
     [
-        ("", ["copy pve1", "copy pve2", "date", SURVEY, "4"]),
-        ("is_update_unfinished() { true; }", [SURVEY, "4"]),
+        ("", ["copy pve1", "copy pve2", "date", "report", SURVEY, "4"]),
+        ("is_update_unfinished() { true; }", ["report", SURVEY, "4"]),
         ("is_update_unfinished() { true; }; is_update_script() { false; }", ["1"]),
         ("has_current_copy() { false; }", ["copy pve1", "1"]),
         ("is_bundled() { false; }", ["1"]),

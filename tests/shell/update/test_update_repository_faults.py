@@ -49,6 +49,7 @@ def use_real_apt(node: ScriptedNode, repositories: str) -> None:
     for name, (head, packages) in REPOSITORIES.items():
         place, index = name.replace("/", "/dists/"), format_packages(packages, "Filename: x.deb\nSize: 1")
         node.write(f"{place}/main/binary-amd64/Packages", index)
+        node.write(f"{name.partition('/')[0]}/x.deb", "x")
         checksum = f"{sha256(index.encode()).hexdigest()} {len(index)} main/binary-amd64/Packages"
         node.write(f"{place}/Release", f"{head}\nDate: Wed, 01 Jan 2025 00:00:00 UTC\nSHA256:\n {checksum}\n")
     lines = (f"deb [trusted=yes] copy:{node.root}/{name.replace('/', ' ')} main\n" for name in repositories.split())

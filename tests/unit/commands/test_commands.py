@@ -183,9 +183,8 @@ def test_help_lists_the_everyday_commands_and_how_to_see_the_rest(capsys: pytest
     run(["--help"])
     text = capsys.readouterr().out
     names = " ".join(name for name, _ in read_help_section(text, "Commands"))
-    assert (
-        names
-        == "init import check diff build plan apply verify pull status log update stop start secret bundle explain"
+    assert names == (
+        "init import check diff build plan apply verify pull status log update stop start secret bundle medium explain"
     )
     assert "--help-all" in text
 

@@ -1,0 +1,121 @@
+"""`pvegen medium`: turns the report of a cluster into the medium for its next update."""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+from pathlib import Path
+
+import click
+
+from pvegen.commands import options
+from pvegen.commands.diagnostics import load_description_or_exit
+from pvegen.compose.update import has_update_script, load_previous_target
+from pvegen.describe.derivation.views import View
+from pvegen.describe.load import DEFAULT
+from pvegen.describe.model.kinds import is_valid_for_value_type
+from pvegen.describe.model.kinds_cluster import MIRROR, SOURCE, PackageRepository
+from pvegen.medium import medium_error, medium_message
+from pvegen.medium.creation import Request, create_medium
+from pvegen.medium.package_data import NodeData, parse_package_data
+from pvegen.medium.repositories import Mirrors
+from pvegen.messages import errors
+from pvegen.node_output.cluster_report import load_report
+from pvegen.support.wrapping import print_wrapped
+from pvegen.targets import Targets
+
+
+def _parse_mirror(_context: click.Context, option: click.Parameter, value: str | None) -> PackageRepository | None:
+    """Accepts the URLs that the key of the same name accepts. The error does not repeat a password."""
+    if value is None:
+        return None
+    if "://" not in value or not is_valid_for_value_type(
+        SOURCE if option.name in ("proxmox", "ceph") else MIRROR, value
+    ):
+        raise click.BadParameter(medium_message("invalid_url"))
+    mirror: PackageRepository = SOURCE.parse(value)
+    return mirror
+
+
+def _parse_repositories(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> dict[str, str]:
+    urls = {name: url for name, _, url in (value.partition("=") for value in values)}
+    if not all(is_valid_for_value_type(MIRROR, url) for url in urls.values()):
+        raise click.BadParameter(medium_message("invalid_url"))
+    return {name: MIRROR.parse(url) for name, url in urls.items()}
+
+
+def _parse_mount(_context: click.Context, _option: click.Parameter, path: str) -> str:
+    if not is_valid_for_value_type(MIRROR, f"file://{path}"):
+        raise click.BadParameter(medium_message("invalid_mount"))
+    return path.rstrip("/")
+
+
+@click.command("medium")
+@click.argument("report", type=options.FILE_PATH)
+@click.argument("folder", type=options.FOLDER_PATH, metavar="DIR")
+@click.option("--system", metavar="URL", callback=_parse_mirror, help="A mirror of Debian.")
+@click.option("--security", metavar="URL", callback=_parse_mirror, help="Default: that URL, with -security added.")
+@click.option("--proxmox", metavar="URL", callback=_parse_mirror, help="The Proxmox VE repository.")
+@click.option("--ceph", metavar="URL", callback=_parse_mirror, help="Default: ceph-RELEASE beside that repository.")
+@click.option(
+    "--repository",
+    multiple=True,
+    metavar="NAME=URL",
+    callback=_parse_repositories,
+    help="The origin of a [[packages.repository]]; can be repeated.",
+)
+@click.option("--auth", type=options.FILE_PATH, metavar="FILE", help="Passwords, in the format of APT's auth.conf.")
+@click.option("--mount", default="/usb", metavar="PATH", callback=_parse_mount, help="DIR on the nodes. Default: /usb.")
+@click.option("--description", type=options.FILE, default=DEFAULT, metavar="FILE", help="Default: cluster.toml.")
+def command(
+    report: Path,
+    folder: Path,
+    repository: dict[str, str],
+    auth: Path | None,
+    mount: str,
+    description: str,
+    **vendors: PackageRepository | None,
+) -> int:
+    """Download the packages that air-gapped nodes need.
+
+    REPORT is that of a bundle's run, or of `pvegen update --report`. DIR is the mounted medium. A described HTTP mirror
+    needs no option. After a failure or Ctrl+C, run the same command again.
+
+    Exit status: 0 the medium is complete; 4 the report lacks a node; 1 it has failed.
+    """
+    targets = Targets()
+    view = load_description_or_exit(description, targets)
+    target = targets.load(view.description.cluster.target)
+    if target.release["package_manager"] != "dpkg" or not has_update_script(view, target):
+        raise medium_error("unsupported", target=target.name)
+    if unknown := sorted(repository.keys() - {one.name for one in view.description.packages.repository}):
+        raise click.UsageError(medium_message("unknown_repository", name=unknown[0]))
+    if not shutil.which("apt-get"):
+        raise medium_error("no_apt", folder=shlex.quote(f"{folder.absolute()}:/medium"))
+    nodes = _read_nodes(report, view)
+    if not folder.is_dir():
+        raise medium_error("no_folder", path=folder)
+    mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
+    request = Request(folder, mount, mirrors, auth.read_bytes() if auth else b"")
+    lines = create_medium(view, target, load_previous_target(target, targets), nodes, request)
+    print("", medium_message("description"), *lines, "", sep="\n")
+    reported = {node.name for node in nodes}
+    if absent := [node.name for node in view.nodes if node.name not in reported]:
+        print_wrapped(medium_message("absent", nodes=", ".join(absent)))
+        return errors.EXIT_CHANGES
+    print_wrapped(medium_message("complete", cluster=view.description.cluster.name, mount=mount))
+    return 0
+
+
+def _read_nodes(path: Path, view: View) -> list[NodeData]:
+    """Returns the data of the described nodes that the report has."""
+    report = load_report(path)
+    if report is None:
+        raise medium_error("no_report", path=path)
+    print(report.format_heading())
+    files, cluster = dict(report.list_files("packages")), view.description.cluster.name
+    sources = {node.name: f"{path}:{node.name}.packages" for node in view.nodes}
+    nodes = [parse_package_data(one, files[one], name, cluster) for name, one in sources.items() if one in files]
+    if not nodes:
+        raise medium_error("other_cluster", path=path, cluster=cluster)
+    return nodes

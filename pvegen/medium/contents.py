@@ -1,0 +1,136 @@
+"""Finds what a medium must have, by following each node through its update, its upgrade and its described packages."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import subprocess
+import tarfile
+from collections.abc import Sequence
+from pathlib import Path
+
+from pvegen.compose.update import get_kernel_package_prefix
+from pvegen.describe.derivation.views import NodeView, View
+from pvegen.medium import medium_error
+from pvegen.medium.apt import Apt, AptFailure
+from pvegen.medium.package_data import PackageState
+from pvegen.medium.repositories import Repository
+from pvegen.medium.resolver import Package, Resolver
+from pvegen.openpgp import convert_to_binary
+from pvegen.tables.kernel.derivation import derive_kernel_pin
+from pvegen.tables.packages.plan import list_described_packages
+from pvegen.targets import Target
+
+# The packages that Proxmox's upgrade checker may advise (check_bootloader and check_cpu_microcode_package in
+# PVE::CLI::pve8to9). The patterns also match nothing without an error.
+_ADVISED_NAMES = ("systemd-boot-efi", "systemd-boot-tools", "grub-efi-amd64", "amd64-microcode", "intel-microcode")
+_ADVISED = ["install", *(f"?exact-name({name})?architecture(amd64)?not(?virtual)" for name in _ADVISED_NAMES)]
+_KEY_FOLDERS = ("./etc/apt/trusted.gpg.d/", "./usr/share/keyrings/")
+
+
+class Contents:
+    """Collects `packages`. `copy` has the indexes, `online` downloads, and `folder` is for temporary files."""
+
+    def __init__(self, folder: Path, copy: Path, online: Apt) -> None:
+        self.packages: set[Package] = set()
+        self._folder, self._copy, self._online = folder, copy, online
+        self._resolvers: dict[object, Resolver] = {}
+        self._results: dict[object, list[Package]] = {}
+        self._states: dict[object, PackageState] = {}
+
+    def add_first_stage(self, node: str, state: PackageState, repositories: Sequence[Repository]) -> PackageState:
+        """Adds the last updates of the release before an upgrade, and returns the node's state after them."""
+        resolver = self._get_resolver(node, state, repositories)
+        updates = self._add(resolver, state, ["dist-upgrade"])
+        updated = self._predict(resolver, state, ["dist-upgrade"])
+        self._add_if_possible(resolver, updated, _ADVISED)
+        keys = dict(state.keys)
+        for package in updates:
+            if "-archive-keyring_" in package.path:
+                keys |= self._extract_keys(package)
+        return updated._replace(keys=tuple(keys.items()))
+
+    def add_last_stage(
+        self,
+        view: View,
+        target: Target,
+        node: NodeView,
+        state: PackageState,
+        repositories: Sequence[Repository],
+        *,
+        is_upgrade: bool,
+    ) -> None:
+        """Adds a node's update or upgrade to the described release, and the described packages that it lacks."""
+        update = ["dist-upgrade"]
+        pin = derive_kernel_pin(view.description, node.node)
+        if pin and not pin.endswith("-pve") and not state.get_version(get_kernel_package_prefix(target) + pin):
+            update.append(get_kernel_package_prefix(target) + pin)
+        resolver = self._get_resolver(node.name, state, select_usable_repositories(repositories, state))
+        self._add(resolver, state, update)
+        if not is_upgrade and _format_installation(view, node, state) is None:
+            return
+        updated = self._predict(resolver, state, update)
+        if is_upgrade:
+            self._add_if_possible(resolver, updated, _ADVISED)
+        # The node script writes the described keys before it installs, which may be before or after the update.
+        keys = dict(state.keys) | {one.keyring: one.key for one in repositories if one.key}
+        resolver = self._get_resolver(node.name, state._replace(keys=tuple(keys.items())), repositories)
+        if installation := _format_installation(view, node, updated):
+            self._add(resolver, updated, installation)
+        if not is_upgrade and (installation := _format_installation(view, node, state)):
+            self._add_if_possible(resolver, state, installation)
+
+    def _get_resolver(self, node: str, state: PackageState, repositories: Sequence[Repository]) -> Resolver:
+        identity = (tuple(repositories), state.architectures, state.keys)
+        if identity not in self._resolvers:
+            folder = self._folder / f"resolver-{len(self._resolvers)}"
+            try:
+                self._resolvers[identity] = Resolver(folder, self._copy, repositories, state)
+            except AptFailure as failure:
+                raise medium_error("rejected", node=node, output=failure.output) from None
+        return self._resolvers[identity]
+
+    def _add(self, resolver: Resolver, state: PackageState, arguments: Sequence[str]) -> list[Package]:
+        question = (resolver, state, *arguments)
+        if question not in self._results:
+            self._results[question] = resolver.list_packages(state, arguments)
+            self.packages.update(self._results[question])
+        return self._results[question]
+
+    def _add_if_possible(self, resolver: Resolver, state: PackageState, arguments: Sequence[str]) -> None:
+        with contextlib.suppress(AptFailure):
+            self._add(resolver, state, arguments)
+
+    def _predict(self, resolver: Resolver, state: PackageState, arguments: Sequence[str]) -> PackageState:
+        question = (resolver, state, *arguments)
+        if question not in self._states:
+            self._states[question] = resolver.predict_state(state, arguments)
+        return self._states[question]
+
+    def _extract_keys(self, package: Package) -> dict[str, bytes]:
+        """Returns the keyrings that a package installs. No file of it is written or run."""
+        path = self._online.folder / "var/cache/apt/archives/partial" / Path(package.path).name
+        if not path.exists():
+            self._online.download([(package.url, path, package.checksum)])
+        files = subprocess.run(["dpkg-deb", "--fsys-tarfile", str(path)], capture_output=True, check=True).stdout
+        keys = {}
+        with tarfile.open(fileobj=io.BytesIO(files)) as archive:
+            for name in archive.getnames():
+                if name.startswith(_KEY_FOLDERS) and name.endswith((".gpg", ".asc")):
+                    with contextlib.suppress(KeyError):  # a link whose target is outside the archive
+                        stream = archive.extractfile(name)
+                        keys[name.removeprefix(".")] = convert_to_binary(stream.read() if stream else b"")
+        return keys
+
+
+def select_usable_repositories(repositories: Sequence[Repository], state: PackageState) -> list[Repository]:
+    """Returns those that a node can update from: a [[packages.repository]] needs the key that its script writes."""
+    return [one for one in repositories if not one.key or one.keyring in dict(state.keys)]
+
+
+def _format_installation(view: View, node: NodeView, state: PackageState) -> list[str] | None:
+    """Returns the arguments with which the node script would run apt-get, or None if no package is missing."""
+    install, remove = list_described_packages(view, node)
+    missing = [name for name in install if not state.get_version(name)]
+    unwanted = [f"{name}-" for name in remove if state.get_version(name)]
+    return ["--no-install-recommends", "install", *missing, *unwanted] if missing else None

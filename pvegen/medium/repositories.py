@@ -1,0 +1,156 @@
+"""Selects the repositories of a medium. Hosts come only from the options and the description."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from pvegen.describe.derivation.views import View
+from pvegen.describe.model.kinds_cluster import PackageRepository
+from pvegen.describe.model.node_scope import select_node_entries
+from pvegen.medium import medium_error
+from pvegen.medium.package_data import NodeData
+from pvegen.openpgp import convert_to_binary
+from pvegen.tables.packages.model import NodePackages, Packages
+from pvegen.tables.packages.model import Repository as DescribedRepository
+from pvegen.tables.packages.plan import get_debian_keyring, get_repository_keyring
+from pvegen.targets import Target
+
+_DEBIAN_COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
+
+
+class Repository(NamedTuple):
+    """A repository, and its copy in `folder` of the medium. `keyring` is a path on the nodes, or "" for APT's keys.
+
+    `key` is the described key of a [[packages.repository]].
+    """
+
+    folder: str
+    url: str
+    suites: tuple[str, ...]
+    components: tuple[str, ...]
+    keyring: str
+    key: bytes = b""
+
+    def format_entries(self, url: str, *options: str) -> str:
+        """Returns its lines for a source file."""
+        start = f"deb [{' '.join(options)}]" if options else "deb"
+        return "".join(" ".join([start, url, suite, *self.components]) + "\n" for suite in self.suites)
+
+
+class Mirrors(NamedTuple):
+    """The URLs in the options: by the key of [packages], and by the name of a [[packages.repository]]."""
+
+    vendors: Mapping[str, PackageRepository]
+    further: Mapping[str, str]
+
+
+def select_vendor_repositories(
+    view: View, target: Target, nodes: Sequence[NodeData], mirrors: Mirrors
+) -> list[Repository]:
+    """Returns the repositories of Debian, Proxmox VE and Ceph for one release. Raises UserError if a URL is missing."""
+    stated, known = view.description.packages, target.packages
+    suite, debian_keyring = known["suite"], get_debian_keyring(target)
+    system = _select_url("system", mirrors, stated.system)
+    security = _select_url("security", mirrors, stated.security, f"{system}-security")
+    proxmox = _select_url("proxmox", mirrors, stated.proxmox and stated.proxmox.at)
+    is_enterprise = "://enterprise." in proxmox or (stated.proxmox and stated.proxmox.at == "enterprise")
+    usual_component = "pve-enterprise" if is_enterprise else "pve-no-subscription"
+    component = _select_component(mirrors.vendors.get("proxmox"), stated.proxmox) or usual_component
+    tables: list[Packages | NodePackages] = [stated, *(node.node.packages for node in view.nodes)]
+    components = known["components"].split() + [name for table in tables for name in table.components]
+    components += [name for name in _DEBIAN_COMPONENTS if any(name in node.components for node in nodes)]
+    if target.name != view.description.cluster.target and suite == "bookworm":
+        components.append("non-free-firmware")  # pve8to9 advises the microcode packages
+    debian_components = tuple(dict.fromkeys(components))
+    suites = [suite, f"{suite}-updates"]
+    if any(table.backports for table in tables):
+        suites.append(f"{suite}-backports")
+    repositories = [
+        Repository(f"{suite}/proxmox", proxmox, (suite,), (component,), known["key"]),
+        Repository(f"{suite}/security", security, (known["security"],), debian_components, debian_keyring),
+        Repository(f"{suite}/system", system, tuple(suites), debian_components, debian_keyring),
+    ]
+    if ceph := _select_ceph_repository(view, target, nodes, mirrors, repositories[0]):
+        repositories.insert(0, ceph)
+    return repositories
+
+
+def select_further_repositories(view: View, target: Target, node: str, mirrors: Mirrors) -> list[Repository]:
+    """Returns a node's entries of [[packages.repository]]."""
+    entries = view.description.packages.repository
+    repositories = []
+    for entry in select_node_entries(entries, node, "name"):
+        # Several entries may have one name, for different nodes.
+        namesakes = [other for other in entries if other.name == entry.name]
+        suffix = f".{namesakes.index(entry) + 1}" if len(namesakes) > 1 else ""
+        repositories.append(_convert_entry(entry, target.packages["suite"], suffix, mirrors))
+    return repositories
+
+
+def _convert_entry(entry: DescribedRepository, suite: str, suffix: str, mirrors: Mirrors) -> Repository:
+    if entry.name not in mirrors.further and not entry.url.startswith("http"):
+        raise medium_error("no_url", name=entry.name, option=f"--repository {entry.name}=URL")
+    suites = entry.suites or (suite,)
+    return Repository(
+        folder=f"{suite}/repository-{entry.name}{suffix}",
+        url=mirrors.further.get(entry.name, entry.url),
+        suites=suites,
+        components=() if suites[0].endswith("/") else entry.components or ("main",),
+        keyring=get_repository_keyring(entry.name),
+        key=convert_to_binary(entry.key.data) if entry.key else b"",
+    )
+
+
+def _select_url(key: str, mirrors: Mirrors, described: str | None, derived: str = "") -> str:
+    if key in mirrors.vendors:
+        return mirrors.vendors[key].at
+    if described and described.startswith(("http://", "https://")):
+        return described
+    if not derived:
+        raise medium_error("no_url", name=key, option=f"--{key} URL")
+    return derived
+
+
+def _select_component(*candidates: PackageRepository | None) -> str:
+    return next((one.component for one in candidates if one and one.component), "")
+
+
+def _select_ceph_repository(
+    view: View, target: Target, nodes: Sequence[NodeData], mirrors: Mirrors, proxmox: Repository
+) -> Repository | None:
+    stated, known = view.description.packages, target.packages
+    release = _select_ceph_release(view, target, nodes)
+    if not release and not stated.ceph and "ceph" not in mirrors.vendors:
+        return None
+    release = release or known["ceph"][0]
+    url = _select_url(
+        "ceph", mirrors, stated.ceph and stated.ceph.at, f"{proxmox.url.rpartition('/')[0]}/ceph-{release}"
+    )
+    if named_release := re.search(r"/ceph-([a-z]+)", url):
+        release = named_release[1]
+    component = "enterprise" if proxmox.components == ("pve-enterprise",) else "no-subscription"
+    if stated.ceph and stated.ceph.at in ("enterprise", "no-subscription"):
+        component = stated.ceph.at
+    if not known["ceph_by_key"]:
+        component = "main"
+    component = _select_component(mirrors.vendors.get("ceph"), stated.ceph) or component
+    return Repository(f"{known['suite']}/ceph-{release}", url, proxmox.suites, (component,), known["key"])
+
+
+def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) -> str:
+    """Returns the newest release that a node runs. Without daemons, it returns that of the nodes' clients, or ""."""
+    offered: list[str] = target.packages["ceph"]
+    running = max(node.state.get_major_version("ceph-base") for node in nodes)
+    if running:
+        # The number of a release is the position of its initial in the alphabet.
+        matching = [name for name in offered if ord(name[0]) - ord("a") + 1 == running]
+        if not matching:
+            raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))
+        return matching[0]
+    enabled = {name for node in nodes for name in node.ceph_repositories}
+    for candidates in (enabled, {view.description.packages.ceph_release}):
+        if matching := [name for name in offered if name in candidates]:
+            return matching[-1]
+    return offered[0] if enabled else ""
