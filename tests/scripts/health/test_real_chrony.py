@@ -148,10 +148,12 @@ def test_two_serving_nodes_elect_one_clock(pair: Pair) -> None:
 @pytest.mark.weekly
 def test_the_second_serving_node_stays_healthy_without_the_elected_one(pair: Pair) -> None:
     first, second = pair
-    second.put(SITE_FILE, "server 10.0.0.251 minpoll -2 maxpoll -2\n")
+    second.put(SITE_FILE, "server 10.0.0.251 minpoll 0 maxpoll 0\n")
     for box in pair:
         apply_time(box, servers=list(ADDRESSES.values()), disable_other_servers=True)
     wait_until(lambda: query(second, "tracking")[1] == "10.0.0.251", "pve2 follows pve1", every=1)
+    # With a rough estimate of the frequency, chronyd would turn to its own clock within seconds instead of days.
+    wait_until(lambda: float(query(second, "tracking")[9]) < 100, "the skew is small", every=1)
     first.run("systemctl stop chrony").check()
     wait_until(lambda: int(query(second, "sources")[6]) > 64, "the last sample is old", 90, every=3)
     assert query(second, "tracking")[1] == "10.0.0.251" and is_healthy(second)
