@@ -2,7 +2,7 @@
 PYTEST = .venv/bin/pytest
 
 .PHONY: quick check check-core check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
-	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse
+	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse release-check
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
 RUN_TIERS = $(PYTEST) -n auto --dist loadgroup --durations 25 tests
@@ -100,6 +100,11 @@ ifeq ($(PVEGEN_ROOT),)
 else
 	$(PYTEST) -q -m 'not vm' tests/lab $(wildcard tests/contracts)
 endif
+
+# The scenarios that each release must pass on real Proxmox VE: make release-check ROOT=DIR.
+release-check:
+	$(if $(PVEGEN_ROOT),,$(error Give ROOT=DIR, a root file system with Proxmox VE: docs/development/lab.md))
+	$(PYTEST) -v --durations 0 --durations-min 10 -m release tests/lab
 
 # The etcnet contracts and the wiki's cluster. ETCNET=DIR names an installed etcnet, which replaces the mock (docs/development/lab.md).
 ifeq ($(origin ETCNET),command line)

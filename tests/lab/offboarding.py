@@ -12,7 +12,7 @@ from scripts.workstation import SSHWorkstation
 
 from . import addons, real, states
 from .cluster import Lab
-from .descriptions import PVE, description
+from .descriptions import PVE, describe_cluster
 
 PASSWORD = "correct-horse"
 KINDS = {"root key", "sudo", "password", "token"}
@@ -34,7 +34,7 @@ def describe(count: int = 3, key: str = "") -> str:
         format_table("[[token]]", user="eve@pve", name="ci", privsep=False),
         format_table("[[acl]]", path="/", users=["eve@pve"], roles=["Administrator"]),
     ]
-    return description(PVE, count, tables=_COMMON + "".join(tables if key else ()))
+    return describe_cluster(PVE, count, tables=_COMMON + "".join(tables if key else ()))
 
 
 def get_address(number: int) -> str:

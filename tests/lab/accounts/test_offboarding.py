@@ -31,6 +31,7 @@ def get_advised_apply(result: subprocess.CompletedProcess[str]) -> list[str]:
     return shlex.split((result.stdout + result.stderr).partition("other nodes: pvegen ")[2].splitlines()[0])
 
 
+@pytest.mark.release
 def test_offboarding_with_a_node_that_is_off_and_a_node_that_joins(lab: MakeLab, tmp_path: Path) -> None:
     nodes = lab(description(PVE, 3), onboard_eve)
     nodes.until_whole(limit=300)

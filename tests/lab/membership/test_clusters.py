@@ -9,7 +9,7 @@ from scripts.nodes import get_pve_ssh_options
 from lab.adapt import adapt_description
 from lab.cluster import Lab
 from lab.conftest import MakeLab
-from lab.descriptions import PVE, description
+from lab.descriptions import PVE, describe_cluster, description
 from lab.node import Node
 from lab.states import formed, formed_by_pvecm
 from pvegen.node_output.receipts import text_report
@@ -87,10 +87,11 @@ def assert_apply_changes_nothing(lab: Lab) -> None:
     assert {name: read_service_starts(node) for name, node in lab.node.items()} == before
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("target", ["alt-p11", PVE])
 def test_three_node_cluster_needs_no_changes_and_survives_a_full_reboot(lab: MakeLab, target: str) -> None:
     """A second apply changes nothing on three nodes. After all reboot at once, they are healthy and as described."""
-    nodes = lab(description(target, 3), formed)
+    nodes = lab(describe_cluster(target, 3), formed)
     nodes.until_whole()
     assert_apply_changes_nothing(nodes)
     nodes.stop(*nodes.node)

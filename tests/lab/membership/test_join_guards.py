@@ -10,15 +10,15 @@ from scripts.support import remove_nic
 
 from lab import real
 from lab.cluster import Lab
-from lab.descriptions import description
+from lab.descriptions import describe_cluster
 
-pytestmark = [pytest.mark.lab, pytest.mark.real]
+pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.release]
 
 SLOW = 900
 
 
 def describe(**more: str) -> str:
-    return remove_nic(description(real.get_target(), 2, **more))
+    return remove_nic(describe_cluster(real.get_target(), 2, **more))
 
 
 def start_ha_guest(nodes: Lab) -> str:

@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 from helpers.account_support import declare_account
 from scripts.nodes import PASSWORD as ROOT_PASSWORD
-from scripts.support import ROOT
+from scripts.support import ROOT, replace_each
 
 from lab import states
 from lab.cluster import Lab
 from lab.conftest import MakeLab
-from lab.descriptions import PVE, description
+from lab.descriptions import PVE, describe_cluster, description
 from lab.guest_support import add_to_ha, running, wait_for_service
 from lab.node import Node
 from lab.offboarding import Administrator, get_address
@@ -89,7 +89,7 @@ DELETED_USER = '[[user]]\nname = "eve@pve"\nneeds_password = false\n'
 
 
 def describe(count: int, tables: str) -> str:
-    return description(PVE, count, tables=COPIES + tables).replace("format = 1", "format = 3")
+    return describe_cluster(PVE, count, tables=COPIES + tables)
 
 
 def read_guide_commands(heading: str) -> dict[int, list[str]]:
@@ -237,8 +237,10 @@ def create_cluster_guests(nodes: Lab) -> None:
     add_to_ha(nodes, "vm:100", "vm:101")
 
 
+@pytest.mark.release
 def test_a_cluster_with_ha_comes_back_from_the_copy_of_another_member(lab: MakeLab, tmp_path: Path) -> None:
-    text = describe(3, "")
+    # An HA guest needs its disk on a shared storage.
+    text = replace_each(describe(3, ""), ("is_mountpoint = true", "is_mountpoint = true\nshared = true"))
     nodes = lab(description(PVE, 3), states.formed_by_pvecm, password_login=True)
     nodes.until_whole()
     reader = GuideReader(nodes, tmp_path)
