@@ -146,3 +146,11 @@ def test_an_existing_pool_with_other_chunks_or_another_class_is_only_reported() 
     assert want_pool(described="3 1 -", flags="") == want_pool(kind="replicated") == ["ceph.erasure_differs"]
     assert want_pool(described="2 2 ssd") == ["ceph.erasure_class"]
     assert want_pool(domain="osd") == ["same"]
+
+
+@pytest.mark.parametrize(
+    ("has_monitor", "result"), [("true", "ceph.silent"), ("false", "config set osd osd_max_scrubs 1")]
+)
+def test_a_silent_ceph_is_a_fault_only_once_it_has_a_monitor(has_monitor: str, result: str) -> None:
+    mocks = f"has_ceph_monitor() {{ {has_monitor}; }}\nread_ceph_conf() {{ true; }}\nlist_osd_map() {{ true; }}\n"
+    assert run_with_answers({}, f"{mocks}want_ceph_setting osd osd_max_scrubs 1") == [result]

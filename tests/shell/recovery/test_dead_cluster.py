@@ -30,6 +30,15 @@ def test_a_node_isolated_from_a_working_cluster_is_refused_quorum(node: MockNode
     assert node.run("quorum", "pve3")[0] == 78 and node.read_calls("pvecm") == ""
 
 
+@pytest.mark.parametrize("is_cluster_working", [True, False])
+def test_a_reinstalled_node_is_told_to_restore_only_without_a_cluster(node: MockNode, is_cluster_working: bool) -> None:
+    (node.root / "etc/corosync/corosync.conf").unlink()
+    node.mock_other_nodes(off=["pve3"], quorate=is_cluster_working)
+    _, output = node.run()
+    assert ("pvegen diff --replaced pve1" in output) == is_cluster_working
+    assert ("sh dead_cluster.sh restore" in output) != is_cluster_working
+
+
 def test_quorum_is_forced_only_if_exactly_the_offline_nodes_are_named(node: MockNode) -> None:
     assert node.run("quorum", "pve2") == (78, "Nothing was changed: pve3 is off, too. Start it, or name it as well.\n")
     node.mock_other_nodes(off=["pve2"])

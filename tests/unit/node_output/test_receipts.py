@@ -677,3 +677,8 @@ def test_all_formats_give_the_advice_that_fits_the_cause(
     assert [(action["code"], action["advice"]) for action in actions] == expected
     for report in (text_report.format_summary_text(summary, BUILT), html.unescape(format_summary_html(summary, BUILT))):
         assert all(action["text"] in " ".join(report.split()) for action in actions), report
+
+
+@pytest.mark.parametrize(("lines", "needs_new_login"), [((), False), (("cut",), True)])
+def test_a_shortened_receipt_may_hide_a_change(lines: tuple[str, ...], needs_new_login: bool) -> None:
+    assert build_receipt("pve1", *lines).needs_new_login == needs_new_login

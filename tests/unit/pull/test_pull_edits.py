@@ -147,3 +147,8 @@ def test_an_undone_change_is_unseen_only_if_no_commit_has_made_it(
     path.write_text(HEAD)
     undos = list(history.find_undos([make_apply(""), make_apply(EVE)], make_apply("").settings))
     assert undos and history.filter_uncommitted(undos, path, make_cached_view(""), TARGETS) == undos * is_unseen
+
+
+def test_a_text_in_place_of_a_list_is_kept_as_it_is() -> None:
+    (user,) = parse_covered_tables({"user": [{"name": "anna@pve", "groups": "staff"}]}).user
+    assert user.groups == "staff"
