@@ -173,7 +173,9 @@ class Administrator:
         now = self._site.nodes[name].run(f"date -u -d @{time.time():.0f} '+%F %T'").stdout.strip()
         # The worst moment to type a time without seconds is the end of a minute.
         command = command.replace("YYYY-MM-DD hh:mm:ss", now).replace("YYYY-MM-DD hh:mm", f"{now} 59 seconds ago")
-        if self._type(name, command).status != 0:
+        done = self._type(name, command)
+        # timedatectl cannot pause a time service that it does not know, but sets the clock all the same.
+        if done.status != 0 and "NTP not supported" not in done.stdout:
             raise DeadEnd(f"the advised command fails: {command}")
 
     def _rename_last_node(self, old: str, new: str, files: str) -> None:
