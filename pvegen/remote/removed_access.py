@@ -27,5 +27,5 @@ def parse_removed_access(output: str) -> tuple[RemovedAccess, ...]:
 
 
 def format_removed_access(entries: Sequence[RemovedAccess]) -> str:
-    """Return the entries as the nodes list them."""
-    return "\n".join(f"{one.time} {one.step} {one.name}" for one in entries)
+    """Return the entries on one line, which programs/start.sh splits again."""
+    return " ".join(f"{one.time} {one.step} {one.name}" for one in entries)

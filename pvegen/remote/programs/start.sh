@@ -18,7 +18,8 @@ echo "${1%/*}" >"$id.folder"
 export PVEGEN_RUN=yes
 [ -z "$no_members" ] || export PVEGEN_NO_MEMBERS=yes
 # snippets/engine/returns.runtime.sh explains these.
-export PVEGEN_TIME="$now" PVEGEN_RETURNS="$returns" PVEGEN_APPLIES="$apply_follows"
+PVEGEN_RETURNS=$(printf '%s\n' "$returns" | awk '{ for (i = 1; i < NF; i += 3) print $i, $(i + 1), $(i + 2) }')
+export PVEGEN_RETURNS PVEGEN_TIME="$now" PVEGEN_APPLIES="$apply_follows"
 # The script gets only the first $input_lines lines of standard input; the rest is for follow.sh. A background job has
 # /dev/null as standard input unless it is redirected.
 head -n "$input_lines" | {

@@ -16,6 +16,7 @@ from history import get_release_sources
 
 import pvegen.remote
 from pvegen.remote.removed_access import format_removed_access, parse_removed_access
+from pvegen.remote.shell import build_remote_command
 from pvegen.shell.library import link_library
 
 pytestmark = pytest.mark.not_quick
@@ -224,8 +225,12 @@ def test_0_11_reads_the_lists(node: TextNode) -> None:
 
 
 def test_the_login_reports_the_entries_as_the_script_expects_them(node: TextNode) -> None:
-    entries = parse_removed_access(run_program(node, Path(pvegen.remote.__file__).with_name("programs") / "greet.sh"))
-    assert "not ok" not in node.judge(KINDS, f"PVEGEN_RETURNS='{format_removed_access(entries)}'")
+    programs = Path(pvegen.remote.__file__).with_name("programs")
+    entries = parse_removed_access(run_program(node, programs / "greet.sh"))
+    variables = build_remote_command(returns=format_removed_access(entries))
+    [splitting] = re.findall(r"(?m)^PVEGEN_RETURNS=.*", (programs / "start.sh").read_text())
+    output = node.judge(KINDS, f"{variables}\n{splitting}")
+    assert "not ok" not in output and sorted(list_named_items(output)) == sorted(KINDS)
 
 
 def test_random_histories_list_exactly_the_missing_items_that_were_applied(tmp_path: Path) -> None:
