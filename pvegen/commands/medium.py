@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shlex
 import shutil
 from pathlib import Path
@@ -97,7 +98,12 @@ def command(
         raise medium_error("no_folder", path=folder)
     mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
     request = Request(folder, mount, mirrors, auth.read_bytes() if auth else b"")
-    lines = create_medium(view, target, load_previous_target(target, targets), nodes, request)
+    # A node's APT reads the medium as an unprivileged user.
+    own_umask = os.umask(0o022)
+    try:
+        lines = create_medium(view, target, load_previous_target(target, targets), nodes, request)
+    finally:
+        os.umask(own_umask)
     print("", medium_message("description"), *lines, "", sep="\n")
     reported = {node.name for node in nodes}
     if absent := [node.name for node in view.nodes if node.name not in reported]:

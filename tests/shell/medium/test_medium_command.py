@@ -101,7 +101,12 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
 
 
 def test_a_node_downloads_its_update_from_the_medium_and_refuses_an_incomplete_one(site: Site) -> None:
-    assert site.make() == UPDATES
+    own_umask = os.umask(0o077)
+    try:
+        assert site.make() == UPDATES
+    finally:
+        os.umask(own_umask)
+    assert all(path.stat().st_mode & 0o004 for path in site.medium.rglob("*"))
     assert site.has_printed("size", count=4) and site.has_printed("progress") and site.has_printed("complete")
     assert not any(path.is_symlink() or ":" in path.name for path in site.medium.rglob("*"))
     node = site.node
