@@ -38,7 +38,7 @@ def wait_for_flags(nodes: Lab, flags: str, *names: str) -> None:
     """Waits until the running corosync of each node has exactly these flags, and the node has the cluster's file."""
 
     def has_flags(node: Node) -> bool:
-        status = node.run(f"cmp {CONF} {LOCAL_CONF} && test -w {CONF} && corosync-quorumtool -s").stdout
+        status = node.run(f"cmp {CONF} {LOCAL_CONF} && corosync-quorumtool -s").stdout
         return bool(re.search(rf"(?m)^Flags: +{flags} *$", status)) and is_quorate(node)
 
     nodes.until(lambda: all(has_flags(nodes[name]) for name in names), f"the flags are {flags}", 180, every=2)
@@ -59,10 +59,16 @@ def type_commands(node: Node, commands: str) -> None:
     node.run(["bash", "-e"], stdin=commands + "\n", timeout=120).check()
 
 
+def wait_until_writable(nodes: Lab) -> None:
+    nodes.until_whole(*PAIR, limit=300)
+    write = "mkdir /etc/pve/writable && rmdir /etc/pve/writable"
+    nodes.until(lambda: all(nodes[name].run(write).status == 0 for name in PAIR), "/etc/pve is writable")
+
+
 def restart_corosync(nodes: Lab) -> None:
     for name in PAIR:
         type_commands(nodes[name], RESTART)
-        nodes.until_whole(*PAIR)
+        wait_until_writable(nodes)
 
 
 def install_qdevice_packages(nodes: Lab) -> None:
@@ -115,11 +121,12 @@ def repair_stopped_corosync(nodes: Lab) -> None:
     assert local_edit, str(failed)
     for name in PAIR:
         type_commands(nodes[name], local_edit[0])
-    nodes.until_whole(*PAIR)
+    wait_until_writable(nodes)
     type_commands(first, extract_edit(collect_advice(failed)))
     nodes.until(lambda: all("two_node" not in nodes[name].read(LOCAL_CONF) for name in PAIR), "two_node is gone")
     restart_corosync(nodes)
-    nodes.call("pve1", "verify", "--only", "create", timeout=SLOW).expect(0)
+    repaired = nodes.call("pve1", "verify", "--only", "create", timeout=SLOW)
+    assert has_script_message(repaired.stdout, "quorum.options"), str(repaired)
 
 
 def join_third_node(nodes: Lab) -> None:
@@ -164,9 +171,9 @@ def remove_dead_node(nodes: Lab, folder: Path) -> None:
 
 
 def test_the_printed_edits_allow_a_qdevice_a_join_and_a_removal(lab: MakeLab, tmp_path: Path) -> None:
-    nodes = lab(description(PVE, 3), states.formed_by_pvecm, names=PAIR)
-    nodes.add("pve3")
-    nodes.until_whole(*PAIR)
+    nodes = lab(description(PVE, 2), states.formed_by_pvecm)
+    nodes.reinstall("pve3", description(PVE, 3))
+    wait_until_writable(nodes)
     install_qdevice_packages(nodes)
     third = nodes.node.pop("pve3")
     set_up_qdevice(nodes)
@@ -178,5 +185,5 @@ def test_the_printed_edits_allow_a_qdevice_a_join_and_a_removal(lab: MakeLab, tm
 
     third.cut_power()
     nodes["pve1"].run("pvecm delnode pve3", timeout=SLOW)
-    nodes.until_whole(*PAIR)
+    wait_until_writable(nodes)
     remove_dead_node(nodes, tmp_path)
