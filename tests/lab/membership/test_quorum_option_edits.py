@@ -59,10 +59,13 @@ def type_commands(node: Node, commands: str) -> None:
     node.run(["bash", "-e"], stdin=commands + "\n", timeout=120).check()
 
 
+def is_writable(node: Node) -> bool:
+    return node.run("mkdir /etc/pve/writable && rmdir /etc/pve/writable").status == 0
+
+
 def wait_until_writable(nodes: Lab) -> None:
     nodes.until_whole(*PAIR, limit=300)
-    write = "mkdir /etc/pve/writable && rmdir /etc/pve/writable"
-    nodes.until(lambda: all(nodes[name].run(write).status == 0 for name in PAIR), "/etc/pve is writable")
+    nodes.until(lambda: all(is_writable(nodes[name]) for name in PAIR), "/etc/pve is writable")
 
 
 def restart_corosync(nodes: Lab) -> None:
@@ -161,6 +164,7 @@ def remove_dead_node(nodes: Lab, folder: Path) -> None:
     assert refused.status == 78 and "pve2" in survivor.read(CONF)
     assert_line_is_named(survivor, refused.stderr, "last_man_standing: 1")
     type_commands(survivor, refused.stderr.partition("On pve1: ")[2].splitlines()[0])
+    nodes.until(lambda: is_writable(survivor), "pmxcfs has noticed the loss of pve2")
     type_commands(survivor, extract_edit(refused.stderr))
     type_commands(survivor, RESTART)
     nodes.until(lambda: survivor.run("grep -q '\"online\": 1' /etc/pve/.members").status == 0, "pve1 is connected")
