@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import tomllib
 from pathlib import Path
 
@@ -63,4 +64,12 @@ def test_bundle_needs_no_source_file_and_lists_the_secret(repository: Path, tmp_
 
     start_page = render_start_here(open_built_folder(repository / "dist/small").manifest)
     assert "sh pve1.sh apply --ask" in start_page and "file/etc/relay" in start_page.split()
-    assert workstation.run_pvegen("bundle", repository / "dist/small", "-o", tmp_path, cwd=tmp_path).returncode == 0
+    copied_build = shutil.copytree(repository / "dist/small", tmp_path / "dist/small")
+    assert workstation.run_pvegen("bundle", copied_build, "-o", tmp_path, cwd=tmp_path).returncode == 0
+
+
+@pytest.mark.not_quick
+def test_bundle_refuses_a_build_whose_source_file_has_changed(repository: Path, tmp_path: Path) -> None:
+    refused = workstation.run_pvegen("bundle", repository / "dist/small", "-o", tmp_path, cwd=tmp_path)
+    assert refused.returncode == 1
+    assert FILE in refused.stderr

@@ -69,7 +69,7 @@ def test_a_signed_bundle_verifies_with_pvegen_and_with_the_printed_commands(
     assert run(["verify-bundle", str(tar), "--key", str(saved)]) == 0
     # Run the commands that it prints for nodes, with this folder as the medium.
     printed = [line.strip() for line in done.stdout.splitlines() if line.startswith("  ")]
-    by_signature, _mount, copy, by_checksum, *_ = printed
+    by_signature, _set_aside, _mount, copy, by_checksum, *_ = printed
     lines = [by_signature, f"{copy.replace('/usb/', './')}; {by_checksum}"]
     checksum = hashlib.sha256(tar.read_bytes()).hexdigest()
     for line, message in zip(lines, (f'Good "{signature.NAMESPACE}" signature', checksum), strict=True):
