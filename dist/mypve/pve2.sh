@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='159f16ab5083ec12903f22e5e85eed1b1638191415ce5da0ceb9cd542ec25f27'
+digest='a56663f09e4ee06c944adc1a83f8990b51a6217bd3c1e4d19a5fee06e92aef55'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3006,18 +3006,17 @@ advise_on_repair_steps() {
 
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 114346ba6e2c7031d565928014bd5fa50f33906004fb33191ef3caeb01e2ae4f
+# CHAPTER quorum-options 4a77bea7da93184186c2cc3df036fef3f71757de64a76ef538533e30804981b5
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
 report_quorum_conflicts() {
     actual=$(list_own_quorum_conflicts "$1")
-    shift
     quorum_advice=''
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people "$@" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+    leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.

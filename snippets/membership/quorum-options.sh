@@ -6,12 +6,11 @@
 # cluster, as it is or with a QDevice.
 report_quorum_conflicts() {
     actual=$(list_own_quorum_conflicts "$1")
-    shift
     quorum_advice=''
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people "$@" {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
+    leave_to_people --fault "$3" "$4" "$5" {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.

@@ -43,9 +43,9 @@ list_site_apt_files() {
 # locate_undescribed_apt_proxy PROXY DIRECTORY: prints "FILE:LINE URL", without credentials, if APT uses a proxy that
 # does not come from the description. DIRECTORY is /etc/apt, or a copy of it.
 locate_undescribed_apt_proxy() {
-    site_proxy=$(read_site_apt_proxy "$2")
-    if [ -n "$site_proxy" ]; then
-        [ "$site_proxy" != DIRECT ] || return 0
+    configured_proxy=$(read_site_apt_proxy "$2")
+    if [ -n "$configured_proxy" ]; then
+        [ "$configured_proxy" != DIRECT ] || return 0
         list_site_apt_files "$2"
     elif [ -z "$1" ]; then
         printf '%s\n' "$2/apt.conf.d/76pveproxy" /etc/pve/datacenter.cfg

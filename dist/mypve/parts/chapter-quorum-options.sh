@@ -1,17 +1,16 @@
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 114346ba6e2c7031d565928014bd5fa50f33906004fb33191ef3caeb01e2ae4f
+# CHAPTER quorum-options 4a77bea7da93184186c2cc3df036fef3f71757de64a76ef538533e30804981b5
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
 report_quorum_conflicts() {
     actual=$(list_own_quorum_conflicts "$1")
-    shift
     quorum_advice=''
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people "$@" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+    leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0514fd93b8b7707ca0cd0bd5ce499936fd78b0f4e91f8f358557dc7414cc27ec'
+digest='6c714b75edc31325802bfdd951c00720bbf1428737ea912b9b287389f95fb1d5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

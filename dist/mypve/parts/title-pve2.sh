@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='159f16ab5083ec12903f22e5e85eed1b1638191415ce5da0ceb9cd542ec25f27'
+digest='a56663f09e4ee06c944adc1a83f8990b51a6217bd3c1e4d19a5fee06e92aef55'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

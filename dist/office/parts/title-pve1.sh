@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='75c12ddcbac228f097ad6ccdf5d82a12c873a79f0b7b2e51819d3779919375e3'
+digest='6eca12db574adf552d7bd3f1deff917ca2788ec7c73dff3dbd20764e6ccc40fd'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4f3e1a3b9c29d89cf129186486b7434ac23768da3d4c33947171570827d16308'
+digest='9d921ef4dedc41a5452155803a18ebcb6f90e8fba44daf40d343aaac84d35501'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -30,7 +31,7 @@ def test_closed_output_stream_does_not_change_the_result(stream: str, path: str,
     assert run_redirected(stream, "check", path).returncode == status
     built = run_redirected(stream, "build", "--no-lint", path, "-o", os.fspath(tmp_path / "dist"))
     assert (built.returncode, (tmp_path / "dist").exists()) == (status, status == 0)
-    assert "fault" not in built.stdout + built.stderr
+    assert not re.search(r"\bfault", built.stdout + built.stderr)
 
 
 def test_unreadable_standard_input_is_reported_as_an_error() -> None:
