@@ -79,7 +79,9 @@ OBSTACLES = (
     Obstacle("filter.web", ("path.web", "path.refused_do"), "Allow TCP port 8006 ", ("api.silent",)),
     Obstacle("filter.ntp", ("health.time_failed",), "answer on UDP port 123"),
     Obstacle("cable.filtered", _DEAD_LINK, _ALLOW_LINK),
-    Obstacle("cable.unplugged", ("join.link_down", "links.work_failed"), "Check the cable", _DEAD_LINK),
+    Obstacle(
+        "cable.unplugged", ("net.carrier_failed", "join.link_down", "links.work_failed"), "Check the cable", _DEAD_LINK
+    ),
     Obstacle(
         "corosync.(two-node|tie-breaker)",
         ("join.quorum_options",),
