@@ -250,9 +250,7 @@ def test_an_index_cannot_place_a_file_outside_its_repository(site: Site) -> None
 
 
 def test_a_default_release_cannot_add_an_option(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
-    release = (
-        f'trixie"; APT::Update::Pre-Invoke {{ "touch {site.folder}/run"; }}; Dir::Cache::pkgcache "{site.folder}/run'
-    )
+    release = f'trixie"; APT::Update::Pre-Invoke {{ "touch {site.folder}/run"; }}; Unused "'
     data = site.node.get_package_data().replace(b"\nend\n", f"\noption APT::Default-Release {release}\nend\n".encode())
     monkeypatch.setattr(site.node, "get_package_data", lambda: data)
     site.make(status=1)
