@@ -16,7 +16,7 @@ from lab.conftest import MakeLab
 from lab.descriptions import PVE, description
 from lab.offboarding import Administrator
 
-pytestmark = [pytest.mark.lab, pytest.mark.real]
+pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.release]
 
 APPLY = ("apply", "--yes", "--no-lint")
 LAUNCHER = f"pvegen-bundle {MOUNT}/mypve.tar apply --yes"

@@ -15,7 +15,7 @@ from scripts.workstation import SSHWorkstation
 
 from lab import real
 from lab.cluster import Lab
-from lab.descriptions import description
+from lab.descriptions import describe_cluster
 from pvegen.describe.writing import commented_toml
 from pvegen.probe.cluster import import_cluster
 from pvegen.probe.facts import parse_facts
@@ -78,7 +78,7 @@ class Site(NamedTuple):
 
 
 def describe(rejected_port: int = 9100) -> str:
-    return description(real.get_target(), ["", SECOND_NODE.format(rejected_port)], tables=FIREWALL)
+    return describe_cluster(real.get_target(), ["", SECOND_NODE.format(rejected_port)], tables=FIREWALL)
 
 
 @pytest.fixture(scope="module")
@@ -92,6 +92,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
         yield Site(nodes, workstation)
 
 
+@pytest.mark.release
 def test_run_apply_enables_the_firewall_and_a_node_joins_despite_a_final_drop(site: Site) -> None:
     targets = [(f"10.0.0.{number}", port) for number in (11, 12) for port in (9100, 9200)]
     assert [site.can_connect(*target) for target in targets] == [True] * 4
@@ -104,6 +105,7 @@ def test_run_apply_enables_the_firewall_and_a_node_joins_despite_a_final_drop(si
     assert "# Büro" in site.nodes["pve1"].read(CLUSTER_FW)
 
 
+@pytest.mark.release
 def test_the_import_has_nothing_to_do_after_proxmox_ve_has_rewritten_the_file(site: Site) -> None:
     nodes = site.nodes
     nodes["pve1"].run("pvesh set /cluster/firewall/options --enable 1", timeout=120).check()
