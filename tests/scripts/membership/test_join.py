@@ -219,7 +219,7 @@ def test_the_link_test_works_with_several_links_and_ipv6(pair: Nodes) -> None:
     program = get_link_test_program(pair.scripts["pve2"])
     links = "0 127.0.0.1 127.0.0.2 5405\n1 ::1 ::1 5406\n2 10.9.0.1 10.9.0.2 5407"
     done = pair["pve2"].run(["sh", "-c", 'perl -e "$0" send "$1" | perl -e "$0" answer "$1"', program, links]).check()
-    assert set(done.stdout.splitlines()) == {"", "passed 0", "passed 1", "untested 2"}
+    assert set(done.stdout.splitlines()) == {"", "passed 0", "passed 1", "down 2 send", "down 2 answer"}
 
 
 @pytest.mark.core
