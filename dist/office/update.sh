@@ -2781,7 +2781,8 @@ print_download_advice() {
     case $(classify_apt_errors "$1") in
         future)
             printf ' %s' "This node's clock is behind the date of the repository: it shows $node_time." \
-                'Set it: timedatectl set-ntp no; timedatectl set-time "YYYY-MM-DD hh:mm:ss UTC"; timedatectl set-ntp yes'
+                'Set it:' \
+                'timedatectl set-ntp no; timedatectl set-time "YYYY-MM-DD hh:mm:ss UTC"; timedatectl set-ntp yes'
             ;;
         expired)
             printf ' %s' "The mirror's snapshot has expired, unless this node's clock is ahead: it shows $node_time." \
@@ -3470,7 +3471,7 @@ list_omitted_repositories() {
     {
         list_source_entries | classify_apt_sources "$suite"
         say ''
-        (source_dir='' && list_source_entries) | classify_apt_sources "$suite"
+        source_dir='' list_source_entries | classify_apt_sources "$suite"
     } | awk -F '\t' '
         # Reads the records of classify_apt_sources: those of the medium, an empty line, and those of the node. A copy
         # has another address than its original, so they are compared by suite and component. Vendors use the same

@@ -47,7 +47,7 @@ list_omitted_repositories() {
     {
         list_source_entries | classify_apt_sources "$suite"
         say ''
-        (source_dir='' && list_source_entries) | classify_apt_sources "$suite"
+        source_dir='' list_source_entries | classify_apt_sources "$suite"
     } | awk -F '\t' '
 {% include 'update/inspect/omitted-repositories.awk' %}
     '

@@ -116,7 +116,8 @@ print_download_advice() {
     case $(classify_apt_errors "$1") in
         future)
             printf ' %s' "This node's clock is behind the date of the repository: it shows $node_time." \
-                'Set it: timedatectl set-ntp no; timedatectl set-time "YYYY-MM-DD hh:mm:ss UTC"; timedatectl set-ntp yes'
+                'Set it:' \
+                'timedatectl set-ntp no; timedatectl set-time "YYYY-MM-DD hh:mm:ss UTC"; timedatectl set-ntp yes'
             ;;
         expired)
             printf ' %s' "The mirror's snapshot has expired, unless this node's clock is ahead: it shows $node_time." \

@@ -59,7 +59,8 @@ def test_rtcsync_is_off_only_while_a_node_with_a_hardware_clock_serves(box: Sand
     describe(box, format_table("[time]", servers=["pve1"], disable_other_servers=True))
     apply_by_plan(box, "time")
     assert "\nrtcfile " in box.read(CHRONY) and "\nrtcsync\n" not in box.read(CHRONY)
-    describe(box, "")
+    # The other tests of this node must not return to this script, which would count as a revert.
+    describe(box, 'timezone = "Asia/Omsk"\n')
     apply_by_plan(box, "time")
     assert "rtcfile" not in box.read(CHRONY) and "\nrtcsync\n" in box.read(CHRONY)
     box.run("rm /dev/rtc").check()

@@ -63,6 +63,7 @@ PROGRAMS = {
     "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
     "sdn-changes": ("shared/object_names", "collections/sdn_changes"),
     "disk-nodes": ("health/disk_nodes",),
+    "failed-starts": ("health/failed_starts",),
     "time-rejections": ("health/time_rejections",),
     "used-disks": ("health/used_disks",),
     "zpool-vdevs": ("disks/vdevs",),

@@ -90,6 +90,9 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     exclusive = workstation.load_view_from_text(
         workstation.describe_small_cluster() + '[exclusive]\ntables = ["user"]\n', tmp_path
     )
+    time_server = workstation.load_view_from_text(
+        workstation.describe_small_cluster(target="pve-9") + '[time]\nservers = ["pve1"]\n', tmp_path
+    )
     by_keys = workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/trust_by_keys.toml")
     tables = '[[sdn.dns]]\ndns = "names"\ntype = "powerdns"\nurl = "http://10.0.0.7"\n[[ha.resource]]\nsid = "vm:100"\n'
     tables += '[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
@@ -144,6 +147,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
         by_keys,
         kernel,
         exclusive,
+        time_server,
         workstation.load_view_from_text(workstation.WITHOUT_NIC, tmp_path),
         workstation.load_view(workstation.ROOT / "tests/fixtures/descriptions/existing_network.toml"),
         *map(workstation.load_view, (*workstation.EXAMPLES, workstation.HOMELAB)),
