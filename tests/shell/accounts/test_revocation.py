@@ -19,6 +19,7 @@ can_edit_key_file() { true; }
 print_key_removals() { :; }
 list_files_with_key() { printf '%s\\n' 'cluster /etc/pve/priv/authorized_keys' 'own /root/.ssh/authorized_keys2'; }
 differs() { shift 3; echo "removed from $7"; }
+record_cluster_removals() { [ "$call" != apply ] || echo "listed $1"; }
 """
 CLUSTER, LOCAL = "removed from /etc/pve/priv/authorized_keys", "removed from /root/.ssh/authorized_keys2"
 
@@ -26,11 +27,11 @@ CLUSTER, LOCAL = "removed from /etc/pve/priv/authorized_keys", "removed from /ro
 @pytest.mark.parametrize(
     ("run", "record", "expected"),
     [
-        ("call=apply step_names=create only=", "found", [CLUSTER, LOCAL, "forgotten"]),
+        ("call=apply step_names=create only=", "found", [CLUSTER, LOCAL, "listed root-keys K", "forgotten"]),
         ("call=apply step_names=join only=", "found", ["    # access: root-key/K", LOCAL]),
         ("call=check step_names=join only=", "found", [LOCAL]),
-        ("call=apply step_names=join only=root-keys", "found", [CLUSTER, LOCAL, "forgotten"]),
-        ("call=apply step_names=join only=", "added", [CLUSTER, LOCAL, "forgotten"]),
+        ("call=apply step_names=join only=root-keys", "found", [CLUSTER, LOCAL, "listed root-keys K", "forgotten"]),
+        ("call=apply step_names=join only=", "added", [CLUSTER, LOCAL, "listed root-keys K", "forgotten"]),
         ("call=rollback step_names=join only=", "found", ["forgotten"]),
     ],
 )
