@@ -32,11 +32,11 @@ def publish_repository(box: Sandbox, folder: Path) -> bytes:
     return key
 
 
-def apply_script(box: Sandbox, script: str) -> set[str]:
+def apply_script(box: Sandbox, script: str, *options: str) -> set[str]:
     """Applies the script by a plan, and returns the steps that have changed more than their records."""
     box.put(support.PLACE, script)
-    changes = parse_changes(make_plan(box))
-    apply_plan(box).expect(0)
+    changes = parse_changes(make_plan(box, *options))
+    apply_plan(box, *options).expect(0)
     return {change.step for change in changes if change.kind != "record"}
 
 
@@ -47,6 +47,6 @@ def test_every_table_that_claims_an_undo_is_undone_and_applied_again(tmp_path: P
         assert all(applied & {step.name for step in table.OUTLINE.undo_steps} for table in UNDONE.values())
         assert apply_script(box, build_script(describe_node([]))) == applied
         support.check(box).expect(0)
-        # The limit makes it a new script, which needs no --take-back. Had an undo left its setting in place, the step
-        # would only record it.
-        assert apply_script(box, build_script(describe_node(UNDONE) + "[limits]\nssh = 11\n", key)) == applied
+        # Removed access returns only with --take-back. Had an undo left its setting in place, the step would only
+        # record it.
+        assert apply_script(box, build_script(describe_node(UNDONE), key), "--take-back") == applied
