@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6c714b75edc31325802bfdd951c00720bbf1428737ea912b9b287389f95fb1d5'
+digest='56fb15082021aee6c27b722d9c157c0a77ecb14c657406f123533a8610d1b05c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1782,7 +1782,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 2d8a497d9d703891c7ba080580e9656381546587c6a11b5a6e068c900b1a6acb
+# CHAPTER network-path 66b2965bc15a8eee2829bcc339fe8b1e3da2237ae04f421be571fb63889481f4
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -1822,7 +1822,7 @@ find_mtu_fault() {
 }
 
 # find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
-# Without a login, a filter's REJECT cannot be told from a stopped service.
+# Without a login, a filter's REJECT looks the same as a stopped service.
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."

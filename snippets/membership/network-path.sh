@@ -40,7 +40,7 @@ find_mtu_fault() {
 }
 
 # find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
-# Without a login, a filter's REJECT cannot be told from a stopped service.
+# Without a login, a filter's REJECT looks the same as a stopped service.
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do={{ m("path.refused_do", name=v("$1"), port=v("$3"), unit=v("$4")) }}

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 2d8a497d9d703891c7ba080580e9656381546587c6a11b5a6e068c900b1a6acb
+# CHAPTER network-path 66b2965bc15a8eee2829bcc339fe8b1e3da2237ae04f421be571fb63889481f4
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -40,7 +40,7 @@ find_mtu_fault() {
 }
 
 # find_refused_port NAME ADDRESS PORT UNIT: returns whether the port refuses connections, and only then sets $wrong_do.
-# Without a login, a filter's REJECT cannot be told from a stopped service.
+# Without a login, a filter's REJECT looks the same as a stopped service.
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."

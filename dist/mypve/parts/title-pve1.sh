@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6c714b75edc31325802bfdd951c00720bbf1428737ea912b9b287389f95fb1d5'
+digest='56fb15082021aee6c27b722d9c157c0a77ecb14c657406f123533a8610d1b05c'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

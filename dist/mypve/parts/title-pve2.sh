@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a56663f09e4ee06c944adc1a83f8990b51a6217bd3c1e4d19a5fee06e92aef55'
+digest='c22e78b02d5f135a48992e60d00af3bd5c4b4e32a3d126c51bcfbaed49a327a1'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

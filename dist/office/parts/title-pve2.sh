@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='71ebf488d83d79ef8979a13253fe6312abb6cf7b5c1d7f6d6286ff3154a81c1e'
+digest='f374ffbf6ed7c869b741eca8da504c2a49994d5201cb29a986c1e01f055c1ba9'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

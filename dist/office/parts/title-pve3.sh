@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d921ef4dedc41a5452155803a18ebcb6f90e8fba44daf40d343aaac84d35501'
+digest='e11bd43eb03a67ece2f1ec4b777f67611ec8052eec75d66bca4a86fb3f1ba95e'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
