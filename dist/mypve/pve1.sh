@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56fb15082021aee6c27b722d9c157c0a77ecb14c657406f123533a8610d1b05c'
+digest='5180e380c97bce4ae67352b2dbad161cecda376bd9b8e948957c4e8d15fd9c7e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1012,7 +1012,7 @@ need_name_servers() {
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
 # a start has failed (startall in PVE::API2::Nodes).
-# CHAPTER failed-guests 2f957d5a79f68b405f180c7411e1c1c1d408cc7f9bbec8079bae457a12a85909
+# CHAPTER failed-guests fa9d2cc29cd7cd15a06dc13ac7ca41dc563d07af469db4c93373b3728c04a00b
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
@@ -1057,7 +1057,7 @@ END {
 
 # report_failed_guests: reports each guest with the option onboot whose start has failed, and that is still off.
 report_failed_guests() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_guests "$node"; then return 0; fi
     while read -r failed_guest start_error; do
         if [ -z "$failed_guest" ]; then continue; fi
         failed_config=$(list_guest_configs "$node" | grep -e "/${failed_guest}[.]conf\$") || continue
@@ -2993,6 +2993,17 @@ list_guest_configs() {
 }
 
 # ---------------------------------------------------------------------------
+# CHAPTER shared-has_guests f41765ad30ab310683a028967d9f72ddd835e67c0d3c4e0484f3c189525f006f
+
+# has_guests NODE: returns whether the node has a VM or a container. It starts no process.
+has_guests() {
+    for guest_config in "/etc/pve/nodes/$1/qemu-server/"*.conf "/etc/pve/nodes/$1/lxc/"*.conf; do
+        if [ -e "$guest_config" ]; then return 0; fi
+    done
+    return 1
+}
+
+# ---------------------------------------------------------------------------
 # CHAPTER shared-get_guest_tool 6480cd00c0c9b179a32f96d0a3a72188162a5edd266c188f8d54ba18524d9a4c
 
 # get_guest_tool FILE: prints the command that manages the guest with this configuration.
@@ -3501,7 +3512,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 099e8ade68c6655dcbbfb338938d7c2dba41e94f74ea9b4637afa21de7ebdfd3
+# RUNTIME 0.12.0 etcnet 2660715c223962ea531fffd10d34a1b3973bd2b05dd79b1c3fc84ad7eb237121
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13293,7 +13304,7 @@ warn_of_own_clock() {
 # want_no_time_serving UNIT FILE: removes the directives of want_time_serving, and restores "rtcsync".
 want_no_time_serving() {
     on_change "$1"
-    if grep -q -s -x -F -e "# BEGIN pvegen $cluster: time serving" "$2" || grep -q -s -e '^#pvegen-rtcfile ' "$2"; then
+    if grep -q -s -x -e "# BEGIN pvegen $cluster: time serving" -e '#pvegen-rtcfile .*' "$2"; then
         want_serving_block "$2" ''
     fi
 }

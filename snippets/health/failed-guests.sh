@@ -8,7 +8,7 @@ awk_failed_starts={{ awk("health/failed_starts") }}
 
 # report_failed_guests: reports each guest with the option onboot whose start has failed, and that is still off.
 report_failed_guests() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_guests "$node"; then return 0; fi
     while read -r failed_guest start_error; do
         if [ -z "$failed_guest" ]; then continue; fi
         failed_config=$(list_guest_configs "$node" | grep -e "/${failed_guest}[.]conf\$") || continue

@@ -49,7 +49,7 @@ step_bridge() {
     expect_carriers {{ nics }}
 {% endif %}
 {% if nameservers %}
-    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
     want_resolv_conf_without_resolvconf {{ nameservers | join(" ") | string }} {{ search | string }} {{ domain }}
 {% endif %}
 {% include 'steps/bridge/reached.sh' %}

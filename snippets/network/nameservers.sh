@@ -86,7 +86,7 @@ prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
-# prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order.
+# prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf.
 prepare_resolvconf_order() {
     if ! has_resolvconf || [ -z "$(list_nameservers_before "$2")" ]; then return 0; fi
     if [ -n "$(read_resolvconf_record "$1" | list_preceding_nameservers "$2")" ]; then servers_lack=yes; fi

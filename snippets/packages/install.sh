@@ -133,7 +133,7 @@ need_safe_package_changes() {
         reject_impossible_packages
     else
         package_changes=$(printf '%s\n' "$apt_output" | parse_apt_simulation)
-        need_exact_package_names && need_no_unsafe_change
+        need_exact_package_names && need_local_package_files && need_no_unsafe_change
     fi
 }
 
@@ -177,6 +177,18 @@ need_exact_package_names() {
     if [ -z "$inexact_packages" ]; then return 0; fi
     reject_packages {{ fault("packages.inexact", names=v("${inexact_packages# }")) }} {{ m("packages.inexact_do") }} \
         "$(printf '%s\n' "$apt_output" | grep -e '^Note, selecting ' -e '^Selecting ' | head -n 5)"
+    return 1
+}
+
+# need_local_package_files: requires that a medium has the file of each package that APT would take from it, and returns
+# whether it has. `pvegen medium` copies Debian's complete indexes, but only some of the packages.
+need_local_package_files() {
+    if [ -z "$missing_packages" ] || [ ! -d /var/lib/dpkg/updates ]; then return 0; fi
+    # shellcheck disable=SC2046 # one argument for each package
+    query_apt --print-uris -y install $(print_apt_arguments "$missing_packages" "$unwanted_packages")
+    absent_packages=$(printf '%s\n' "$apt_output" | list_missing_local_packages | paste -s -d ' ' -)
+    if [ -z "$absent_packages" ]; then return 0; fi
+    reject_packages {{ fault("packages.not_on_medium", names=v("$absent_packages")) }} {{ m("packages.not_on_medium_do", cluster=v("$cluster")) }}
     return 1
 }
 

@@ -80,3 +80,26 @@ classify_apt_errors() {
         *) ;;
     esac
 }
+
+# list_missing_local_packages <OUTPUT: reads the output of "apt-get --print-uris", and prints the packages whose file in
+# a local repository is absent or cut off. APT's simulation does not notice that, because it reads only the indexes.
+list_missing_local_packages() {
+    list_local_downloads | while read -r package_name package_size package_path; do
+        [ "$(stat -L -c %s "$package_path" 2>/dev/null)" = "$package_size" ] || printf '%s\n' "$package_name"
+    done | sort -u
+}
+
+# list_local_downloads: reads the lines "'URI' FILE SIZE HASH" of --print-uris, and prints "PACKAGE SIZE PATH" for those
+# in local repositories. APT encodes characters such as + and ~ in a URI.
+list_local_downloads() {
+    awk '
+        BEGIN { for (n = 32; n < 256; n++) Character[sprintf("%02x", n)] = sprintf("%c", n) }
+        sub(/^.(file|copy):\/+/, "/", $1) {
+            sub(/.$/, "", $1)
+            sub(/_.*/, "", $2)
+            count = split($1, part, "%")
+            path = part[1]
+            for (n = 2; n <= count; n++) path = path Character[tolower(substr(part[n], 1, 2))] substr(part[n], 3)
+            print $2, $3, path
+        }'
+}

@@ -70,6 +70,14 @@ list_guest_configs() {
     find "/etc/pve/nodes/$1/qemu-server" "/etc/pve/nodes/$1/lxc" -name '*.conf' 2>/dev/null | sort
 }
 
+# has_guests NODE: returns whether the node has a VM or a container. It starts no process.
+has_guests() {
+    for guest_config in "/etc/pve/nodes/$1/qemu-server/"*.conf "/etc/pve/nodes/$1/lxc/"*.conf; do
+        if [ -e "$guest_config" ]; then return 0; fi
+    done
+    return 1
+}
+
 # find_guest_node VMID: prints the node that has the guest's configuration; nothing if there is no such guest.
 find_guest_node() {
     for guest_config in /etc/pve/nodes/*/qemu-server/"$1.conf" /etc/pve/nodes/*/lxc/"$1.conf"; do

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
 # a start has failed (startall in PVE::API2::Nodes).
-# CHAPTER failed-guests 2f957d5a79f68b405f180c7411e1c1c1d408cc7f9bbec8079bae457a12a85909
+# CHAPTER failed-guests fa9d2cc29cd7cd15a06dc13ac7ca41dc563d07af469db4c93373b3728c04a00b
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
@@ -46,7 +46,7 @@ END {
 
 # report_failed_guests: reports each guest with the option onboot whose start has failed, and that is still off.
 report_failed_guests() {
-    if [ "$phase" != want ]; then return 0; fi
+    if [ "$phase" != want ] || ! has_guests "$node"; then return 0; fi
     while read -r failed_guest start_error; do
         if [ -z "$failed_guest" ]; then continue; fi
         failed_config=$(list_guest_configs "$node" | grep -e "/${failed_guest}[.]conf\$") || continue

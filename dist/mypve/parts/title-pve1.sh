@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='56fb15082021aee6c27b722d9c157c0a77ecb14c657406f123533a8610d1b05c'
+digest='5180e380c97bce4ae67352b2dbad161cecda376bd9b8e948957c4e8d15fd9c7e'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='c22e78b02d5f135a48992e60d00af3bd5c4b4e32a3d126c51bcfbaed49a327a1'
+digest='f50e82739860a11b4c9f0f84441b678164c5f6ba68567bc02f1997b5ed554f1d'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers 82a8d4d9c10376568e27626a1f0cd155169ab8d2e88e6102f3359790432754ed
+# CHAPTER nameservers 92954db8622fe8e6448cb5e10ab7bd1a6514876dabe7e400051328845aa5493d
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {
@@ -89,7 +89,7 @@ prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
-# prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order.
+# prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf.
 prepare_resolvconf_order() {
     if ! has_resolvconf || [ -z "$(list_nameservers_before "$2")" ]; then return 0; fi
     if [ -n "$(read_resolvconf_record "$1" | list_preceding_nameservers "$2")" ]; then servers_lack=yes; fi

@@ -87,7 +87,7 @@ step_bridge() {
     need_interface nic0 'vmbr0'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 192.168.10.1
-    # prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order
+    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf
     prepare_resolvconf_order vmbr0 '192.168.10.1'
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
@@ -97,7 +97,7 @@ step_bridge() {
     switch_network
     check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
-    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
     want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org
     expect_gateway 192.168.10.1 # tests that the gateway responds
     expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf

@@ -24,7 +24,7 @@ warn_of_own_clock() {
 # want_no_time_serving UNIT FILE: removes the directives of want_time_serving, and restores "rtcsync".
 want_no_time_serving() {
     on_change "$1"
-    if grep -q -s -x -F -e "# BEGIN pvegen $cluster: time serving" "$2" || grep -q -s -e '^#pvegen-rtcfile ' "$2"; then
+    if grep -q -s -x -e "# BEGIN pvegen $cluster: time serving" -e '#pvegen-rtcfile .*' "$2"; then
         want_serving_block "$2" ''
     fi
 }

@@ -11,7 +11,7 @@ from scripts import support
 pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 # Commands that a check may run in format 3, on etcnet and on ifupdown2.
-COMMANDS = {"alt-p8": 70, "pve-9": 51}
+COMMANDS = {"alt-p8": 70, "pve-9": 47}
 # On a real node, each of these needs up to a second to load its Perl modules.
 SLOW_PROGRAMS = {"pveversion", "pvesh", "pvecm", "pvesm", "pveum"}
 

@@ -101,6 +101,19 @@ def test_an_unsafe_change_is_refused(node: Node, cases: dict[str, str]) -> None:
         assert node.run(lines, "apply", "--only", "install").expect(78).failure_ids == [failure]
 
 
+def test_packages_that_the_medium_lacks_are_named_before_any_change(node: Node) -> None:
+    pool = "/media/repo/pool/trixie"
+    node.box.run(
+        f"cp -a {pool} /media/complete && rm {pool}/editor_1.deb && truncate -s 9 {pool}/editor-common_2.deb"
+    ).check()
+    try:
+        refused = node.run('install = ["editor", "extra"]', "apply", "--only", "install")
+    finally:
+        node.box.run(f"rm -r {pool} && mv /media/complete {pool}").check()
+    assert refused.expect(78).failure_ids == ["packages.not_on_medium|names=editor editor-common"]
+    assert not node.is_installed("extra")
+
+
 def test_the_simulation_sees_a_pin_of_the_same_run(node: Node) -> None:
     pin = 'path = "/etc/apt/preferences.d/pin"\ncontent = "Package: extra\\nPin: version 2\\nPin-Priority: -1\\n"'
     refused = node.run(f'install = ["extra"]\n[[file]]\n{pin}', "check", "--from", "apt-files").expect(78)

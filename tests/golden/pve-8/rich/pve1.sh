@@ -101,7 +101,7 @@ step_bridge() {
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
-    # prepare_resolvconf_order INTERFACE SERVERS: does the same if the interface itself has passed on another order
+    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf
     prepare_resolvconf_order vmbr0 '10.20.0.1 2001:db8:20::1'
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -124,7 +124,7 @@ step_bridge() {
     want_command iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
-    # Without resolvconf, missing DNS servers are written to /etc/resolv.conf.
+    # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
     want_resolv_conf_without_resolvconf '10.20.0.1 2001:db8:20::1' 'example.org example.net' example.org
     expect_gateway 10.20.0.1 # tests that the gateway responds
     expect_gateway 2001:db8:20::1
