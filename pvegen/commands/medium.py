@@ -104,12 +104,13 @@ def command(
         lines = create_medium(view, target, load_previous_target(target, targets), nodes, request)
     finally:
         os.umask(own_umask)
-    print("", medium_message("description"), *lines, "", sep="\n")
+    names = {"cluster": view.description.cluster.name, "mount": mount}
+    print("", medium_message("description"), *lines, medium_message("apply", **names), "", sep="\n")
     reported = {node.name for node in nodes}
     if absent := [node.name for node in view.nodes if node.name not in reported]:
         print_wrapped(medium_message("absent", nodes=", ".join(absent)))
         return errors.EXIT_CHANGES
-    print_wrapped(medium_message("complete", cluster=view.description.cluster.name, mount=mount))
+    print_wrapped(medium_message("complete", **names))
     return 0
 
 

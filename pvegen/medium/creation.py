@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import tempfile
 from collections.abc import Iterable, Sequence
 from pathlib import Path
@@ -64,7 +65,7 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
         online = _create_online_apt(work / "online", routes, request.passwords)
         contents = _find_contents(view, target, routes, work, online)
         write_medium(request.folder.absolute(), work / "copy", contents.packages, source_files, online)
-    return _format_description(dict.fromkeys(one for route in routes for one in route.new), request.mount)
+    return _format_description(dict.fromkeys(one for route in routes for one in route.new), target, request.mount)
 
 
 def _needs_upgrade(node: NodeData, target: Target, older: Target) -> bool:
@@ -117,7 +118,7 @@ def _format_sources(repositories: Iterable[Repository], mount: str) -> str:
     return text
 
 
-def _format_description(repositories: Iterable[Repository], mount: str) -> list[str]:
+def _format_description(repositories: Iterable[Repository], target: Target, mount: str) -> list[str]:
     lines, comments = ["[packages]"], []
     for one in repositories:
         url = f"file://{mount}/{one.folder}"
@@ -128,4 +129,8 @@ def _format_description(repositories: Iterable[Repository], mount: str) -> list[
             lines.append(f'{key} = "{url} {one.components[0]}"')
         else:
             lines.append(f'{key} = "{url}"')
+        # Without this key, the nodes would lose their further components, such as the installer's contrib.
+        further = [name for name in one.components if name not in target.packages["components"].split()]
+        if key == "system" and further:
+            lines.append(f"components = {json.dumps(further)}")
     return lines + comments

@@ -121,6 +121,14 @@ def test_a_node_downloads_its_update_from_the_medium_and_refuses_an_incomplete_o
         assert not (node.root / LOCK).exists()
 
 
+def test_the_printed_lines_keep_the_components_that_a_node_has_enabled(site: Site) -> None:
+    site.make()
+    assert "components =" not in site.output and site.has_printed("apply", cluster="small", mount="/usb")
+    site.node.write("etc/apt/sources.list", "deb http://mirror/debian trixie main contrib\n")
+    site.make()
+    assert '\ncomponents = ["contrib"]\n' in site.output
+
+
 def test_a_node_is_not_up_to_date_for_a_repository_that_the_medium_omits(site: Site) -> None:
     node = site.node
     node.install(["pve-manager 9.0.2", "base-files 13.1"])
