@@ -278,7 +278,9 @@ def test_a_cluster_with_ha_comes_back_from_the_copy_of_another_member(lab: MakeL
     apply(reader, 0)
     for command in re.findall(r"(?m)^  (cp .*)", run(pve1, "cat pve2-removed-*/README")):
         run(pve1, command)
-    assert re.findall(r"Starting VM (\d+)", run(pve1, "pvenode startall")) == ["103", "102"]
+    # The command that change.sh has printed keeps the startup order.
+    assert run(pve1, "cd /run/qemu-server && ls -t -r 10[23].pid").split() == ["103.pid", "102.pid"]
+    assert "Starting" not in run(pve1, "pvenode startall")
     reader.follow(pve1, preparation[9])
 
     for sid in ("vm:100", "vm:101"):

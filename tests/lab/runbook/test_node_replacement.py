@@ -60,7 +60,7 @@ def wait_for_lost_quorum(nodes: Lab, name: str) -> None:
 def follow_change(nodes: Lab, survivor: str, output: str) -> None:
     """Types the commands that change.sh prints, on the nodes that it names, until no step is due."""
     while due := re.search(r"DUE +\d+ +(\S+) +(.*)", output):
-        programs = "mkdir|mv|qm|systemctl|ha-manager|pvesr"
+        programs = "mkdir|mv|qm|systemctl|ha-manager|pvesr|pvesh create"
         commands = re.findall(rf"(?m)(?:On (\w+): |: +|^  )(sh \S+ \d.*|(?:{programs}) .*)", output)
         for name, command in commands:
             if "powered off" in due[2] and not name:

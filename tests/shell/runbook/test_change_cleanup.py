@@ -26,17 +26,18 @@ def remove_dead_node(folder: Path, *offline: str) -> MockCluster:
     return pve
 
 
-def test_a_recovered_guest_with_onboot_is_started(tmp_path: Path) -> None:
+def test_the_recovered_guests_with_onboot_are_started_together_after_all_moves(tmp_path: Path) -> None:
     pve = remove_dead_node(tmp_path)
     guests = {"lxc/100.conf": "onboot: 1\n", "qemu-server/101.conf": "", "qemu-server/102.conf": "template: 1\n"}
-    write_files(pve.pve / "nodes/pve2", guests)
+    write_files(pve.pve / "nodes/pve2", guests | {"qemu-server/103.conf": "onboot: 1\nstartup: order=1\n"})
     lines = [line.strip() for line in pve.call("pve1", CLEAN)[1].splitlines()[2:]]
     assert ["mv" if line.startswith("mv -n ") else line for line in lines] == [
         "mv",
-        "pct start 100",
         "mv",
         "# If guest 101 should run: qm start 101",
         "mv",
+        "mv",
+        "pvesh create /nodes/pve1/startall --vms 100,103",
     ]
 
 

@@ -113,7 +113,7 @@ def test_a_replicated_guest_waits_for_a_node_that_is_replaced(tmp_path: Path) ->
     assert f"mv -n {guest} {pve.pve}/nodes/pve2-saved/qemu-server/ " in wait
     assert "replication overwrites the disks" in comments[-1]
     assert move == f"  #   mv -n {guest} {pve.pve}/nodes/pve3/qemu-server/"
-    assert start == "  #   pvesh create /nodes/pve3/qemu/100/status/start"
+    assert start == "  #   pvesh create /nodes/pve3/startall --vms 100"
     # HA moves a guest to its replica without asking.
     guest.rename(pve.pve / "nodes/pve3/qemu-server/100.conf")
     (pve.pve / "ha/resources.cfg").write_text("vm: 100\n")

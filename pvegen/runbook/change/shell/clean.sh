@@ -9,7 +9,7 @@ list_blockers_clean() {
         explain_missing_quorum "$1"
     elif [ -n "$(list_guest_configs "$1")" ]; then
         echo "$1 still has guests. Recover them as follows, but only if it is certainly powered off; otherwise two machines write to their disks."
-        list_guest_configs "$1" | while read -r file; do print_recovery "$file" "$@"; done
+        list_guest_configs "$1" | while read -r file; do print_recovery "$file" "$@"; done | merge_boot_starts
     elif [ -z "${2:-}" ] && [ -n "$(list_jobs_to "$1")" ]; then
         echo "Remove the replication jobs to $1, which is gone."
         for job in $(list_jobs_to "$1"); do format_forced_job_removal "$job"; done
@@ -39,16 +39,27 @@ print_recovery() {
     fi
 }
 
-# print_move FILE NODE: prints the commands that give guest $id to the node, and start it or give it back to HA.
+# print_move FILE NODE: prints the commands that give guest $id to the node, and back to HA. For a guest that starts at
+# boot, it prints a line for merge_boot_starts.
 print_move() {
     echo "mv -n $1 /etc/pve/nodes/$2/$kind/"
     if [ -n "$sid" ]; then
         echo "while grep -qw $sid /etc/pve/ha/manager_status; do sleep 5; done; ha-manager set $sid --state ${resource#* }"
     elif has_onboot_option "$1"; then
-        format_guest_start "$1" "$2"
+        echo "onboot $2 $id"
     elif [ "$(get_guest_option "$1" template)" != 1 ]; then
         echo "# If guest $id should run: $(format_guest_start "$1" "$2")"
     fi
+}
+
+# merge_boot_starts <COMMANDS: replaces the lines "onboot NODE ID" by a last command for each node. It starts only these
+# guests, with their startup order and delays. It also removes stale backup locks (startall in PVE::API2::Nodes).
+merge_boot_starts() {
+    awk '
+        $1 != "onboot" { print; next }
+        $2 in guests { guests[$2] = guests[$2] "," $3; next }
+        { nodes[++count] = $2; guests[$2] = $3 }
+        END { for (i = 1; i <= count; i++) print "pvesh create /nodes/" nodes[i] "/startall --vms " guests[nodes[i]] }'
 }
 
 # format_guest_start FILE NODE: prints a command for this console that starts guest $id on the node.
@@ -65,7 +76,7 @@ format_guest_start() {
 print_replica_alternative() {
     echo "# If these disks are lost, or guest $id cannot wait, move it to its replica on $copy instead. It then loses all"
     echo "# changes since the last replication for good: once $2 has joined, replication overwrites the disks there."
-    print_move "$1" "$copy" | sed 's/^/#   /'
+    print_move "$1" "$copy" | merge_boot_starts | sed 's/^/#   /'
 }
 
 do_clean() {
