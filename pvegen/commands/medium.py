@@ -22,6 +22,7 @@ from pvegen.medium.package_data import NodeData, parse_package_data
 from pvegen.medium.repositories import Mirrors
 from pvegen.messages import errors
 from pvegen.node_output.cluster_report import load_report
+from pvegen.support.textfile import normalize_text_bytes
 from pvegen.support.wrapping import print_wrapped
 from pvegen.targets import Targets
 
@@ -97,7 +98,7 @@ def command(
     if not folder.is_dir():
         raise medium_error("no_folder", path=folder)
     mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
-    request = Request(folder, mount, mirrors, auth.read_bytes() if auth else b"")
+    request = Request(folder, mount, mirrors, normalize_text_bytes(auth.read_bytes()) if auth else b"")
     # A node's APT reads the medium as an unprivileged user.
     own_umask = os.umask(0o022)
     try:

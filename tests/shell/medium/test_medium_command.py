@@ -245,7 +245,8 @@ def test_the_enterprise_repository_is_reached_through_a_proxy_with_a_password_fi
     tables = format_table("[packages]", proxmox="enterprise")
     site.make(tables=tables, status=1)
     assert site.has_printed("no_indexes")
-    write_file(site.folder / "auth", b"machine http://127.0.0.2 login KEY password SECRET\n")
+    # As an editor on Windows saves it.
+    write_file(site.folder / "auth", "machine http://127.0.0.2 login KEY password SECRET\r\n".encode("utf-8-sig"))
     assert site.make("--auth", "auth", tables=tables) == UPDATES
     assert all(request.startswith("http://127.0.0.2/") for request in site.server.requests)
     assert not any(b"SECRET" in data for data in workstation.read_tree(site.medium).values())
