@@ -2794,7 +2794,7 @@ print_download_advice() {
             if [ -n "$other_proxy" ]; then
                 printf ' %s' "Check the proxy ${other_proxy#* }, from ${other_proxy%% *}."
             elif [ -n "$(select_apt_proxy "${described_proxy:-}" /etc/apt)" ]; then
-                printf ' %s' "Check the proxy $described_proxy, from http_proxy in [datacenter]."
+                printf ' %s' "Check the proxy ${described_proxy:-}, from http_proxy in [datacenter]."
             fi
             ;;
         *) ;;

@@ -57,7 +57,7 @@ print_proxy_advice() {
         proxy_place=${other_apt_proxy%% *} proxy_url=${other_apt_proxy#* }
         printf '%s ' {{ m("packages.other_proxy_do", proxy=v("$proxy_url"), place=v("$proxy_place")) }}
     elif [ -n "${proxy_option:-}" ]; then
-        printf '%s ' {{ m("packages.proxy_do", proxy=v("$described_proxy")) }}
+        printf '%s ' {{ m("packages.proxy_do", proxy=v("${described_proxy:-}")) }}
     fi
 }
 
