@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5180e380c97bce4ae67352b2dbad161cecda376bd9b8e948957c4e8d15fd9c7e'
+digest='9d7e052e0d3414eba7db5119d069b9de9301f9cb6962e14f18528946157504b2'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -2290,7 +2290,7 @@ advise_on_local_file() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
+# CHAPTER root-login 0b2d059ba0a7b608e510ec66c6c5a4730baef9e826fb683486c8143e81775c9b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -2394,7 +2394,7 @@ need_cluster_ssh_port() {
         "$sshd_config" "$sshd_config.d"/*.conf)
     # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
     missing_line='Port 22'
-    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+    if printf '%s\n' "$listen_lines" 2>/dev/null | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
         case $ssh_host in
             *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
             *) missing_line="ListenAddress $ssh_host:22" ;;
@@ -3512,7 +3512,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 2660715c223962ea531fffd10d34a1b3973bd2b05dd79b1c3fc84ad7eb237121
+# RUNTIME 0.12.0 etcnet c80e3f4d2391ae0f5f48ee6d6d2e645cf67006c9dc78e8735ec8b97a13684704
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13056,7 +13056,7 @@ expect_names() {
 # described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+    if printf '%s\n' "$actual" 2>/dev/null | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done

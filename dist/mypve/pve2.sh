@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f50e82739860a11b4c9f0f84441b678164c5f6ba68567bc02f1997b5ed554f1d'
+digest='20a95cf9b48ed250de5f59c2a8f29117f0a88945476a6ea0ab4dfd2cacc049f4'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -3087,7 +3087,7 @@ make_root_key() {
 
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
+# CHAPTER root-login 0b2d059ba0a7b608e510ec66c6c5a4730baef9e826fb683486c8143e81775c9b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -3191,7 +3191,7 @@ need_cluster_ssh_port() {
         "$sshd_config" "$sshd_config.d"/*.conf)
     # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
     missing_line='Port 22'
-    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+    if printf '%s\n' "$listen_lines" 2>/dev/null | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
         case $ssh_host in
             *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
             *) missing_line="ListenAddress $ssh_host:22" ;;
@@ -4292,7 +4292,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 2660715c223962ea531fffd10d34a1b3973bd2b05dd79b1c3fc84ad7eb237121
+# RUNTIME 0.12.0 etcnet c80e3f4d2391ae0f5f48ee6d6d2e645cf67006c9dc78e8735ec8b97a13684704
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13836,7 +13836,7 @@ expect_names() {
 # described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+    if printf '%s\n' "$actual" 2>/dev/null | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done

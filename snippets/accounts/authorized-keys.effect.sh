@@ -51,7 +51,7 @@ list_key_blockers() {
     set -- "$1" "$(printf '%s\n' "$owner_keys" | awk -v key="$1" '$1 == key { print $4, $5; exit }')"
     if [ -z "$2" ]; then
         has_key "$key_owner" "$1" || return 0
-        printf '%s\n' "$owner_settings" | grep -q -e '^authorizedkeyscommand /' ||
+        printf '%s\n' "$owner_settings" 2>/dev/null | grep -q -e '^authorizedkeyscommand /' ||
             printf '%s\n' "$owner_settings" | grep -m 1 -e '^authorizedkeysfile '
         return 0
     fi

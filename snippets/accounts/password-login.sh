@@ -79,8 +79,9 @@ can_log_in_again_by_key() {
             if [ "$login_kind" != ssh ]; then continue; fi
             is_word "$login_method" 'publickey relayed' || exit 1
             login_settings=$(print_sshd_settings "$login_name" "$(print_login_address | grep . || echo 0.0.0.0)")
-            printf '%s\n' "$login_settings" | grep -q -E -e '^authenticationmethods (.* )?(any|publickey)( |$)' ||
-                ! printf '%s\n' "$login_settings" | grep -q -e '^authenticationmethods .' || exit 1
+            printf '%s\n' "$login_settings" 2>/dev/null |
+                grep -q -E -e '^authenticationmethods (.* )?(any|publickey)( |$)' ||
+                ! printf '%s\n' "$login_settings" 2>/dev/null | grep -q -e '^authenticationmethods .' || exit 1
             # Another node may have removed root's key since, and the login of all_nodes.sh was made to another node.
             if [ "$login_name$login_authority" = root ] || [ -n "${PVEGEN_LOGIN:-}" ]; then
                 is_key_in_use "$login_name" "${login_authority:-$login_key}" "$login_settings" || exit 1
@@ -93,7 +94,7 @@ can_log_in_again_by_key() {
 
 # is_key_in_use ACCOUNT FINGERPRINT SSHD-SETTINGS: returns whether sshd finds this key of the account.
 is_key_in_use() {
-    if printf '%s\n' "$3" | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
+    if printf '%s\n' "$3" 2>/dev/null | grep -q -e '^authorizedkeyscommand /'; then return 0; fi
     printf '%s\n' "$3" | expand_key_settings "$1" | while read -r used_key_kind used_key_file; do
         if [ "$used_key_kind" != unseen ]; then print_key_file "$1" "$used_key_file"; fi
     done | read_authorized_keys | grep -q -F -e "$2 "

@@ -7,7 +7,7 @@ register_acme_account() {
     server_terms=$(printf '%s\n' "$run_output" | sed -n 's/^"\(.*\)"$/\1/p; s/.*"termsOfService":"\([^"]*\)".*/\1/p')
     if [ "${server_terms:-$4}" != "$4" ]; then
         fail_acme_change {{ fault("acme.terms", name=v("$1")) }} {{ m("acme.terms_do", terms=v("$server_terms")) }}
-    elif printf '%s\n' "$run_output" | grep -q -E -e '"externalAccountRequired":(true|1)'; then
+    elif printf '%s\n' "$run_output" 2>/dev/null | grep -q -E -e '"externalAccountRequired":(true|1)'; then
         fail_acme_change {{ fault("acme.binding", name=v("$1")) }} \
             {{ m("acme.binding_do", name=v("$1"), contacts=v("$3"), directory=v("$2")) }}
     else

@@ -9,7 +9,7 @@ can_change_pool() {
         return 1
     elif [ "$final_size $final_class" = "$old_size $rule_class" ] && [ "$final_min_size" -le "$old_min_size" ]; then
         return 0
-    elif printf '%s\n' "$osd_map" | grep -q -e '^osd [0-9]* down in started '; then
+    elif printf '%s\n' "$osd_map" 2>/dev/null | grep -q -e '^osd [0-9]* down in started '; then
         pool_obstacle={{ m("ceph.osds_must_run") }}
         return 1
     elif [ -z "$pool_is_unused" ] && [ "$final_min_size" -gt "$old_min_size" ] && ! has_all_copies; then
@@ -50,7 +50,7 @@ is_pool_unused() {
 # has_pool_statistics: returns whether "ceph df" can be trusted. It shows no data for a placement group that has not
 # reported to the active manager. Without any OSD that has ever started, there is no data.
 has_pool_statistics() {
-    printf '%s\n' "$osd_map" | grep -q -e '^osd .* started ' || return 0
+    printf '%s\n' "$osd_map" 2>/dev/null | grep -q -e '^osd .* started ' || return 0
     read_ceph_status
     [ "$(get_ceph_status manager)" = true ] && ! get_ceph_status pgs | grep -q -e unknown
 }

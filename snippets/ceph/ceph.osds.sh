@@ -23,7 +23,7 @@ want_ceph_disk() {
 # need_usable_disk: requires that $ceph_disk is empty, or holds only OSDs of this Ceph that can start.
 need_usable_disk() {
     osd_volumes=$(list_osd_volumes) osd_erase=$(format_erase_command "$ceph_disk")
-    if [ -n "$osd_volumes" ] && ! printf '%s\n' "$osd_volumes" | grep -q -v -E -e '^(db|wal):'; then
+    if [ -n "$osd_volumes" ] && ! printf '%s\n' "$osd_volumes" 2>/dev/null | grep -q -v -E -e '^(db|wal):'; then
         need_failed {{ fault("ceph.shared_device", disk=v("$ceph_disk")) }} {{ m("ceph.shared_device_do", disk=v("$ceph_disk")) }}
     elif [ -n "$osd_volumes" ]; then
         # Without an answer the volumes' tags decide. The disk is then not touched.

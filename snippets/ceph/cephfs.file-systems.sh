@@ -86,7 +86,7 @@ has_standby_mds() {
     if [ "$call-${has_new_mds:-}" = check-yes ]; then
         has_new_mds=''
     else
-        read_mds_map && printf '%s\n' "$mds_map" | grep -q -e ' up:standby -$'
+        read_mds_map && printf '%s\n' "$mds_map" 2>/dev/null | grep -q -e ' up:standby -$'
     fi
 }
 

@@ -58,7 +58,7 @@ is_sdn_pending() {
 # has_planned_sdn_changes: returns whether the plan changes or removes an object that needs the activation.
 has_planned_sdn_changes() {
     filter_recorded_changes
-    printf '%s\n' "$planned_changes" |
+    printf '%s\n' "$planned_changes" 2>/dev/null |
         grep -q -E -e '^change (sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
 }
 

@@ -29,7 +29,7 @@ END
     storage_disks=$(list_disks_of_mount "$actual")
     system_disks=$(list_disks_of_mount "$(findmnt -n -r -v -o FSTYPE,SOURCE -T /)")
     actual={{ m("copy.system_disk", path=v("$copy_root")) }}
-    if printf '%s\n' "$storage_disks" | grep -q -x -F -e "$system_disks"; then return 1; fi
+    if printf '%s\n' "$storage_disks" 2>/dev/null | grep -q -x -F -e "$system_disks"; then return 1; fi
     actual=''
 }
 

@@ -106,7 +106,7 @@ remove_by_plan() {
         point ok "$1" {{ m("exclusive.of_other", maker=v("$3")) }}
         others_changes=$((others_changes + 1))
     elif [ "$call" = check ] || { [ "$node" = "$3" ] && [ -n "$plan_from" ] &&
-        printf '%s\n' "$approved_plan" | grep -q -x -F -e "change $step removal $1"; }; then
+        printf '%s\n' "$approved_plan" 2>/dev/null | grep -q -x -F -e "change $step removal $1"; }; then
         shift 3
         irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" remove_access "$removed_name" "$@"
         if [ -z "$is_planning$plan_from" ]; then note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}; fi

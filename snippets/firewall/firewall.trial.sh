@@ -18,7 +18,7 @@ is_firewall_trial_over() {
 # "enable" if this run sets it, and $enabled is its present value. merge.awk prints the record "risky".
 needs_firewall_trial() {
     [ "${new_enable:-${enabled:-}}" = 1 ] || return 1
-    printf '%s\n' "$firewall_records" | grep -q -x -e risky
+    printf '%s\n' "$firewall_records" 2>/dev/null | grep -q -x -e risky
 }
 
 # can_confirm_firewall: returns whether a person or "pvegen run" follows this run, and can open a new login.

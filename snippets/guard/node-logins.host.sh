@@ -98,7 +98,7 @@ try_node_login() {
     # There are up to four attempts. The last has no pause after it.
     for login_pause in 2 8 20 ''; do
         login_messages=$(run_node_login "$1" 2>&1 | tr -d '\r')
-        if printf '%s\n' "$login_messages" | grep -q -e 'pvegen-login$'; then return 0; fi
+        if printf '%s\n' "$login_messages" 2>/dev/null | grep -q -e 'pvegen-login$'; then return 0; fi
         if [ -z "$login_pause" ] || [ "$(date +%s)" -ge "$login_deadline" ]; then break; fi
         has_failed_before_authentication "$login_messages" || break
         announce_progress {{ m("text.waits", what=v("$login_subject"), seconds="30") }}
@@ -117,7 +117,8 @@ try_node_login() {
 
 # has_failed_before_authentication MESSAGES: returns whether ssh could not connect, or was disconnected at once.
 has_failed_before_authentication() {
-    printf '%s\n' "$1" | grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))'
+    printf '%s\n' "$1" 2>/dev/null |
+        grep -q -E -e '^(ssh: |(kex|ssh)_exchange_identification: |Connection (reset|timed out))'
 }
 
 # print_ssh_error <MESSAGES: prints the last two messages of ssh as one line. A banner may precede them.

@@ -102,7 +102,7 @@ need_cluster_ssh_port() {
         "$sshd_config" "$sshd_config.d"/*.conf)
     # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
     missing_line='Port 22'
-    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+    if printf '%s\n' "$listen_lines" 2>/dev/null | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
         case $ssh_host in
             *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
             *) missing_line="ListenAddress $ssh_host:22" ;;

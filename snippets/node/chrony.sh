@@ -52,7 +52,9 @@ print_chrony_source_files() {
     awk '{ sub(/^#pvegen-disabled /, "") } tolower($1) == "sourcedir" && $2 ~ /^\/etc\// { print $2 }' "$chrony_file" |
         while read -r source_directory; do
             for source_file in "${source_directory%/}"/*.sources; do
-                if printf '%s\n' "$chrony_described_files" | grep -q -x -F -e "$source_file"; then continue; fi
+                if printf '%s\n' "$chrony_described_files" 2>/dev/null | grep -q -x -F -e "$source_file"; then
+                    continue
+                fi
                 awk '{ print }' "$(existing "$source_file")"
             done
         done

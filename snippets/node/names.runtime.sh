@@ -207,7 +207,7 @@ expect_names() {
 # described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+    if printf '%s\n' "$actual" 2>/dev/null | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done

@@ -107,5 +107,5 @@ update_apt_lists() {
         query_apt update || return 1
     fi
     # Before Debian 11, apt-get exits with 0 if a server is unreachable.
-    ! printf '%s\n' "$apt_output" | grep -q -e '^E:' -e '^W: Failed to fetch'
+    ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^E:' -e '^W: Failed to fetch'
 }

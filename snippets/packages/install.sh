@@ -145,7 +145,7 @@ print_apt_arguments() {
 # simulate_apt COMMAND PACKAGE...: sets $apt_output to APT's simulation, and fails if APT would refuse the command.
 simulate_apt() {
     # ALT's APT only warns about essential packages (ShowEssential in apt-get.cc).
-    query_apt -s -y "$@" && ! printf '%s\n' "$apt_output" | grep -q -e 'essential packages will be removed'
+    query_apt -s -y "$@" && ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e 'essential packages will be removed'
 }
 
 # parse_apt_simulation <OUTPUT: prints "install|upgrade|remove NAME OLD NEW" for each package, with "-" for no version
@@ -221,7 +221,7 @@ list_unsafe_changes() {
     used_kernels=$({ uname -r && cat /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; } 2>/dev/null |
         tr '\n' ' ')
     listed_changes=$(cat) is_loader_spare=0
-    if printf '%s\n' "$listed_changes" | grep -q '^remove systemd-boot ' && is_systemd_boot_spare; then
+    if printf '%s\n' "$listed_changes" 2>/dev/null | grep -q '^remove systemd-boot ' && is_systemd_boot_spare; then
         is_loader_spare=1
     fi
     # shellcheck disable=SC2046 # one argument for each package

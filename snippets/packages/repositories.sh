@@ -98,7 +98,7 @@ can_read_new_repositories() {
     open_apt_lists
     # A component that the repository lacks is only a warning (pkgAcqMetaClearSig::QueueIndexes).
     query_apt --print-uris update && limit_apt_sources "$untested_repositories" && update_apt_lists &&
-        ! printf '%s\n' "$apt_output" | grep -q -e '^W: Skipping acquire .* component'
+        ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^W: Skipping acquire .* component'
     set -- "$?"
     close_apt_lists
     return "$1"

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet 2660715c223962ea531fffd10d34a1b3973bd2b05dd79b1c3fc84ad7eb237121
+# RUNTIME 0.12.0 etcnet c80e3f4d2391ae0f5f48ee6d6d2e645cf67006c9dc78e8735ec8b97a13684704
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

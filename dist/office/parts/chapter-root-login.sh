@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root login over SSH.
-# CHAPTER root-login 8a59ebe4dbf0b12af78c7674e6196f09676a32e8ab7d73165ce189157f7e57aa
+# CHAPTER root-login 0b2d059ba0a7b608e510ec66c6c5a4730baef9e826fb683486c8143e81775c9b
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -104,7 +104,7 @@ need_cluster_ssh_port() {
         "$sshd_config" "$sshd_config.d"/*.conf)
     # A Port line does not apply to an address that has its own port, and a first ListenAddress would end the default.
     missing_line='Port 22'
-    if printf '%s\n' "$listen_lines" | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
+    if printf '%s\n' "$listen_lines" 2>/dev/null | grep -q -i -e ':[[:blank:]]*ListenAddress'; then
         case $ssh_host in
             *:*) missing_line="ListenAddress [$ssh_host]:22" ;;
             *) missing_line="ListenAddress $ssh_host:22" ;;

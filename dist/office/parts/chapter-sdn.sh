@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
 # also activates any pending interfaces.new, and does not report its result.
-# CHAPTER sdn 76cfe14796ad63b323ce1051e3d8e2c3675fa512026d701a41ed3de8c48ab3a2
+# CHAPTER sdn 54ea94d3583eb380cc5151c8e5cf45cc8e3fb0f42ea54c1da128b90340c0dc9c
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -243,7 +243,7 @@ is_sdn_pending() {
 # has_planned_sdn_changes: returns whether the plan changes or removes an object that needs the activation.
 has_planned_sdn_changes() {
     filter_recorded_changes
-    printf '%s\n' "$planned_changes" |
+    printf '%s\n' "$planned_changes" 2>/dev/null |
         grep -q -E -e '^change (sdn|exclusive) [a-z]+ sdn/(controllers|zones|vnets|subnets)[.]'
 }
 

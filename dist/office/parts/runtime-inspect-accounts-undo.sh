@@ -98,7 +98,7 @@ want_account_closed() {
             "$closed_access" close_account "$1" || return 1
         # Its entry stays while it has processes, but its access has ended.
         record_node_removal "$1"
-        if printf '%s\n' "$closed_access" | grep -q -x -e -sudo; then record_node_removal "$1/sudo"; fi
+        if printf '%s\n' "$closed_access" 2>/dev/null | grep -q -x -e -sudo; then record_node_removal "$1/sudo"; fi
     fi
     require_nothing_left "$1"
 }

@@ -5,7 +5,9 @@
 list_key_faults() {
     keys_user=$1 sought_fingerprint=$2 keys_settings=$3
     # The keys of a command or a CA cannot be listed.
-    if printf '%s\n' "$keys_settings" | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then return 0; fi
+    if printf '%s\n' "$keys_settings" 2>/dev/null | grep -q -E -e '^(authorizedkeyscommand|trustedusercakeys) /'; then
+        return 0
+    fi
     key_patterns=$(printf '%s\n' "$keys_settings" | sed -n 's/^authorizedkeysfile //p')
     key_cause="the key is in none of $key_patterns"
     # Without a fingerprint the fault is not certain, because the nodes exchange their keys when they join.

@@ -38,7 +38,7 @@ print_script_mtus() {
     [ -n "$mtu_commands" ] || return 0
     grep -s -H -v -x 1500 /sys/class/net/*/mtu | while IFS=/: read -r _ _ _ _ device _ size; do
         case $device in *[!A-Za-z0-9_.-]*) continue ;; *) ;; esac
-        if printf '%s\n' "$mtu_commands" | grep -q -w -E "^[^#]*($device|IFACE).* mtu $size"; then
+        if printf '%s\n' "$mtu_commands" 2>/dev/null | grep -q -w -E "^[^#]*($device|IFACE).* mtu $size"; then
             printf 'script-mtu %s %s\n' "$device" "$size"
         fi
     done

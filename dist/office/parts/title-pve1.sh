@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='f2662a09aaf31336dc78924076e0edb3ca45eac94dc09a971c4aa48fc630c8a5'
+digest='16d73d571f449baf701639fb605633257073a0864f325d902a643bf9466a28c5'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

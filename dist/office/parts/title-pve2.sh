@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='8ba8b94990ebcf58eb8fc11ce5f9c4b0c8a87bfb8978350c881622c9c92b6769'
+digest='5bb1ce387578770438ad16ab1b01de919444f2843e05e67970f2a1fd18cb5868'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4f8d88234df7102e7e02169ab51e1dc7e5cd17fba40443092400563a8faa00c1'
+digest='4f77aa1245fbf0dc032a00267ead66547f4166c1314e32a29dde6953fad7a6a7'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

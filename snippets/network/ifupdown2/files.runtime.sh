@@ -81,8 +81,8 @@ guests_stay() {
 # gets a described address while it has a lease or a peer (process_addresses in addons/address.py).
 can_stay() {
     if [ -z "$2" ]; then return 1; fi
-    if printf '%s\n' "$2" | grep -q -e "^ip address .* dev $1\$"; then
-        if printf '%s\n' "$3" | grep -q -E -e " (valid_lft|peer) .* dev $1\$"; then return 1; fi
+    if printf '%s\n' "$2" 2>/dev/null | grep -q -e "^ip address .* dev $1\$"; then
+        if printf '%s\n' "$3" 2>/dev/null | grep -q -E -e " (valid_lft|peer) .* dev $1\$"; then return 1; fi
     fi
     case $2 in
         *" $1 master "*) ! ip address show dev "$1" | grep -q -e " $1:[^ ]" ;;

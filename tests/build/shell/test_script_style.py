@@ -46,6 +46,14 @@ def test_no_line_exceeds_the_maximum_length() -> None:
     assert lines and sorted(filter(is_too_long, lines)) == []
 
 
+def test_printf_is_silent_if_grep_stops_reading() -> None:
+    """Node scripts ignore SIGPIPE, so printf would report a broken pipe whenever "grep -q" is faster."""
+    pipeline = re.compile(r"""printf '%s\\n' "\$\w+" \|\s+grep -q .*""")
+    assert pipeline.search("""printf '%s\\n' "$lines" | grep -q x""")
+    snippets = (workstation.ROOT / "snippets").rglob("*.sh")
+    assert [line for path in snippets for line in pipeline.findall(path.read_text("utf-8"))] == []
+
+
 def find_multi_statement_lines(shell: str) -> list[str]:
     """Returns the lines on which a second statement starts, except for "if ...; then ...; fi"."""
     lines = EXPANSION.sub("$x", shell).split("\n")
