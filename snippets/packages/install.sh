@@ -183,7 +183,7 @@ need_exact_package_names() {
 # need_local_package_files: requires that a medium has the file of each package that APT would take from it, and returns
 # whether it has. `pvegen medium` copies Debian's complete indexes, but only some of the packages.
 need_local_package_files() {
-    if [ -z "$missing_packages" ] || [ ! -d /var/lib/dpkg/updates ]; then return 0; fi
+    if [ -z "$missing_packages" ] || ! is_managed_by_dpkg; then return 0; fi
     # shellcheck disable=SC2046 # one argument for each package
     query_apt --print-uris -y install $(print_apt_arguments "$missing_packages" "$unwanted_packages")
     absent_packages=$(printf '%s\n' "$apt_output" | list_missing_local_packages | paste -s -d ' ' -)

@@ -261,7 +261,8 @@ case " $* " in
         for name in libsudo sudo; do echo "Inst $name (1:1.9-alt1:p11+1.1.1.1@1 p11:p11/branch/x86_64)"; done
         case " $* " in *" tzdata- "*) printf 'Remv %s (1-alt1 p11:p11/branch/noarch)\\n' pve-manager tzdata ;; esac
         ;;
-    *) printf '%s 1.9-alt1\\n' libsudo sudo >>/var/lib/standin/packages ;;
+    *" -qq -y install sudo ") printf '%s 1.9-alt1\\n' libsudo sudo >>/var/lib/standin/packages ;;
+    *) printf '%s\\n' "$*" >>/root/unknown-apt-calls && exit 100 ;;
 esac
 """
 
@@ -278,3 +279,4 @@ def test_alt_installs_from_a_plan_and_keeps_proxmox_ve() -> None:
         assert "\n+libsudo (1:1.9-alt1:p11+1.1.1.1@1)\n" in box.read("/root/plan")
         assert support.apply(box, "--only", "install", "--plan", "/root/plan").expect(0).changes == 1
         support.run(box, "verify", "--only", "install").expect(0)
+        assert not box.exists("/root/unknown-apt-calls"), box.read("/root/unknown-apt-calls")
