@@ -33,9 +33,10 @@ list_earlier_failures() {
     fi
 }
 
-# list_failure_warnings FAILURES: prints a warning for each one.
+# list_failure_warnings FAILURES: prints a warning for each distinct one. Two checks of one file may have the same text.
 list_failure_warnings() {
-    say "$1" | drop_expected_failures | cut -f 1 | sed 's/^/Warning: this check already fails before the update: /'
+    say "$1" | drop_expected_failures |
+        awk -F '\t' '!is_printed[$1]++ { print "Warning: this check already fails before the update: " $1 }'
 }
 
 # drop_expected_failures: until the upgrade, a node lacks the described release and its repositories, and the cluster

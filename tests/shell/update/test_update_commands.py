@@ -204,6 +204,14 @@ def test_a_small_update_leaves_the_guests_running(node: ScriptedNode) -> None:
     assert not is_locked(node) and node.list_calls("^qm (shutdown|migrate|start)") == []
 
 
+def test_a_failure_that_two_checks_report_gets_one_warning(node: ScriptedNode) -> None:
+    failures = "packages: debian.sources differs\npackages: system is missing\npackages: debian.sources differs"
+    assert node.call("list_failure_warnings", failures).stdout.splitlines() == [
+        "Warning: this check already fails before the update: packages: debian.sources differs",
+        "Warning: this check already fails before the update: packages: system is missing",
+    ]
+
+
 @pytest.mark.not_quick
 def test_earlier_failures_are_confirmed_once_and_only_new_ones_block(node: ScriptedNode) -> None:
     node.set_updates(KERNEL)
