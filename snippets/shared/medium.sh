@@ -4,20 +4,20 @@ is_pvegen_medium() {
 }
 
 # list_medium_releases DIRECTORY: prints the complete releases. The source file of each is written last.
-list_medium_releases() (
-    for marker in "$1"/*/pvegen-medium; do
-        release_folder=${marker%/*}
+list_medium_releases() {
+    for medium_marker in "$1"/*/pvegen-medium; do
+        release_folder=${medium_marker%/*}
         case ${release_folder##*/} in *[!a-z]*) continue ;; *) ;; esac
         if [ -f "$release_folder/update.list" ] && [ ! -L "$release_folder" ]; then echo "${release_folder##*/}"; fi
     done
-)
+}
 
 # list_medium_paths DIRECTORY: prints the relative paths of the releases' regular files, if their names are plain.
-list_medium_paths() (
+list_medium_paths() {
     for medium_release in $(list_medium_releases "$1"); do
         (cd "$1" && find "$medium_release" -name '*[!A-Za-z0-9_.+~%:@=,-]*' -prune -o -type f -print)
     done | sort
-)
+}
 
 # list_medium_files DIRECTORY: prints the paths that a copy needs: markers, signed indexes and packages.
 list_medium_files() {
