@@ -1,7 +1,7 @@
 # Shortcuts for the commands in the README and the docs. PYTEST=... selects another pytest.
 PYTEST = .venv/bin/pytest
 
-.PHONY: quick check check-core check-ci check-all snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
+.PHONY: quick check check-core check-ci check-all coverage snapshot bench properties nodes sites check-busy faults matrix table etcnet-check lab lab-check lab-networks lab-list lab-down lab-clean lab-enter lab-start lab-stop lab-reboot \
 	lab-shell lab-cut lab-plug lab-unplug lab-put lab-get lab-install lab-rehearse release-check
 
 # The tiers of tests/tiers.py. All but quick need root on Debian 12, and .ci/install.
@@ -25,6 +25,12 @@ check-ci: quick
 # Every tier. Run it before a release.
 check-all: quick
 	$(RUN_TIERS) --tier core --tier ci --tier weekly
+
+# The shell commands and Python branches that CI's tests never execute. SUBJECT=firewall takes one subject and its tests,
+# and CODE=shell or CODE=python one language. TESTS=PATH runs only those tests, and adds to the last results.
+CODE = all
+coverage:
+	@PYTHONPATH=tests:. $(dir $(PYTEST))python -m code_coverage --subject "$(SUBJECT)" --code "$(CODE)" --tests="$(TESTS)"
 
 # Another target in a temporary clone of a commit, so that you can go on editing: make snapshot COMMIT=main TARGET=check-ci.
 COMMIT = HEAD

@@ -48,9 +48,7 @@ def collect_concerns(paths: Iterable[str]) -> set[str]:
 def choose_concerns(options: argparse.Namespace) -> tuple[set[str], str]:
     """Returns the subjects and tests to run, and the reason for that choice."""
     named = set(options.subject.split())
-    unknown = sorted(named - set(subjects.list_subjects()))
-    if unknown:
-        sys.exit(f"Unknown subject: {unknown[0]}. The subjects are: {', '.join(subjects.list_subjects())}.")
+    subjects.exit_if_unknown(named)
     if named and not options.since:
         return named, "SUBJECT"
     paths, change = list_changed_paths(subjects.ROOT, options.since)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import re
+import sys
 import tomllib
 from collections.abc import Iterable
 from pathlib import Path
@@ -22,6 +23,12 @@ class UnknownPath(Exception):
 def list_subjects() -> tuple[str, ...]:
     tests = [test for folder in FOLDERS for test in (ROOT / folder).glob("*/test_*.py")]
     return tuple(sorted({test.parent.name for test in tests}))
+
+
+def exit_if_unknown(names: Iterable[str]) -> None:
+    unknown = sorted(set(names) - set(list_subjects()))
+    if unknown:
+        sys.exit(f"Unknown subject: {unknown[0]}. The subjects are: {', '.join(list_subjects())}.")
 
 
 @functools.cache
