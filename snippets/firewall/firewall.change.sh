@@ -59,6 +59,7 @@ install_firewall_files() {
 # try_firewall: installs the files under the protection of a guard on each member. They stay if the nodes load them,
 # and, if they can lock somebody out, a new login confirms them.
 try_firewall() {
+    stop_if_guests_are_cut_off
     if needs_firewall_trial; then prepare_firewall_login_test; fi
     stage_firewall_files || return 1
     if ! start_firewall_guards || ! wait_for_previous_rules; then
@@ -88,9 +89,9 @@ try_firewall() {
 prepare_firewall_login_test() {
     not_running=$(makes=yes list_failing_nodes 'systemctl is-active pve-firewall' 255)
     if [ -n "$not_running" ]; then stop {{ m("firewall.off", nodes=v("${not_running% }")) }} {{ m("firewall.off_do") }}; fi
-    nftables=$(grep -l -s -i -e '^nftables: *1' /etc/pve/nodes/*/host.fw | cut -d / -f 5 | tr '\n' ' ')
+    nftables=$(list_nftables_nodes)
     if [ -n "$nftables" ]; then
-        note "also: "{{ m("firewall.nftables", nodes=v("${nftables% }")) }}' '{{ m("firewall.nftables_do") }}
+        note "also: "{{ m("firewall.nftables", nodes=v("$nftables")) }}' '{{ m("firewall.nftables_do") }}
     fi
 }
 

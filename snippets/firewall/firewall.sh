@@ -42,6 +42,7 @@ want_only_ports() {
 want_firewall() {
     if [ "$phase" = need ]; then
         need_no_firewall_trial
+        if [ "$1" = 1 ]; then need_guests_not_cut_off "${2:-}"; fi
     elif in_its_cluster firewall; then
         reconcile_firewall "$@"
         if [ "$call" = apply ]; then record_firewall_objects; fi
@@ -61,6 +62,7 @@ report_enabled_firewall() {
     if [ "$call" != verify ]; then return 0; fi
     for_each_line note "$(print_management_access present | sed 's/^/also: /')"
     verify_open_traffic
+    verify_guest_bridges
 }
 
 # reconcile_firewall 0|1 [unless-off]: handles the differences of all files as one change.

@@ -7,6 +7,9 @@ step_sysctl() {
 {% endfor %}
         {{ keys[-1] }}
 {% for setting in settings %}
+{% if setting.key in ("net.bridge.bridge-nf-call-iptables", "net.bridge.bridge-nf-call-ip6tables") and setting.value == "1" %}
+    need_open_bridges_for_sysctl {{ setting.key }} {{ 6 if "ip6" in setting.key else 4 }}
+{% endif %}
 {% if setting.resets %}
     prepare_sysctl_reset {{ setting.key }} {{ setting.value }}{% for key in setting.resets %} \
         {{ key }}{% endfor %}

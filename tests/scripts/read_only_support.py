@@ -42,7 +42,7 @@ _QUERY = re.compile(r"^\d+ +(<\.\.\. )?(access|faccessat2?|setsockopt)\b")
 # "ip link" starts with an empty request, to detect what the kernel supports (iplink_have_newlink in iproute2).
 _EMPTY_REQUEST = "msg=[{nlmsg_len=32, nlmsg_type=RTM_NEWLINK,"
 # The kernel shows the firewall's rules only to a process that may also change them.
-_RULE_READER = re.compile(r'^(\d+) +execve\("[^"]*", \[("ip6?tables-save"|"nft", "list", "ruleset")\]')
+_RULE_READER = re.compile(r'^(\d+) +execve\("[^"]*", \[("ip6?tables(?:-legacy|-nft)?-save"|"nft", "list", "ruleset")\]')
 _SIGNAL = re.compile(r"^\d+ +(?:kill|tgkill)\(-?([1-9]\d*), (?:\d+, )?SIG")
 
 

@@ -98,7 +98,7 @@ SOURCES = {
         {
             FEEDS: f"""exclusive/exclusive.listing.sh update/inspect/guests.sh recovery/guests.sh {CHANGE}/migrate.sh
                 firewall/firewall.traffic.sh guests/references.sh guests/orphaned-guests.sh pvegen/probe/records.sh
-                health/ha-health.sh""",
+                health/ha-health.sh firewall/bridges/bridge-filter.sh""",
             HANDLES: "engine/rollback.runtime.sh membership/join-by-api.sh jobs/backup-results.sh",
             "names a path of the API": "update/inspect/ha.sh",
         },

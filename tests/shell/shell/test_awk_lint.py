@@ -59,6 +59,10 @@ PROGRAMS = {
     "firewall-order": ("firewall/order", *FIREWALL_CHAINS),
     "firewall-access": (*FIREWALL_CHAINS, "firewall/access"),
     "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),
+    "bridge-filter": (
+        "shared/words",
+        *(f"firewall/bridges/{name}" for name in ("main", "rules", "iptables", "nftables")),
+    ),
     "firewall-loaded": ("firewall/loaded",),
     "local-network": ("shared/words", "shared/addresses", "firewall/local_network"),
     "sdn-changes": ("shared/object_names", "collections/sdn_changes"),

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from . import certificates, command, groups, membership, pmxcfs, proxyconfig, sections
+from . import certificates, command, firewall, groups, membership, pmxcfs, proxyconfig, sections
 from .corosyncconf import Conf, parse
 from .daemon import daemonize, on_signal
 from .settings import Failure, complain, era, nodename, seconds, setting
@@ -156,6 +156,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if path.startswith("/nodes/") and path.endswith("/report"):  # PVE/Report.pm: generate
             heading = "\n==== info about cluster ====\n\n# cat /etc/pve/corosync.conf 2>/dev/null\n"
             return f"{heading}{command.content('corosync.conf')}\n# ha-manager status\nquorum OK\n"
+        if path == "/cluster/firewall/options":  # PVE/API2/Firewall/Cluster.pm: get_options
+            return firewall.Rules(command.content("firewall/cluster.fw")).options
         if path == "/cluster/status":
             return list_cluster_status()
         if path == "/cluster/config/nodes":  # PVE/API2/ClusterConfig.pm: nodes

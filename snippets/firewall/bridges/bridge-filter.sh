@@ -1,0 +1,107 @@
+# ---------------------------------------------------------------------------
+# Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
+# filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
+# CHAPTER bridge-filter {{ digest }}
+
+# shellcheck disable=SC2016 # awk text
+awk_bridge_filter={{ awk("shared/words", "firewall/bridges/main", "firewall/bridges/rules", "firewall/bridges/iptables", "firewall/bridges/nftables") }}
+
+# need_open_bridges VERDICTS: requires that this output of judge_guest_bridges shows no guests that would be cut off.
+need_open_bridges() {
+    warn_of_bridge_verdicts "$1"
+    cutting_chains=$(select_bridge_verdicts cuts "$1")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    need_failed {{ fault("bridges.cut") }} {{ m("bridges.accept_do") }} '' "$cutting_chains"
+}
+
+# need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
+need_open_bridges_for_sysctl() {
+    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
+    need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
+}
+
+# judge_bridges_for_join NFTABLES: sets $wrong and $wrong_do if the cluster's enabled firewall would cut off this node's
+# guests. NFTABLES is that option in the cluster's host.fw for this node. A described one comes too late: pve-firewall
+# never turns bridge filtering off again.
+judge_bridges_for_join() {
+    join_verdicts=$(judge_guest_bridges "$node" '4 6' "$1")
+    if [ "$phase" = want ]; then warn_of_bridge_verdicts "$join_verdicts"; fi
+    cutting_chains=$(select_bridge_verdicts cuts "$join_verdicts")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    wrong={{ m("bridges.cut_by_join", chains=v("$cutting_chains")) }} wrong_do={{ m("bridges.accept_do") }}
+}
+
+# warn_of_bridge_verdicts VERDICTS: warns of the verdicts that refuse nothing.
+warn_of_bridge_verdicts() {
+    unclear_chains=$(select_bridge_verdicts unclear "$1")
+    unread_nodes=$(select_bridge_verdicts unread "$1")
+    if [ -n "$unclear_chains" ]; then note_warning {{ m("bridges.unclear", chains=v("$unclear_chains")) }}; fi
+    if [ -n "$unread_nodes" ]; then note_warning {{ m("bridges.unread", nodes=v("$unread_nodes")) }}; fi
+}
+
+# select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
+select_bridge_verdicts() {
+    printf '%s\n' "$2" | awk -v pattern="^($1) " 'sub(pattern, "") { printf "%s%s", (count++ ? "; " : ""), $0 }'
+}
+
+# judge_guest_bridges NODE VERSIONS NFTABLES: prints the output of firewall/bridges/main.awk for this node or another
+# member. VERSIONS lists the IP versions to be filtered, and NFTABLES is the value of that option in its host.fw.
+judge_guest_bridges() {
+    {
+        echo '@ guests'
+        list_guest_nics "$1"
+        query_bridges "$1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+}
+
+# list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for
+# none, and "ipv6" if a guest's configuration has such an address. Templates never run.
+list_guest_nics() {
+    print_guest_lines "/etc/pve/nodes/$1"/qemu-server/*.conf "/etc/pve/nodes/$1"/lxc/*.conf |
+        awk "$awk_properties$awk_guests"'
+            Section != "-" { next }
+            Key == "template" { is_template[GuestId] = is_true($0) }
+            Key !~ /^(net|ipconfig)[0-9]+$/ || is_true(get_property($0, "link_down")) { next }
+            get_property($0, "ip6") ~ /:/ { records[GuestId] = records[GuestId] "ipv6\n" }
+            get_property($0, "bridge") != "" {
+                tag = get_property($0, "tag") + 0
+                firewall_bridge = is_true(get_property($0, "firewall")) ? "fwbr" GuestId "i" substr(Key, 4) : "-"
+                records[GuestId] = records[GuestId] "nic " get_property($0, "bridge") " " tag " " firewall_bridge "\n"
+            }
+            END { for (guest in records) if (!is_template[guest]) printf "%s", records[guest] }' | sort
+}
+
+# query_bridges NODE: runs the program of print_bridge_query on this node or another member.
+query_bridges() {
+    if [ "$1" = "$node" ]; then
+        sh -c "$(print_bridge_query)" </dev/null
+    else
+        queried_address=$(get_member_address "$1")
+        if [ -n "$queried_address" ]; then ssh_to "$1=$queried_address" "$(print_bridge_query)"; fi
+    fi
+}
+
+# print_bridge_query: prints a program that shows a node's bridges and rules. Both backends of iptables can have rules
+# at once, because pve-firewall.service selects the legacy one only when it starts.
+print_bridge_query() {
+    cat <<'END'
+has() { command -v "$1" >/dev/null; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part links ip -d -o link show
+part ipv6-addresses ip -6 -o address show scope global
+echo '@ filtering'
+grep -s -H -e . /proc/sys/net/bridge/bridge-nf-call-iptables /proc/sys/net/bridge/bridge-nf-call-ip6tables
+for tool in iptables ip6tables; do
+    if has "$tool-legacy-save"; then
+        part "$tool-legacy" "$tool-legacy-save"
+    elif has "$tool-save"; then
+        part "$tool" "$tool-save"
+    fi
+    if has "$tool-nft-save"; then part "$tool-nft" "$tool-nft-save"; fi
+done
+if has nft; then part nft nft list ruleset; fi
+if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
+echo '@ end'
+END
+}
