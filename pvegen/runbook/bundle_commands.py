@@ -18,13 +18,13 @@ def list_unpack_commands(cluster: str, archive: str = "", checksum: str = "DIGIT
     They check a copy, because a medium could answer a second read differently. The files inside a bundle cannot vouch
     for it, so they have a placeholder for `checksum`.
 
-    An empty folder first replaces that of an earlier bundle, which is kept as CLUSTER.~N~ (`--b=t` is short for
-    `--backup=numbered`). After a failed check, the next command therefore finds no script, neither there nor in /root.
+    An empty folder first replaces that of an earlier bundle, which is kept as CLUSTER.~N~. After a failed check, the
+    next command therefore finds no script, neither there nor in /root.
     """
     return [
-        f"mkdir n;mv -T --b=t n {cluster}",
-        f"cp {_format_path(cluster, archive)} b",
-        f"sha256sum b|grep ^{checksum[:_CHECKED_DIGITS]}&&tar xf b",
+        f"mkdir empty; mv -T --backup=numbered empty {cluster}",
+        f"cp {_format_path(cluster, archive)} copy.tar",
+        f"sha256sum copy.tar | grep ^{checksum[:_CHECKED_DIGITS]} && tar xf copy.tar",
         f"cd {cluster}",
     ]
 

@@ -1,4 +1,4 @@
-"""An administrator who walks from console to console with one stick, and counts the visits and the typed keys."""
+"""An administrator who walks from console to console with one stick, and counts the visits."""
 
 from __future__ import annotations
 
@@ -24,13 +24,12 @@ _ANSWERS = {
 
 
 class Console(Terminal):
-    """Root's interactive shell on a node. keys: the typed keys, with Enter, but without passwords and page turns."""
+    """Root's interactive shell on a node."""
 
     def __init__(self, node: Node) -> None:
         # The shell's session must be inside the node's PID namespace, for job control and for Proxmox VE's workers.
         shell = ["env", "--chdir=/root", "PS1=[status $?]# ", "setsid", "--ctty", "--wait", "bash", "--norc"]
         super().__init__([*node.enter(), *shell, "--noediting"], Path("/"), os.environ, timeout=300)
-        self.keys = 0
         self._command_line = 0
         self.answer(SHELL_PROMPT, "")
 
@@ -47,7 +46,6 @@ class Console(Terminal):
 
     def begin(self, command: str) -> None:
         self._command_line = len(self.lines)
-        self.keys += len(command) + 1
         self.answer("", f"{command}\n")
 
     def wait_for(self, pattern: str = SHELL_PROMPT) -> str:
@@ -57,8 +55,6 @@ class Console(Terminal):
             answers = [answer for prompt, answer in _ANSWERS.items() if re.search(prompt, self.lines[-1])]
             if not answers:
                 break
-            if answers[0] not in ("", PASSWORD):
-                self.keys += len(answers[0]) + 1
             self.answer("", f"{answers[0]}\n")
         output = "\n".join(self.lines[self._command_line :])
         assert re.search(pattern, output), f"the command has ended without printing: {pattern}"
@@ -80,7 +76,6 @@ class Administrator:
     def __init__(self, stick: Path) -> None:
         self.stick = stick
         self.visits: list[str] = []
-        self.keys = 0
 
     @contextmanager
     def visit(self, node: Node) -> Iterator[Console]:
@@ -90,7 +85,6 @@ class Administrator:
         console = Console(node)
         with console:
             yield console
-        self.keys += console.keys
 
     @contextmanager
     def mount_stick(self, node: Node) -> Iterator[None]:

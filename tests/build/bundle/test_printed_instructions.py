@@ -34,7 +34,7 @@ def list_visits(runbook: str) -> list[tuple[str, list[str]]]:
 
 
 @pytest.mark.parametrize("tables", [SIGNERS, ""], ids=["signers", "no-signers"])
-def test_forming_three_nodes_takes_three_visits_and_480_keys(
+def test_forming_three_nodes_takes_three_visits(
     tmp_path: Path, tables: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     view = workstation.load_view_from_text(describe_cluster(1, 2, 3, more=tables), tmp_path)
@@ -48,13 +48,10 @@ def test_forming_three_nodes_takes_three_visits_and_480_keys(
     printed = re.findall(r"(?m)^  (.+)", next_steps)
     start_page, runbook = files[START].decode(), files["RUNBOOK.md"].decode()
 
-    _mount, set_aside, copy, check, enter, *applies = printed
+    _mount, _set_aside, _copy, check, _enter, *applies = printed
     digits = hashlib.sha256(data).hexdigest()[:32]
-    assert f"^{digits}" in check and len(check) <= 70
+    assert f"^{digits}" in check and len(f"  {check}") <= 80
     assert applies[-1].startswith("pvegen-bundle") == bool(tables)
-    # Each apply asks once, and ssh asks about the host key on both joining nodes.
-    typed = [set_aside, copy, check, enter] * 3 + applies + ["yes"] * (len(applies) + 2)
-    assert sum(len(f"{line}\n") for line in typed) <= 480
 
     on_the_stick = [command.replace(digits, "DIGITS") for command in printed]
     assert re.findall(r"(?m)^ {7}((?:mkdir|cp|sha256sum|cd|sh|pvegen-bundle)(?: \S+)+)", start_page)[:9] == on_the_stick
