@@ -11,6 +11,7 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.diagnostics import refuse_windows_device_names, report_diagnostics
+from pvegen.commands.schema_file import refresh_schema_file
 from pvegen.describe import load as description
 from pvegen.targets import Targets
 
@@ -69,6 +70,10 @@ def build_descriptions(
     if code := report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text"):
         return code
     refuse_windows_device_names(loaded)
+    if not check:
+        for result in loaded:
+            refresh_schema_file(result.source, known)
+
     from pvegen.build import build_clusters as build_views
 
     views = [one.view for one in loaded if one.view]

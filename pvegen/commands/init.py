@@ -11,19 +11,14 @@ from pathlib import Path
 import click
 
 from pvegen.commands import options
-from pvegen.commands.schema import format_schema
+from pvegen.commands.schema_file import SCHEMA_FILE, format_schema
 from pvegen.describe.load import LoadResult, load_description_text
 from pvegen.describe.writing.starter import ANSWERS, InitAnswers, format_file_argument, render_starter_description
 from pvegen.messages import catalogue, errors
+from pvegen.targets import Targets
 
-_SCHEMA = "description.schema.json"
-# The lines that each of git's files needs, by the keys of their messages.
-# Each line of .gitattributes, with the message that asks to add it.
-_ATTRIBUTES = {
-    "dist/** text eol=lf": "add_attributes",
-    f"{_SCHEMA} linguist-generated gitlab-generated": "add_generated",
-}
-_IGNORED_FILES = ("receipts/", "/{cluster}.tar*", "/{cluster}.iso", "*.report", "*.receipt", "*.facts")
+_ATTRIBUTES = ["dist/** text eol=lf"]
+_IGNORED_FILES = ("receipts/", "/{cluster}.tar*", "/{cluster}.iso", "*.report", "*.receipt", "*.facts", SCHEMA_FILE)
 
 _format = partial(catalogue.format_message, "init")
 
@@ -79,18 +74,18 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
 
 def add_schema_line(description: str) -> str:
     """Returns the text of a description with the first line that names its schema for editors."""
-    return f"#:schema {_SCHEMA}\n{description}"
+    return f"#:schema {SCHEMA_FILE}\n{description}"
 
 
 def create_companion_files(description: Path) -> None:
     """Creates the schema and the files for git that belong beside a new description, unless they exist."""
-    _create_schema(description.with_name(_SCHEMA))
+    _create_schema(description.with_name(SCHEMA_FILE))
     # dist/ is created in the working directory. For a description outside it, assume the description's folder.
     folder = description.parent if description.is_absolute() or ".." in description.parts else Path()
     cluster = tomllib.loads(description.read_text("utf-8"))["cluster"]["name"]
     ignored = [pattern.format(cluster=cluster) for pattern in _IGNORED_FILES]
     _create_git_file(folder, "attributes", _ATTRIBUTES)
-    _create_git_file(folder, "ignore", dict.fromkeys(ignored, "add_ignore"))
+    _create_git_file(folder, "ignore", ignored)
 
 
 def _prompt_for_cluster_settings() -> dict[str, str]:
@@ -144,11 +139,11 @@ def _create_new_file(path: Path, text: str) -> None:
 
 def _create_schema(path: Path) -> None:
     if not os.path.lexists(path):
-        _create_new_file(path, f"{format_schema(None)}\n")
+        _create_new_file(path, format_schema(Targets()))
         print(_format("schema", path=path))
 
 
-def _create_git_file(folder: Path, kind: str, lines: dict[str, str]) -> None:
+def _create_git_file(folder: Path, kind: str, lines: list[str]) -> None:
     """Creates .gitattributes or .gitignore. For an existing one, it only prints the message of each missing line."""
     path = folder / f".git{kind}"
     if not os.path.lexists(path):
@@ -156,6 +151,6 @@ def _create_git_file(folder: Path, kind: str, lines: dict[str, str]) -> None:
         print(_format(kind, path=path))
         return
     present = path.read_text("utf-8", errors="replace")
-    for line, message in lines.items():
+    for line in lines:
         if line.rstrip("/") not in present:
-            print(_format(message, path=path, line=line))
+            print(_format(f"add_{kind}", path=path, line=line))

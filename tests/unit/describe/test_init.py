@@ -103,7 +103,15 @@ def test_nodes_get_addresses_of_the_network(network: str, first: str) -> None:
 def test_git_ignores_bundles_and_the_files_from_nodes() -> None:
     assert run_init("--name", "office") == 0
     ignored = Path(".gitignore").read_text().splitlines()
-    assert ignored == ["receipts/", "/office.tar*", "/office.iso", "*.report", "*.receipt", "*.facts"]
+    assert ignored == [
+        "receipts/",
+        "/office.tar*",
+        "/office.iso",
+        "*.report",
+        "*.receipt",
+        "*.facts",
+        "description.schema.json",
+    ]
 
 
 def test_existing_files_are_not_overwritten(capsys: pytest.CaptureFixture[str]) -> None:
@@ -158,14 +166,11 @@ def test_gitattributes_keeps_unix_line_endings_in_built_files() -> None:
 
 
 @pytest.mark.parametrize("folder", [".", "site"])
-def test_only_the_schema_is_marked_as_generated(folder: str) -> None:
+def test_git_ignores_the_schema_but_not_the_description(folder: str) -> None:
     assert run_init(f"{folder}/cluster.toml") == 0
     subprocess.run(["git", "init", "-q"], check=True)
-    command = ["git", "-C", folder, "check-attr", "--all", "cluster.toml", "description.schema.json"]
-    assert sorted(subprocess.check_output(command, text=True).splitlines()) == [
-        "description.schema.json: gitlab-generated: set",
-        "description.schema.json: linguist-generated: set",
-    ]
+    command = ["git", "-C", folder, "check-ignore", "cluster.toml", "description.schema.json"]
+    assert subprocess.check_output(command, text=True) == "description.schema.json\n"
 
 
 def test_the_time_zone_of_the_workstation_is_not_written(
