@@ -84,7 +84,11 @@ add_node() {
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
-        (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
+        (umask 077 && cat "$keys" >"$keys.pvegen") || {
+            # The next run would take an incomplete copy for the keys.
+            remove_key_backup
+            cannot_write /root/.ssh
+        }
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
     run_watched_join "$@"
