@@ -96,7 +96,7 @@ ask_by_api() {
     member_said=$(
         printf '%s\n' "$member_said" | grep -v -e '^corosync.conf '
         if ! member_state_matches '^corosync.conf'; then echo quorum-unread; fi
-        get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
+        list_member_quorum_facts
     )
     login=$(get_member_value login)
     answer=out
@@ -160,10 +160,13 @@ ask_api() {
         eval { print "/etc/pve/nodes/$_->{node}/$_->{vmid}.conf\n" for @{ $api->get("cluster/resources", { type => "vm" }) } };
         print "storage $_->{storage} ", $_->{nodes} || "-", "\n"
             for grep { $_->{storage} =~ /^local-/ } @{ $api->get("storage") };
+        print "firewall-enable ", $api->get("cluster/firewall/options")->{enable} // 0, "\n";
         # Only the system report has the quorum section of corosync.conf (PVE::Report).
         my $report = eval { $api->get("nodes/$member_name/report") } // "";
         my ($conf) = $report =~ m{^# cat /etc/pve/corosync[.]conf.*?\n(.*?)(?:^==== |\z)}ms;
         print "corosync.conf $_\n" for split /\n/, $conf // "";
+        # Without the report, only a running QDevice daemon shows (status in PVE::API2::ClusterConfig).
+        print "qdevice yes\n" if !$conf && eval { $api->get("cluster/config/qdevice")->{Model} };
         # The ticket contains the time, in hexadecimal seconds since 1970: "PVE:root@pam:6745A3F0::...".
         print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" \
         "$member_print" "$node" "$join_member" 2>/dev/null

@@ -5,9 +5,15 @@ does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
 }
 
-# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
-list_join_conflicts() {
-    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+# list_member_quorum_facts: prints "quorum-conflict TEXT" for each option in the member's corosync.conf that would not
+# fit once this node has joined, and "qdevice yes" if it has a QDevice.
+list_member_quorum_facts() {
+    get_member_value corosync.conf | list_quorum_conflicts join "$(get_join_option votes || echo 1)" |
+        sed 's/^/quorum-conflict /'
+    get_member_value corosync.conf | {
+        load_corosync_conf
+        if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+    }
 }
 
 # judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.

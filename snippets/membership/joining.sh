@@ -112,14 +112,13 @@ ask_member() {
         # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
             get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
                 if has_custom_ports; then echo custom-ports; fi
-                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
+            list_member_quorum_facts
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
@@ -140,6 +139,9 @@ ask_member() {
             case $member_said in
                 *'Connection refused'*) wrong_do={{ m("join.refused_do", member=v("$join_member"), address=v("$join_address"), unit=v("$sshd_unit")) }} ;;
             esac
+            if is_closed_by_sshd "$member_said"; then
+                wrong={{ m("join.closed", member=v("$join_member")) }} wrong_do=$(advise_on_closed_login "$join_member")
+            fi
             return 1
             ;;
     esac
@@ -157,6 +159,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
+awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
+awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -212,6 +216,9 @@ judge_member() {
         wrong={{ m("join.copy", member=v("$join_member")) }} wrong_do={{ m("join.copy_do", dir=v("$ssh_dir"), unit=v("$sshd_unit")) }}
     else
         judge_quorum_options
+    fi
+    if [ -z "$wrong" ] && member_state_matches '^firewall-enable [1-9][0-9]*'; then
+        judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
 }

@@ -58,6 +58,7 @@ expect_quorum() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     report_quorum_conflicts '' {{ check("quorum.options") }}
+    warn_of_unknown_quorum_options
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect {{ check("cluster.votes") }} 0 {{ m("cluster.votes_do") }} has_configured_votes
     # A scheduled check reports them in the step "watch". A member that has just started needs a moment to connect.

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# Why another node does not respond although it is up: a filter, or a network that loses large packets.
+# Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
 # CHAPTER network-path {{ digest }}
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
@@ -44,6 +44,20 @@ find_mtu_fault() {
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do={{ m("path.refused_do", name=v("$1"), port=v("$3"), unit=v("$4")) }}
+}
+
+# is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+is_closed_by_sshd() {
+    case $1 in
+        *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# advise_on_closed_login NAME: prints where that node may reject the login.
+advise_on_closed_login() {
+    printf '%s\n' {{ m("path.closed_do", name=v("$1"), unit=v("$sshd_unit")) }}
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.

@@ -75,8 +75,10 @@ expect_transfer_login() {
     elif [ "$transfer_address" = "${1#*=}" ] || actual=$(ssh_to "$transfer_peer=$transfer_address" true 2>&1); then
         same {{ m("health.migration", name=v("$transfer_peer"), network=v("$2")) }}
     else
+        transfer_advice={{ m("health.migration_do", options=v("$ssh_options"), address=v("$transfer_address")) }}
+        if is_closed_by_sshd "$actual"; then transfer_advice=$(advise_on_closed_login "$transfer_peer"); fi
         fail_or_warn health {{ fault("health.migration", name=v("$transfer_peer"), network=v("$2")) }} "$(printf '%s' "$actual" | tr -d '\r')" \
-            {{ m("health.migration_do", options=v("$ssh_options"), address=v("$transfer_address")) }}
+            "$transfer_advice"
     fi
 }
 

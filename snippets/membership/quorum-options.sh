@@ -13,6 +13,22 @@ report_quorum_conflicts() {
     leave_to_people --fault "$3" "$4" "$5" {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
 }
 
+# warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
+# (main_config_parser_cb in coroparse.c; votequorum_readconfig). It also warns of a missing provider
+# (quorum_exec_init_fn in vsf_quorum.c).
+warn_of_unknown_quorum_options() {
+    look_member
+    quorum_options=$(printf '%s' "$corosync_options" | sed -n 's/^quorum \([^ ]*\) .*/\1/p' | tr '\n' ' ')
+    if ! is_word provider "$quorum_options"; then note_warning {{ m("quorum.no_provider") }}; fi
+    for quorum_option in $quorum_options; do
+        case $quorum_option in
+            provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
+            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            *) note_warning {{ m("quorum.unknown_option", option=v("$quorum_option")) }} ;;
+        esac
+    done
+}
+
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
 list_own_quorum_conflicts() {
     list_quorum_conflicts "$1" <"$(existing /etc/pve/corosync.conf)"

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 from helpers.library_support import write_files
+from helpers.messages import has_script_message
 
 from pvegen.shell.runtime import END
 
@@ -46,6 +47,7 @@ class Member:
             for number, (first, second) in LINKS.items()
         )
         conf = f"nodelist {{\n{nodes}}}\ntotem {{\ncluster_name: small\n}}\n"
+        conf += "quorum {\nprovider: corosync_votequorum\n}\n"
         self.write({f"corosync/{name}": KEY for name in ("authkey", "pve2", "pve3")})
         self.write(
             {"pve/corosync.conf": conf, "corosync/corosync.conf": conf, "corosync-cmapctl": CMAPCTL, "pvecm": ""}
@@ -205,6 +207,31 @@ def test_a_quorum_option_that_does_not_fit_fails_with_its_edit(member: Member, c
     assert re.findall(r"# id: (.*)", output) == ["quorum.options"]
     assert "sed -i '/two_node:/d' /root/corosync.new" in output
     assert ("systemctl restart corosync" in output) != corosync_runs
+
+
+@pytest.mark.parametrize(
+    ("options", "warnings"),
+    [
+        ("provider: corosync_votequorum\nwait_for_all: 1\ndevice {\nmodel: net\n}", []),
+        ("provider: corosync_votequorum\ntwo_nodes: 1", ["unknown_option"]),
+        ("wait_for_all: 1", ["no_provider"]),
+    ],
+)
+def test_an_unknown_quorum_option_only_warns(member: Member, options: str, warnings: list[str]) -> None:
+    conf = (member.folder / "pve/corosync.conf").read_text().replace("provider: corosync_votequorum", options)
+    member.write({"pve/corosync.conf": conf, "corosync/corosync.conf": conf})
+    output = member.verify("expect_quorum")
+    assert "not ok" not in output
+    assert [key for key in ("unknown_option", "no_provider") if has_script_message(output, f"quorum.{key}")] == warnings
+
+
+@pytest.mark.parametrize(
+    ("error", "key"), [("Connection reset by peer", "path.closed_do"), ("Connection timed out", "health.migration_do")]
+)
+def test_the_migration_network_is_not_blamed_for_what_sshd_rejects(member: Member, error: str, key: str) -> None:
+    login = f"""ssh_options=''
+        ssh_to() {{ if [ $2 = ip ]; then echo '2: eth1 inet 10.1.0.2/24'; else echo '{error}' >&2; false; fi; }}"""
+    assert has_script_message(member.verify(f"{login}; expect_transfer_login pve2=10.0.0.2 10.1.0.0/24"), key)
 
 
 def test_nothing_is_compared_without_a_login(member: Member) -> None:

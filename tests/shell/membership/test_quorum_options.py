@@ -47,6 +47,26 @@ def list_conflicts(conf: str, change: str = "", awk: str = AWKS[0]) -> list[str]
         ([1, 1], {"expected_votes": 2}, "qdevice", ["expected_votes"]),
         ([1, 1], {"expected_votes": 3}, "qdevice", []),
         ([1, 1, 1], {"expected_votes": 5}, "qdevice", ["expected_votes"]),
+        ([1, 1, 1], {"expected_votes": 1}, "", ["expected_votes"]),
+        ([1, 1, 1], {"expected_votes": 0}, "", []),
+        ([1, 1, 1], {"expected_votes": 2}, "", []),
+        ([1, 1, 1], {"expected_votes": 3}, "", []),
+        ([1, 1, 2], {"expected_votes": 3}, "", ["expected_votes"]),
+        ([1, 1, 1], {"expected_votes": 1, "expected_votes_tracking": 1}, "", []),
+        ([1, 1, 1], {"expected_votes": 1, "allow_downscale": 1}, "", []),
+        ([1, 1], {"expected_votes": 1, "two_node": 1}, "", ["expected_votes"]),
+        ([1, 1], {"expected_votes": 2, "two_node": 1}, "", []),
+        ([1], {"expected_votes": 1}, "", []),
+        ([1], {"expected_votes": 1}, "join 1", ["expected_votes"]),
+        ([1, 1], {"expected_votes": 2}, "join 1", []),
+        ([1, 1, 1], {"expected_votes": 3}, "join 1", ["expected_votes"]),
+        ([1, 1, 1, 1], {"expected_votes": 3}, "qdevice", ["expected_votes"]),
+        ([1, 1], {"expected_votes": 1}, "qdevice", ["expected_votes"]),
+        ([1, 1, 1], {"expected_votes": 1}, "remove pve3", []),
+        ([1, 1, 1], {"expected_votes": 3}, "remove pve3", []),
+        ([1, 1, 1], {"expected_votes": 3, "wait_for_all": 1}, "remove pve3", ["expected_votes"]),
+        ([1, 1], {"expected_votes": 2}, "remove pve2", ["expected_votes"]),
+        ([1, 1], {"expected_votes": 2, "two_node": 1, "wait_for_all": 0}, "remove pve2", []),
         ([1, 2, 1], {}, "qdevice", ["quorum_votes"]),
         ([1, 2], {}, "qdevice", []),
         ([1, 1], TIE_BREAKER, "join 1", ["last_man_standing"]),
@@ -65,6 +85,13 @@ def test_each_conflict_is_named_with_its_line(
     for place, option, rest in conflicts:
         number = int(place.removeprefix("/etc/pve/corosync.conf:"))
         assert conf.split("\n")[number - 1].strip() == f"{option}: {rest.split()[0]}"
+
+
+def test_the_vote_of_a_qdevice_counts_until_a_node_is_removed() -> None:
+    conf = format_conf([1, 1], {"expected_votes": 3, "wait_for_all": 1}, has_qdevice=True)
+    assert list_conflicts(conf) == []
+    [conflict] = list_conflicts(conf, "remove pve2")
+    assert conflict.endswith("the cluster has 1)")
 
 
 @pytest.mark.parametrize("awk", AWKS)
