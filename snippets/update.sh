@@ -124,6 +124,8 @@ node_script=$(dirname "$0")/$here.sh
 
 {% include 'update/inspect/nic-names.sh' %}
 
+{% include 'update/inspect/dkms.sh' %}
+
 {% include 'update/inspect/status.sh' %}
 
 {% include 'update/inspect/report.sh' %}

@@ -19,6 +19,7 @@ run_guests() {
     confirm_plan "$plan" "$warnings"
     take_update_lock
     add_notes failure "$failures"
+    add_notes module "$(list_loaded_dkms_modules)"
     pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
@@ -68,7 +69,10 @@ run_reboot() {
 {% if not by_rpm %}
     check_upgraded_node
 {% endif %}
-    warnings=$(list_pending_network_changes)
+    warnings=$(
+        list_pending_network_changes
+        list_dkms_warnings "$(get_next_kernel)"
+    )
     confirm_warnings "$warnings"
 {% if leaves_etcnet %}
     leave_etcnet

@@ -23,6 +23,7 @@ run_exclusively() {
 #   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
+#   module NAME       this DKMS module was loaded; the update may remove its package
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
 take_update_lock() {

@@ -41,6 +41,11 @@ format_command() (
     say "sh $typed_script${1:+ $1}${typed_dir:+ $typed_dir}"
 )
 
+# format_medium_options: prints a space and the options with which apt-get uses this run's medium, if there is one.
+format_medium_options() {
+    [ -z "$source_dir" ] || say " -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+}
+
 # join_lines SEPARATOR: prints the standard input as one line.
 join_lines() {
     awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'

@@ -42,7 +42,7 @@ run_checker() {
     fi
     if [ -n "$source_dir" ] && say "$checker_lines" | grep -q -e systemd-boot -e grub-efi -e microcode; then
         say 'To install an advised package from the medium, mount it, and add these options to apt-get:' \
-            "  -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+            " $(format_medium_options)"
     fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
@@ -115,6 +115,13 @@ find_kernel_pin() {
 # describe_pin_problem: prints why the kernel pin prevents this update, and fails if it does not. After an upgrade, a
 # pinned node would boot a kernel of the old release.
 describe_pin_problem() {
+    if find_kernel_pin >/dev/null && [ "$(get_major_version)" -lt "$oldest_major" ]; then
+        pin_need=$(describe_need_for_pin)
+        if [ -n "$pin_need" ]; then
+            say "its kernel pin prevents the upgrade, but $pin_need. Install its headers and build them first"
+            return 0
+        fi
+    fi
 {% if kernel_pins %}
     if [ "$(get_major_version)" -lt "$oldest_major" ]; then
         say 'the description pins a kernel. Delete each pin, and apply that with the old target before the upgrade'
@@ -136,7 +143,9 @@ describe_pinned_kernel() {
     fi
 {% endif %}
     if pin=$(find_kernel_pin); then
-        say "kernel $(get_next_kernel) is pinned in $pin (to boot the newest: proxmox-boot-tool kernel unpin)"
+        pin_need=$(describe_need_for_pin)
+        pin_remark=${pin_need:-to boot the newest: proxmox-boot-tool kernel unpin}
+        say "kernel $(get_next_kernel) is pinned in $pin ($pin_remark)"
     fi
 }
 
@@ -145,8 +154,12 @@ get_next_kernel() {
     if pin=$(find_kernel_pin); then
         grep -m 1 . "$pin"
     else
-        find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
+        get_newest_kernel
     fi
+}
+
+get_newest_kernel() {
+    find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
 }
 
 # list_kernel_predecessors: prints, for each kernel that the update adds, the newest installed one of the same vendor.

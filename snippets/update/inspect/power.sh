@@ -65,7 +65,7 @@ answer_failures() (
 answer_assessment() (
     running_answer=$(answer_running)
     say "$running_answer"
-    list_boot_warnings | sed "s/^Warning: /warning Warning: $here: /"
+    list_boot_warnings | sed "s/^Warning: /&$here: /; s/^/warning /"
     {
         say "$running_answer" | select_value guest | list_shutdown_obstacles
         ! is_installing || say 'packages are being installed.'
@@ -91,6 +91,7 @@ list_shutdown_obstacles() (
 # list_boot_warnings: prints why this node may not come back as it is.
 list_boot_warnings() {
     describe_boot_problem "$(get_next_kernel)" | sed 's/^/Warning: /'
+    list_dkms_warnings "$(get_next_kernel)"
     if is_partly_installed || has_outdated_boot_files; then
         say 'Warning: an update of its packages or boot files is unfinished, so it may not boot.'
     fi
