@@ -44,16 +44,18 @@ def sign() -> str:
     return commit
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("edit", "warning"),
     [
         ("echo >README", ""),
         ("rm -r dist", ""),
+        (f"echo text >{MANIFEST}", ""),
         (f"sed -i 's/$/\\r/' {MANIFEST}", ""),
         (OTHER_CHECKSUM, "uncommitted_build"),
         (f"{OTHER_CHECKSUM} && sed -i '/^pvegen /s/{__version__}/0.10.9/' {MANIFEST}", "uncommitted_version"),
     ],
-    ids=["same build", "untracked build", "Windows line endings", "other scripts", "other version"],
+    ids=["same build", "untracked build", "no manifest", "Windows line endings", "other scripts", "other version"],
 )
 def test_a_commit_with_other_scripts_is_not_named(
     repository: Repository, capsys: Capture, edit: str, warning: str
@@ -73,6 +75,14 @@ def test_an_edited_or_missing_description_is_named(repository: Repository, capsy
     repository.run("rm -r site")
     assert sign() == "unknown"
     assert has_command_message(capsys.readouterr().err, "build", "description_missing")
+
+
+def test_a_commit_without_the_custom_snippet_of_the_build_is_not_named(repository: Repository, capsys: Capture) -> None:
+    repository.run("mkdir -p custom/steps && echo 'step_time() { :; }' >custom/steps/time.sh")
+    assert run(["build", "site/cluster.toml", "--snippets", "custom", "--no-lint"]) == 0
+    repository.run("git add dist && git commit -q -m build")
+    assert sign() == "uncommitted"
+    assert has_command_message(capsys.readouterr().err, "bundle", "uncommitted_file", file="custom/steps/time.sh")
 
 
 def write_report(commit: str) -> None:

@@ -201,6 +201,11 @@ def test_the_users_edit_wins(tmp_path: Path, start: str, applied: str, edited: s
     assert (pulled.lines, len(pulled.found.conflicts)) == ([], 1)
 
 
+def test_an_entry_that_was_described_after_the_last_apply_is_not_deleted(tmp_path: Path) -> None:
+    pulled = Pulled(tmp_path, applied="", then=ANNA, now="", edited=ANNA)
+    assert (pulled.text, pulled.found.conflicts) == (HEAD + ANNA, [])
+
+
 def test_a_deleted_user_does_not_return_with_new_tokens_or_permissions(tmp_path: Path) -> None:
     now = ANNA + 'comment = "new"\n' + table("[[token]]", user="anna@pam", name="tf")
     now += table("[[acl]]", path="/", tokens=["anna@pam!tf"], roles=["PVEAdmin"])

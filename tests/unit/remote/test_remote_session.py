@@ -34,6 +34,7 @@ from helpers.scripted_ssh_support import (
     type_answers,
 )
 
+from pvegen.bundle import format_bundle_message
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import Receipt, parse_receipt
 from pvegen.remote import plans, run_message
@@ -43,7 +44,7 @@ from pvegen.remote.change import ManualChange, deliver_manual_change, find_manua
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.nodes import load_cluster
 from pvegen.remote.outcome import Outcome, add_deleted_access, add_remaining_access, describe_success, list_failures
-from pvegen.remote.removals import remove_after_confirmation
+from pvegen.remote.removals import list_nodes_with_removals, remove_after_confirmation
 from pvegen.remote.session import PlansRefused, Session
 
 FINGERPRINT = ":".join(["AB"] * 32)
@@ -291,6 +292,63 @@ def test_no_join_is_planned_while_a_member_is_offline() -> None:
         session.run(1)
     assert session.explain_omitted_newcomers(["pve1"]) == [run_message("join_waits", nodes="pve3")]
     assert make_session(cluster, "plan", ["pve1"]).run(1)
+
+
+def test_an_offline_member_that_must_leave_gets_manual_steps_in_place_of_that_refusal() -> None:
+    cluster = make_running_cluster(describe_membership(1, 2, 4, online=0))
+    cluster.nodes[2].ssh.answer("greet", greet("new"))
+    session = make_session(cluster, "apply")
+    assert not session.run(1)
+    assert (session.is_blocked, session.statuses) == (True, {})
+
+
+@pytest.mark.parametrize("name", ["pve1", "pve3"])
+def test_no_node_joins_if_the_test_for_clones_fails(name: str) -> None:
+    cluster = make_running_cluster(describe_membership(1, 2))
+    cluster.nodes[2].ssh.answer("greet", greet("new"))
+    cluster.nodes[NAMES.index(name)].ssh.answer("identity", fail(NO_ROUTE))
+    with raises_message(run_message("command_failed", node=name, why=NO_ROUTE)):
+        make_session(cluster, "apply").run(1)
+    assert not any(node.ssh.list_script_runs() for node in cluster.nodes)
+
+
+def test_a_node_does_not_start_its_join_without_access_to_the_member() -> None:
+    cluster = make_cluster(trust="password")
+    newcomer = cluster.nodes[1].ssh
+    newcomer.answer("greet", greet("new"))
+    newcomer.answer("own_key", fail("disk full", 1))
+    session = make_session(cluster, "apply")
+    assert not session.run(1)
+    assert (session.statuses, newcomer.list_script_runs()) == ({"pve1": 0, "pve2": 1}, [])
+
+
+def test_after_ctrl_c_no_script_starts_and_no_firewall_change_is_confirmed() -> None:
+    cluster = make_cluster()
+    node, session = cluster.nodes[0], make_session(cluster, "apply")
+    session._stop_scripts()
+    assert not session.run(1)
+    assert (node.ssh.list_uploads(), node.ssh.list_script_runs()) == ({}, [])
+
+    node.ssh.calls.clear()
+    session._confirm_firewall_change(node, NAMES, print)
+    assert node.ssh.calls == []
+
+
+@pytest.mark.parametrize(("name", "nodes"), [("pool/old", ["pve2"]), ("root-key/SHA256:a", ["pve1", "pve2"])])
+def test_the_first_node_also_plans_the_removal_of_a_root_key_that_another_finds(name: str, nodes: list[str]) -> None:
+    receipts = {node: parse_receipt(node, format_receipt(node, "apply")) for node in NAMES}
+    pending = [line.replace("pool/old", name) for line in REMOVAL]
+    receipts["pve2"] = parse_receipt("pve2", format_receipt("pve2", "apply", *pending))
+    assert list_nodes_with_removals(receipts, "pve1") == nodes
+
+
+def test_a_manifest_with_an_invalid_limit_is_refused(tmp_path: Path) -> None:
+    make_planning_workstation(tmp_path)
+    folder = tmp_path / "dist/mypve"
+    manifest = folder / "manifest.toml"
+    manifest.write_text(manifest.read_text().replace("join = 600", 'join = "long"'))
+    with raises_message(format_bundle_message("no_manifest", path=folder)):
+        load_cluster(folder, [], lambda *_: ScriptedSsh())
 
 
 def test_the_scripts_wait_until_a_node_has_left() -> None:

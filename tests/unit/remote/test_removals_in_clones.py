@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from helpers.account_support import declare_account, make_key
 from helpers.account_support import format_table as table
-from helpers.pull_support import HEAD_3
+from helpers.pull_support import HEAD_3, TARGETS
 from helpers.scripted_ssh_support import NAMES, succeed
-from helpers.scripted_workflow_support import NOW, Site, list_written_records, make_cached_view, make_record
+from helpers.scripted_workflow_support import NOW, Site, list_written_records, make_apply, make_cached_view, make_record
 
 from pvegen.commands.workflow.application import Application, Approval
 from pvegen.commands.workflow.records import ClusterRecords
-from pvegen.pull import pull_message
+from pvegen.pull import history, pull_message
 from pvegen.pull.record import Record, format_record
 from pvegen.pull.removals import filter_described, name_removals
 from pvegen.remote.apply_record import ConsoleRemoval
@@ -91,3 +93,18 @@ def test_a_host_entry_is_restored_only_on_its_node() -> None:
     elsewhere = restored[0]._replace(node="pve2")
     assert filter_described([*restored, elsewhere], make_cached_view(tables)) == restored
     assert name_removals(restored) == ["account/carl", f"root-key/{fingerprint}"]
+
+
+@pytest.mark.parametrize("error", [FileNotFoundError(), subprocess.TimeoutExpired("git", 1)])
+def test_a_clone_is_not_called_behind_if_git_fails(
+    site: Site, monkeypatch: pytest.MonkeyPatch, error: Exception
+) -> None:
+    commit(CARL)
+    undos = list(history.find_undos([make_apply(CARL), make_apply("")], make_apply(CARL).settings))
+    arguments = (undos, Path("cluster.toml"), make_cached_view(CARL), TARGETS)
+    assert history.filter_uncommitted(*arguments) == undos != []
+    assert explain(site) == [WARNING]
+
+    monkeypatch.setattr(history, "run_git", Mock(side_effect=error))
+    assert history.filter_uncommitted(*arguments) == []
+    assert explain(site) == []

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from helpers.account_support import declare_account, make_key
@@ -133,3 +135,11 @@ def test_run_finds_the_history_of_a_build(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(run, "Session", check_session)
     with pytest.raises(StopIteration):
         run.run_on_nodes("apply", [], built=None, only=(), hosts=(), user="root", receipts=Path("receipts"))
+
+
+@pytest.mark.usefixtures("site")
+@pytest.mark.parametrize("error", [FileNotFoundError(), subprocess.TimeoutExpired("git", 1)])
+def test_no_return_is_excused_if_git_fails(monkeypatch: pytest.MonkeyPatch, error: Exception) -> None:
+    commit(*HISTORIES["rehired"][0])
+    monkeypatch.setattr(subprocess, "run", Mock(side_effect=error))
+    assert find_returns(CARL, REMOVAL) == []
