@@ -7,6 +7,8 @@
 #   verify            test that the nodes are as described and healthy
 #   update [DIR]      copy the scripts to /root, and show the next step of a
 #                     rolling update; DIR has the APT source files of a medium
+#   update --all      update and reboot all nodes in turn, from DIR or from a
+#                     medium beside the bundle; the same command resumes
 #   --node NAME       only this node; can be repeated
 #   --only STEP       only this step
 #   --yes             with apply: do not ask, and leave removals pending
@@ -52,6 +54,12 @@ results=/run/pvegen/all-nodes
 {% include 'all_nodes/secrets.sh' %}
 
 {% include 'all_nodes/update.sh' %}
+
+{% include 'all_nodes/rolling-update.sh' %}
+
+{% include 'all_nodes/update-dialog.sh' %}
+
+{% include 'all_nodes/medium.sh' %}
 
 {% include 'all_nodes/verdict.sh' %}
 

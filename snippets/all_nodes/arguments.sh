@@ -2,6 +2,7 @@
 
 parse_arguments() {
     call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''
+    updates_all=''
     folder=$(cd "$(dirname "$0")" && pwd)
     # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
     if [ -n "${PVEGEN_BUNDLE:-}" ]; then
@@ -20,6 +21,7 @@ parse_arguments() {
                 parse_option_value "$1" "${2:-}"
                 shift
                 ;;
+            --all) updates_all=yes ;;
             --yes | -y) yes=yes ;;
             --allow-removals) allows_removals=yes ;;
             --take-back | --overwrite) overrides="$overrides $1" ;;
@@ -64,6 +66,10 @@ need_matching_options() {
         reject_usage '--take-back and --overwrite are not for verify.'
     elif [ "$call" = update ] && { [ -n "$only" ] || is_word --overwrite "$overrides"; }; then
         reject_usage '--only and --overwrite are not for update.'
+    elif [ -n "$updates_all" ] && { [ "$call" != update ] || [ -n "$named_nodes" ]; }; then
+        reject_usage '--all is only for update, without --node.'
+    elif [ -n "$updates_all" ] && ! has_terminal; then
+        reject_usage 'update --all needs a terminal for its questions. Over SSH, use: ssh -t'
     elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
@@ -82,7 +88,9 @@ reject_usage() {
 # format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
 format_command() {
     printf '%s' "$own_command $1"
-    if [ -n "${package_folder:-}" ]; then printf ' %s' "$(quote_words "$package_folder")"; fi
+    if [ "$1" = update ]; then
+        printf '%s' "${updates_all:+ --all}${package_folder:+ $(quote_words "$package_folder")}"
+    fi
     for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
     printf '%s\n' "${only:+ --only $only}$overrides"
 }

@@ -57,6 +57,7 @@ supply_waiting_nodes() {
 # stop_at_console_node: the findings of verify are expected now, so they are only in the report.
 stop_at_console_node() {
     supply_waiting_nodes
+    keeps_medium=yes
     stop_reason="Stopped before $console_node, because its step $console_step needs that node's console."
     # "apply --ask" would make a new plan, which nobody has reviewed.
     if [ -n "$reviewed_report" ] && is_safe_to_drive console <"$results/$console_node.plan" >/dev/null; then
@@ -76,6 +77,6 @@ list_console_commands() {
             echo "On $visited_node, unpack the bundle, and run:"
             visited_script=$visited_node.sh
         fi
-        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
+        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides$(print_medium_option "$visited_node")"
     done
 }

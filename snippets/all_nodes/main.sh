@@ -3,7 +3,7 @@
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
     has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit='' site_notice=''
+    signed_commit='' site_notice='' medium_folder='' medium_nodes='' keeps_medium=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -14,6 +14,7 @@ main() {
     if [ "$call" = update ]; then prepare_update; fi
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
+    if [ "$call" != verify ]; then supply_missing_packages; fi
     case $call in
         check | plan) show_plans ;;
         apply) apply_and_verify ;;
@@ -82,7 +83,10 @@ finish() {
         print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
     fi
     if writes_report; then write_report_once || exit_status=1; fi
-    for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
+    for cleaned_node in $reached_nodes; do
+        on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null
+        release_medium "$cleaned_node"
+    done
     if [ "$#" -gt 0 ]; then print_wrapped "$@" ${remaining_access:+"$remaining_access"}; fi
     exit "$exit_status"
 }

@@ -59,7 +59,9 @@ reach_selected_nodes() {
     absent_nodes=$(drop_words "$selected_nodes" "$reached_nodes")
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
-    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
+    if [ -n "$reached_nodes" ] && [ -z "$updates_all" ]; then
+        set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"
+    fi
     if is_word "$call" 'check plan apply'; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }

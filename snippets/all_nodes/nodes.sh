@@ -105,6 +105,7 @@ run_script() {
     shift
     script_options="--tap ${only:+--only $only}"
     if [ "$1" != verify ]; then script_options="$script_options$overrides"; fi
+    script_options=$script_options$(print_medium_option "$script_node")
     # shellcheck disable=SC2016,SC2086 # split into words
     start_script "$script_node" '
         receipt=$1
@@ -146,7 +147,10 @@ stop_script() {
     # shellcheck disable=SC2016
     on_node "$1" sh -c '
         node=$1 run_folder=$2 signal=$3
-        read -r pid <"$run_folder/pid" && grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
+        read -r pid <"$run_folder/pid" || exit 0
+        # sshd has given update.sh a process group. Its installation is a systemd unit, and goes on.
+        if grep -q -F -e /root/update.sh "/proc/$pid/cmdline"; then kill -s TERM -- "-$pid"; fi
+        grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
         kill -s "$signal" "$pid"
         flock -w 60 /run/pvegen/lock true || echo "$node: the script stops after its current command."
     ' sh "$1" "$run_folder" "$2" </dev/null 2>/dev/null

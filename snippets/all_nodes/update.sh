@@ -3,9 +3,11 @@
 # prepare_update: gives the members their scripts without applying them, so these may be for the next release.
 prepare_update() {
     is_bundled update.sh || finish 1 'Nothing was changed, because this build has no update.sh.'
+    if [ -n "$updates_all" ]; then need_updatable_members; fi
     if is_update_unfinished; then
         print_wrapped 'No script was copied, because an update or a stop is unfinished.'
         is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
+        if [ -n "$updates_all" ]; then reach_updating_members; fi
     else
         reach_selected_nodes
         need_described_machines
@@ -17,6 +19,7 @@ prepare_update() {
         print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
         has_current_copy "$here" update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
     fi
+    if [ -n "$updates_all" ]; then update_members; fi
     write_report_once
     on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
     case $? in

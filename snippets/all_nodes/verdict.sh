@@ -72,7 +72,9 @@ describe_success() {
         echo "As described and healthy: $(join_words "$selected_nodes")."
     fi
     unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
-    if [ -n "$unchecked_nodes" ]; then echo "Not checked: $(join_words "$unchecked_nodes")."; fi
+    if [ -z "$unchecked_nodes" ]; then return 0; fi
+    echo "Not checked: $(join_words "$unchecked_nodes"). For a report of all nodes, finish with:"
+    echo "  $own_command verify"
 }
 
 # conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.

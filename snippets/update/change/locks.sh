@@ -26,6 +26,7 @@ run_exclusively() {
 #   module NAME       this DKMS module was loaded; the update may remove its package
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
+#   reboot BOOT_ID TEXT   all_nodes.sh was about to end this boot, for this reason
 take_update_lock() {
     # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
     rmdir "$lock_dir" 2>/dev/null

@@ -66,10 +66,11 @@ survey_nodes() {
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
             node_rank=$(rank_node "$node" "$node_action" "$node_kind")
-            # Within a rank, the medium stays where it is.
+            # Within a rank, the medium stays where it is, and the node that runs all_nodes.sh follows the others.
             case $node_action:$node in
                 "mount:$here") node_rank=$node_rank.1 ;;
                 mount:*) node_rank=$node_rank.2 ;;
+                *:"${PVEGEN_CONSOLE:-}") node_rank=$node_rank.0 ;;
                 *) ;;
             esac
             queue=$(say "$queue" "$node_rank $node $node_action")
