@@ -65,6 +65,16 @@ def test_a_failing_medium_is_sent_on_only_to_finish_an_update(node: ScriptedNode
     assert node.run('kind=! state="! x"; survey_nodes >/dev/null; say "$next"').stdout == f"{step}\n"
 
 
+@pytest.mark.parametrize(
+    ("console", "others", "first"),
+    [("", "guests upgrade", "pve1"), ("pve1", "guests upgrade", "pve2"), ("pve1", "guests packages", "pve1")],
+)
+def test_the_console_is_last_only_within_its_rank(node: ScriptedNode, console: str, others: str, first: str) -> None:
+    node.mock("ssh", f"echo '{others} x'")
+    survey = f'PVEGEN_CONSOLE={console} kind=upgrade state="upgrade x"; survey_nodes >/dev/null; say "$next"'
+    assert node.run(survey).stdout == f"{first} guests\n"
+
+
 def test_the_turn_ends_without_the_medium_and_names_the_next_node(node: ScriptedNode) -> None:
     node.set_version("9.0.3")
     node.mock("ssh", "echo 'mount medium x'")
