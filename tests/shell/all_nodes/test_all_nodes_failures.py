@@ -275,6 +275,7 @@ RUNNING = f"""
 all=$described_nodes offered_secrets=a
 selected_nodes=$all driven_nodes=$all described_members=$all member_nodes=$all reached_nodes=$all
 cd $results
+mkdir -p applied
 touch pve1.plan pve2.plan
 finish() {{ echo "status $*"; exit; }}
 """
