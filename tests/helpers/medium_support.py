@@ -6,6 +6,7 @@ import gzip
 import hashlib
 import io
 import lzma
+import re
 import shutil
 import subprocess
 import tarfile
@@ -69,9 +70,11 @@ def format_control(package: str) -> str:
 
 
 def _build_package(control: str, files: Mapping[str, bytes]) -> bytes:
+    """The field Postinst has a line of shell code that the installation runs."""
+    scripts = {"./postinst": f"#!/bin/sh\n{code}\n".encode() for code in re.findall("(?m)^Postinst: (.*)", control)}
     members = {
         "debian-binary": b"2.0\n",
-        "control.tar": pack({"./control": control.encode()}),
+        "control.tar": pack({"./control": control.encode()} | scripts),
         "data.tar": pack({f"./{path}": data for path, data in files.items()}),
     }
     headers = {name: f"{name:<16}{0:<12}{0:<6}{0:<6}{644:<8}{len(data):<10}`\n" for name, data in members.items()}
