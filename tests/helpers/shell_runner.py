@@ -51,7 +51,7 @@ _TOP_FOLDERS = "(?:etc|run|root|boot|home|lib|mnt|opt|srv|sys)"
 _NODE_PATH = re.compile(
     rf"""
       (?<![\w}})*.\\/]) (?= /{_TOP_FOLDERS}/ | /var/(?!tmp) | /usr/(?:local|lib|share) | /dev/(?:disk|shm)
-                          | /proc/(?!self|\$|\[|\*|\d) )
+                          | /sbin/resolvconf | /proc/(?!self|\$|\[|\*|\d) )
     | (?<=[ ="']) (?= /{_TOP_FOLDERS} [\s"';)] | /{_TOP_FOLDERS}$ )
     """,
     re.VERBOSE,
