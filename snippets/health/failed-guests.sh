@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
-# a start has failed (startall in PVE::API2::Nodes).
+# a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
+# PVE::API2::Nodes).
 # CHAPTER failed-guests {{ digest }}
 
 # shellcheck disable=SC2016 # for awk
@@ -28,5 +29,6 @@ list_failed_starts() {
     for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
         if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
     done
-    awk "$awk_failed_starts" "$@" | sort -n
+    local_guest_ids=$(list_guest_configs "$node" | sed -n 's|.*/\([0-9]*\)[.]conf$|\1|p' | tr '\n' ' ')
+    awk -v Guests="$local_guest_ids" "$awk_failed_starts" "$@" | sort -n
 }

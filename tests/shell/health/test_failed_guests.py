@@ -26,6 +26,8 @@ def task(kind: str, seconds: int, status: str = "OK", guest: str = "100") -> str
 
 
 FAILED = task("qmstart", 30, ERROR)
+NO_QUORUM = "cluster not ready - no quorum?"
+ABORTED = task("startall", 20, NO_QUORUM, guest="")
 
 
 def verify(folder: Path, files: Files, awk: str = AWKS[0]) -> str:
@@ -54,7 +56,17 @@ def test_each_failed_guest_is_named_with_its_error_and_its_command(tmp_path: Pat
     assert machine.startswith("health.guest_start|guest=100 ") and ERROR in machine and "qm start 100" in machine
 
 
+@pytest.mark.parametrize("awk", AWKS)
+def test_an_aborted_startall_is_the_error_of_the_guests_that_it_never_tried(tmp_path: Path, awk: str) -> None:
+    files = {"pve/nodes/pve1/lxc/101.conf": "onboot: 1\n", INDEX: FAILED + ABORTED}
+    tried, untried = verify(tmp_path, files, awk).splitlines()
+    assert ERROR in tried
+    assert untried.startswith("health.guest_start|guest=101 ") and NO_QUORUM in untried
+
+
 FAULTS: dict[str, Files] = {
+    "killed startall": {INDEX: task("qmshutdown", -90) + task("startall", 20, "unexpected status", guest="")},
+    "aborted, and a bulk start of others": {INDEX: ABORTED + task("startall", 900, guest="")},
     "clock set forward": {INDEX: task("qmstart", -500, ERROR) + task("startall", -501, guest="")},
     "later bulk start": {INDEX: FAILED + task("startall", 900, guest="")},
     "rotated list": {f"{INDEX}.1": FAILED, INDEX: task("qmstop", 90, guest="1000")},
@@ -63,6 +75,11 @@ FAULTS: dict[str, Files] = {
     "ignored by HA": {"pve/ha/resources.cfg": "vm: 100\n\tstate ignored\n"},
 }
 NO_FAULTS: dict[str, Files] = {
+    "started before the abort": {INDEX: task("qmstart", 21) + ABORTED},
+    "created after the abort": {INDEX: ABORTED + task("qmcreate", 60)},
+    "aborted, and no onboot": {INDEX: ABORTED, VM: "memory: 64\n"},
+    "aborted in an earlier boot": {INDEX: task("startall", -500, NO_QUORUM, guest="") + task("startall", 20, guest="")},
+    "aborted bulk start": {INDEX: task("startall", 10, "WARNINGS: 1", guest="") + ABORTED},
     "shut down from inside": {INDEX: FAILED + task("qmstart", 60)},
     "started with warnings": {INDEX: task("qmstart", 60, "WARNINGS: 1")},
     "started twice": {INDEX: task("qmstart", 60) + task("qmstart", 61, "VM 100 already running")},
