@@ -13,7 +13,7 @@ import sys
 import tempfile
 import tomllib
 import zipfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from string import Formatter
 
@@ -78,15 +78,33 @@ def _list_message_names(catalogue: str) -> set[str]:
 
 
 def _list_template_values(snippet: str) -> set[str]:
-    """Returns the template values that a snippet reads, as "{name}", "{attribute}" and "{name.attribute}"."""
+    """Returns the template values that a snippet reads, as "{name}" and "{name.attribute}".
+
+    The snippet's own names do not count: in `for peer in others`, `peer.name` is "{others.name}".
+    """
     tree = jinja2.Environment(**SYNTAX).parse(snippet)
-    names = {kind: {node.name for node in tree.find_all(nodes.Name) if node.ctx == kind} for kind in ("load", "store")}
+    own_names = {node.name for node in tree.find_all(nodes.Name) if node.ctx != "load"}
     # A function such as m() exists even if no built-in step calls it.
     functions = {call.node.name for call in tree.find_all(nodes.Call) if isinstance(call.node, nodes.Name)}
-    found = names["load"] - names["store"] - functions
-    for part in tree.find_all(nodes.Getattr):
-        found |= {part.attr, f"{getattr(part.node, 'name', '')}.{part.attr}"}
-    return {f"{{{name}}}" for name in found}
+    return {f"{{{path}}}" for path in _walk_value_paths(tree, dict.fromkeys(own_names | functions, "")) if path}
+
+
+def _walk_value_paths(node: nodes.Node, aliases: Mapping[str, str]) -> Iterator[str]:
+    """Yields the path of each expression in a template. `aliases` has the paths that local names stand for."""
+    yield _get_value_path(node, aliases)
+    if isinstance(node, nodes.For) and isinstance(node.target, nodes.Name):
+        aliases = {**aliases, node.target.name: _get_value_path(node.iter, aliases)}
+    for child in node.iter_child_nodes():
+        yield from _walk_value_paths(child, aliases)
+
+
+def _get_value_path(node: nodes.Node, aliases: Mapping[str, str]) -> str:
+    """Returns the dotted path of the template value that an expression reads, or "" if it is no such value."""
+    if isinstance(node, nodes.Name):
+        return aliases.get(node.name, node.name)
+    if isinstance(node, nodes.Getattr) and (parent := _get_value_path(node.node, aliases)):
+        return f"{parent}.{node.attr}"
+    return ""
 
 
 @cache
