@@ -32,6 +32,8 @@ def format_description(
 ) -> ImportedDescription:
     """Returns the description of these nodes. Raises UserError with the cause if it would not build."""
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
+    if without_ipv4 := [table["name"] for table in data["node"] if "address" not in table]:
+        raise UserError(import_message("no_ipv4", nodes=", ".join(without_ipv4)))
     import_tables("complete", make_import_context(nodes, data, targets, is_exclusive=exclusive), notes)
     data["cluster"]["commit_scripts"] = False
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)

@@ -18,7 +18,9 @@ from pvegen.commands.import_ import import_description
 from pvegen.commands.probe import write_probe_script
 from pvegen.describe.writing import commented_toml
 from pvegen.messages.errors import UserError
+from pvegen.probe import import_message
 from pvegen.probe.cluster import import_cluster
+from pvegen.probe.description import format_description
 from pvegen.probe.facts import BrokenFacts, parse_facts
 from pvegen.tables.collections.probe import import_section_config_objects
 from pvegen.tables.storage.probe import import_storages
@@ -507,3 +509,11 @@ def test_search_domains_are_imported_only_if_they_are_in_effect(in_effect: str, 
     configured = ("configured vmbr0 dns-nameservers 10.0.0.1", "configured vmbr0 dns-search a.org b.org")
     network = import_as_dict(extend_facts(*configured, f"search-domains {in_effect}"))["network"]
     assert (network["nameservers"], network.get("search")) == (["10.0.0.1"], imported)
+
+
+@pytest.mark.parametrize("with_network", [True, False])
+def test_an_ipv6_only_node_is_refused_with_the_cause(with_network: bool) -> None:
+    facts = parse_facts("x", FACTS.replace("10.0.0.", "fd00::").replace("/24", "/64").encode())
+    with pytest.raises(UserError) as refusal:
+        format_description([facts], get_builtin_targets(), with_network=with_network)
+    assert str(refusal.value) == import_message("no_ipv4", nodes="pve1")
