@@ -9,28 +9,42 @@ from __future__ import annotations
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-NEEDED_UNITS = (
-    # Logins and the network.
-    "ssh", "sshd", "ssh.socket", "sshd.socket", "networking", "ifupdown2.networking", "ifupdown2-pre", "network",
-    "openvswitch", "openvswitch-switch", "network.target", "network-online.target",
-    # The boot.
-    "sysinit.target", "basic.target", "local-fs.target", "multi-user.target", "graphical.target", "default.target",
-    "dbus", "dbus.socket", "dbus-broker", "systemd-journald", "systemd-udevd", "systemd-udev-trigger",
-    "systemd-remount-fs", "systemd-modules-load", "systemd-sysctl", "systemd-tmpfiles-setup", "systemd-user-sessions",
-    # The cluster and its clock.
-    "corosync", "corosync-qdevice", "pve-cluster", "rrdcached", "watchdog-mux", "pve-ha-crm", "pve-ha-lrm",
-    "chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd",
-    # Proxmox VE's daemons and jobs.
-    "pvedaemon", "pveproxy", "pvestatd", "pvescheduler", "pvesr.timer", "spiceproxy", "pve-firewall", "pvefw-logger",
-    "pvenetcommit", "pve-firewall-commit", "pve-sdn-commit", "pve-daily-update", "pve-daily-update.timer", "cron",
-    "crond",
-    # Guests.
-    "pve-guests", "pve-manager", "qmeventd", "pve-query-machine-capabilities", "pve-container@*", "pve-lxc-syscalld",
-    "lxc", "lxcfs", "lxc-monitord", "dnsmasq@*",
-    # Storage.
-    "pve-storage.target", "etc-pve.mount", "mnt-pve-*.mount", "zfs.target", "zfs-import*", "zfs-mount", "ceph.target",
-    "ceph-mon*", "ceph-mgr*", "ceph-osd*", "ceph-mds*", "ceph-volume@*", "var-lib-ceph-*.mount",
-)  # fmt: skip
+# Each purpose has its texts in the messages of the table [[service]].
+UNITS_BY_PURPOSE = {
+    "ssh": ("ssh", "sshd", "ssh.socket", "sshd.socket"),
+    "network": (
+        "networking", "ifupdown2.networking", "ifupdown2-pre", "network", "openvswitch", "openvswitch-switch",
+        "network.target", "network-online.target", "pvenetcommit", "pve-sdn-commit",
+    ),
+    "boot": (
+        "sysinit.target", "basic.target", "local-fs.target", "multi-user.target", "graphical.target", "default.target",
+        "dbus", "dbus.socket", "dbus-broker", "systemd-journald", "systemd-udevd", "systemd-udev-trigger",
+        "systemd-remount-fs", "systemd-modules-load", "systemd-sysctl", "systemd-tmpfiles-setup",
+        "systemd-user-sessions",
+    ),
+    "quorum": ("corosync", "corosync-qdevice"),
+    "configuration": ("pve-cluster", "etc-pve.mount"),
+    "ha": ("watchdog-mux", "pve-ha-crm", "pve-ha-lrm"),
+    "time": ("chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd"),
+    "api": ("pvedaemon", "pveproxy"),
+    "status": ("pvestatd", "rrdcached"),
+    "jobs": ("pvescheduler", "cron", "crond"),
+    "replication": ("pvesr.timer",),
+    "spice": ("spiceproxy",),
+    "firewall": ("pve-firewall", "pve-firewall-commit"),
+    "firewall_log": ("pvefw-logger",),
+    "daily_update": ("pve-daily-update", "pve-daily-update.timer"),
+    "guests": ("pve-guests", "pve-manager", "pve-container@*"),
+    "vms": ("qmeventd", "pve-query-machine-capabilities"),
+    "containers": ("pve-lxc-syscalld", "lxc", "lxcfs", "lxc-monitord"),
+    "dhcp": ("dnsmasq@*",),
+    "storage": ("pve-storage.target", "mnt-pve-*.mount"),
+    "zfs": ("zfs.target", "zfs-import*", "zfs-mount"),
+    "ceph": (
+        "ceph.target", "ceph-mon*", "ceph-mgr*", "ceph-osd*", "ceph-mds*", "ceph-volume@*", "var-lib-ceph-*.mount",
+    ),
+}  # fmt: skip
+NEEDED_UNITS = tuple(unit for units in UNITS_BY_PURPOSE.values() for unit in units)
 
 # Starting one of these ends or suspends the running system (systemd.special(7)).
 _SHUTDOWN_NAMES = (

@@ -2,5 +2,10 @@ step_web() {
     need_let_in {{ policy }} {{ allow | string }} {{ deny | string }}
     on_change pveproxy
     want_block /etc/default/pveproxy web end {{ text | heredoc }}
-    settle pveproxy systemctl restart pveproxy spiceproxy
+    look_at_unit spiceproxy
+    if [ "$unit_load" = masked ]; then
+        settle pveproxy systemctl restart pveproxy
+    else
+        settle pveproxy systemctl restart pveproxy spiceproxy
+    fi
 }

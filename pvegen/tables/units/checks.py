@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import shlex
+
 from pvegen.describe.checks.context import CheckContext
-from pvegen.pve.units import HA_UNITS, NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, matches_unit
+from pvegen.messages.catalogue import load_catalogue
+from pvegen.messages.diagnostic import VerbatimText
+from pvegen.pve.units import HA_UNITS, NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, UNITS_BY_PURPOSE, matches_unit
 from pvegen.tables.units.model import Service
 
 
@@ -12,7 +16,16 @@ def check_services(context: CheckContext) -> None:
     for number, service in enumerate(context.description.service):
         path = ("service", number, "name")
         if context.is_valid(path, ("service", number, "state")) and (error_name := _find_error(context, service)):
-            context.report(error_name, path, value=service.name, state=service.state)
+            context.report(error_name, path, value=service.name, state=service.state, **_explain_refusal(service))
+
+
+def _explain_refusal(service: Service) -> dict[str, VerbatimText]:
+    """Return why the unit cannot be stopped, and the alternative. Either text can be empty."""
+    purposes = UNITS_BY_PURPOSE | {"pvegen": ("pvegen-*",), "other": ("*",)}
+    purpose = next(purpose for purpose, units in purposes.items() if matches_unit(service.name, units))
+    texts = {} if service.state == "running" else load_catalogue().get_message_section("needed_units")
+    alternative = texts.get(f"{purpose}_do", "").format(unit=shlex.quote(service.name))
+    return {"reason": VerbatimText(texts.get(purpose, "")), "alternative": VerbatimText(f" {alternative}".rstrip())}
 
 
 def _find_error(context: CheckContext, service: Service) -> str:

@@ -31,3 +31,7 @@ def test_web_access_rules_are_applied_unless_they_lock_out_the_administrator() -
         assert ["systemctl", "restart", "pveproxy", "spiceproxy"] in box.calls("systemctl")
         support.run(box, "rollback", "--only", "web").expect(0)
         assert box.read(FILE) == 'LISTEN_IP="10.0.0.251"\n'
+
+        box.run("systemctl mask --now spiceproxy").check()
+        assert "status 0" in apply("10.0.0.9")
+        assert ["systemctl", "restart", "pveproxy"] in box.calls("systemctl")

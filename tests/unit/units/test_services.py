@@ -6,7 +6,7 @@ import pytest
 
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description_text
-from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, matches_unit
+from pvegen.pve.units import NEEDED_UNITS, OPTIONAL_UNITS, UNITS_BY_PURPOSE, matches_unit
 from pvegen.targets import get_builtin_targets
 
 TARGETS = get_builtin_targets()
@@ -98,6 +98,15 @@ def test_nodes_protect_the_dependencies_of_the_units_that_their_target_needs(nam
     units = [target.ssh["unit"], *target.network["boot_units"], *target.time["services"]]
     units += [unit for part in ("cluster", "boot", "after", "onboot") for unit in target.services[part]]
     assert [unit for unit in units if not matches_unit(unit, NEEDED_UNITS + OPTIONAL_UNITS)] == []
+
+
+def test_each_kind_of_needed_unit_has_its_own_reason() -> None:
+    entries = [format_entry(units[0].replace("*", "a"), "masked") for units in UNITS_BY_PURPOSE.values()]
+    diagnostics = load_description_text("cluster.toml", (BASE + "".join(entries)).encode()).diagnostics
+    refusals = {error.facts["value"]: error.facts for error in diagnostics if error.code == "PVE705"}
+    assert len({facts["reason"] for facts in refusals.values()} - {""}) == len(UNITS_BY_PURPOSE)
+    assert str(refusals["spiceproxy"]["alternative"]).endswith("systemctl mask --now spiceproxy")
+    assert refusals["pve-cluster"]["alternative"] == ""
 
 
 def test_a_node_has_at_most_one_entry_of_its_own_for_a_name() -> None:
