@@ -67,9 +67,9 @@ def decide_fate(one: ClusterObject, view: View) -> DroppedObject:
 def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
     """Return whether the new target no longer has this kind of object, such as an HA group, which becomes a rule."""
     collection = load_cluster_object_kinds().get(one.kind.table)
-    if collection is None or not collection.until[0]:
+    if collection is None or not collection.until:
         return False
-    return _lacks_feature(new, collection.since, collection.until[0])
+    return _lacks_feature(new, collection.since, collection.until)
 
 
 def _keep_directories(old: Description, new: Description) -> Description:

@@ -39,7 +39,7 @@ def _name_object(path: Path, entry: Any, description: Description) -> str:
         return ""
     if collection := load_cluster_object_kinds().get(table):
         name = get_object_name(collection, entry, description)
-        return kind.prefix + (name.partition(":")[2] if collection.type == "of id" else name)
+        return kind.prefix + (name.partition(":")[2] if collection.is_type_in_id else name)
     return kind.prefix + _identify_entry(path, entry, 0)
 
 

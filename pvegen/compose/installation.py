@@ -19,6 +19,8 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
     from pvegen import openpgp
     from pvegen.tables.packages.plan import plan_installation_repositories
 
+    repository = view.description.packages.proxmox
+    assert repository is not None  # proxmox_key requires it
     firewall = view.description.firewall
     values = {
         "cluster": view.description.cluster.name,
@@ -28,7 +30,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
         "keyring": target.packages["key"],
         "key": base64.encodebytes(openpgp.convert_to_binary(key.data)).decode(),
         "fingerprints": " ".join(openpgp.list_fingerprints(key.data)),
-        "is_mirror": view.description.packages.proxmox.at != "no-subscription",
+        "is_mirror": repository.at != "no-subscription",
         "sources": plan_installation_repositories(view, target, openpgp.find_mail_domain(key.data)),
         "has_firewall": bool(firewall.management) and firewall.enable is not False,
         "nodes": "".join(map(_format_node, view.nodes)),

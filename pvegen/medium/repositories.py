@@ -54,7 +54,7 @@ def select_vendor_repositories(
     suite, debian_keyring = known["suite"], get_debian_keyring(target)
     system = _select_url("system", mirrors, stated.system)
     security = _select_url("security", mirrors, stated.security, f"{system}-security")
-    proxmox = _select_url("proxmox", mirrors, stated.proxmox and stated.proxmox.at)
+    proxmox = _select_url("proxmox", mirrors, stated.proxmox.at if stated.proxmox else None)
     is_enterprise = "://enterprise." in proxmox or (stated.proxmox and stated.proxmox.at == "enterprise")
     usual_component = "pve-enterprise" if is_enterprise else "pve-no-subscription"
     component = _select_component(mirrors.vendors.get("proxmox"), stated.proxmox) or usual_component
@@ -126,7 +126,7 @@ def _select_ceph_repository(
         return None
     release = release or known["ceph"][0]
     url = _select_url(
-        "ceph", mirrors, stated.ceph and stated.ceph.at, f"{proxmox.url.rpartition('/')[0]}/ceph-{release}"
+        "ceph", mirrors, stated.ceph.at if stated.ceph else None, f"{proxmox.url.rpartition('/')[0]}/ceph-{release}"
     )
     if named_release := re.search(r"/ceph-([a-z]+)", url):
         release = named_release[1]

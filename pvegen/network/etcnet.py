@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import re
-from typing import Any
+from typing import TYPE_CHECKING
 
 from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
 from pvegen.network.common import list_masquerade_rules
+
+if TYPE_CHECKING:
+    from pvegen.describe.model.network import Network
+    from pvegen.targets import sections
 
 # The kernel's numbers for the bonding modes (Documentation/networking/bonding).
 BOND_MODES = {
@@ -23,7 +27,7 @@ _LINE_FUNCTIONS = {
 }
 
 
-def render_etcnet_lines(node: NodeView, network: Any, domain: str, facts: dict[str, Any]) -> list[str]:
+def render_etcnet_lines(node: NodeView, network: Network, domain: str, facts: sections.Network) -> list[str]:
     """Return a node's network configuration for etcnet (ALT Linux) as lines for the files in /etc/net/ifaces.
 
     Upper interfaces come first. The separator in each entry says when the line is written:
@@ -80,7 +84,7 @@ def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
 
 
 def _render_interface_files(
-    interface: Interface, node: NodeView, network: Any, domain: str, facts: dict[str, Any]
+    interface: Interface, node: NodeView, network: Network, domain: str, facts: sections.Network
 ) -> list[str]:
     """Return the lines of one interface's configuration files for etcnet (ALT Linux).
 
@@ -142,7 +146,7 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
     return [*map(str, dict.fromkeys(outside)), *lines]
 
 
-def format_options_lines(interface: Interface, facts: dict[str, Any]) -> list[str]:
+def format_options_lines(interface: Interface, facts: sections.Network) -> list[str]:
     """Return the lines of an interface's `options` file for etcnet (ALT Linux).
 
     Each line has a marker that says when it is written; see `render_etcnet_lines`.

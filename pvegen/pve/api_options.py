@@ -51,7 +51,7 @@ def _load_api_options() -> dict[str, dict[str, ApiOption]]:
         for name, keys in renamed.items():
             add(table, name, ApiOption(tuple(keys)))
     for table, names in (
-        {one.name: one.secret for one in load_cluster_object_kinds().values()} | data["secret"]
+        {one.name: one.secret_options for one in load_cluster_object_kinds().values()} | data["secret"]
     ).items():
         for name in names:
             add(table, name, ApiOption(is_secret=True))

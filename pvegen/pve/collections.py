@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 from base64 import b64decode
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import Any, NamedTuple
@@ -15,63 +15,100 @@ from pvegen.support.cache import parse_toml_cached
 
 
 class Key(NamedTuple):
-    """One setting of a Proxmox VE object in collections.toml. `until` is the version that removed it, or ""."""
+    """One setting of a Proxmox VE object."""
 
-    kind: str
+    kind: str  # as written, such as "list node"
+    item_kind: str  # the kind of each single value, such as "node"
+    is_repeated: bool  # whether Proxmox VE takes the option once for each value
     example: str
     doc: str
     is_needed: bool
-    since: str
-    until: str
+    since: str  # the first version that has it
+    until: str  # the first version without it, or ""
+
+
+class Secret(NamedTuple):
+    """The password or token of an object, for which a script's `secret` command prompts."""
+
+    option: str
+    is_optional: bool = False
+    only_with_key: str = ""  # it is needed only if the description sets this key
+    is_named_by_templates: bool = False  # a webhook's templates refer to secrets by names of the user's choice
+
+
+class ObjectType(NamedTuple):
+    """What one value of the key `type` adds to a collection, such as "vlan" to the SDN zones."""
+
+    needs: Sequence[str] = ()  # required keys
+    takes: Sequence[str] = ()  # optional keys
+    since: str = ""  # the first version that has the type, if that is later than the collection's
+    keys_since: Mapping[str, str] = {}  # the keys that this type got later than the other types, with that version
+    prompted_secret: Secret | None = None
+
+    @property
+    def keys(self) -> set[str]:
+        return {*self.needs, *self.takes}
 
 
 class Collection(NamedTuple):
-    """One kind of cluster-wide Proxmox VE object, such as HA rules, as defined in collections.toml.
+    """One kind of cluster-wide Proxmox VE object, such as HA rules."""
 
-    `name` is the name of its TOML table in a cluster description, such as "ha.rule".
-    """
-
-    name: str
-    doc: str
-    path: str
-    file: str
-    id: str
-    since: str
+    name: str  # its table in a description, such as "ha.rule"
+    doc: str  # the text for the reference
+    path: str  # the API path
+    file: str  # the configuration file, relative to /etc/pve
+    id: str  # the key that identifies an object
     keys: dict[str, Key]
-    type: str = ""
-    types: dict[str, dict[str, Any]] = {}  # noqa: RUF012 - never modified
-    until: tuple[str, str] = ("", "")
-    at: str = ""
-    create: str = ""
-    change: str = ""
-    whole: bool | str = False
-    joined: tuple[str, ...] = ()
-    any: tuple[str, ...] = ()
-    fixed: tuple[str, ...] = ()
-    secret: tuple[str, ...] = ()
-    ask: str = ""
-    built_in: tuple[str, ...] = ()
-    refers: dict[str, str] = {}  # noqa: RUF012 - never modified
+
+    since: str  # the first version that has it
+    until: str = ""  # the first version without it
+    replacement: str = ""  # what to describe from then on
+
+    # A section of the file starts with "TYPE: ID". One of these fields gives the TYPE.
+    type: str = ""  # the same for all objects
+    types: Mapping[str, ObjectType] = {}  # chosen by the key `type`
+    is_type_in_id: bool = False  # the part before the colon, as in vm:100
+
+    # The requirements of the API.
+    is_id_in_create_path: bool = False
+    create_needs_type: bool = False  # also true for any collection with `types`
+    update_needs_type: bool = False
+    update_needs_all_keys: bool = False  # otherwise Proxmox VE rejects the update, or drops the other keys
+    update_needs_all_keys_before: str = ""  # the same, but only before this version
+
+    member_keys: tuple[str, ...] = ()  # keys that name nodes which must already be cluster members
+    needs_one_of: tuple[str, ...] = ()  # keys of which at least one is required
+    fixed: tuple[str, ...] = ()  # keys that cannot be changed later
+    refers: Mapping[str, str] = {}  # maps a key to the table whose objects it names
+    built_in: tuple[str, ...] = ()  # objects that exist without a section
+    secret_options: tuple[str, ...] = ()  # options that a description must not contain
+    prompted_secret: Secret | None = None
 
     @property
     def group(self) -> str:
         """The first part of the name, such as "ha" for "ha.rule". The script step for these objects has this name."""
         return self.name.partition(".")[0]
 
-    def list_settings_for_object_type(self, kind: str) -> set[str]:
+    def get_object_type(self, type_name: str) -> ObjectType:
+        """Return what a type adds to the collection. An unknown type adds nothing."""
+        return self.types.get(type_name, ObjectType())
+
+    def list_settings_for_object_type(self, type_name: str) -> set[str]:
         """Return the settings that are valid for objects of one type, such as SDN zones of type "vlan"."""
-        others = {key for one in self.types.values() for key in _list_type_specific_keys(one)}
-        return (self.keys.keys() - others) | set(_list_type_specific_keys(self.types.get(kind, {})))
+        type_specific_keys = {key for object_type in self.types.values() for key in object_type.keys}
+        common_keys = self.keys.keys() - type_specific_keys
+        return common_keys | self.get_object_type(type_name).keys
 
     def get_min_version(self, table: Any) -> str:
         """Return the first Proxmox VE version that supports an object's type and all of its specified settings."""
-        kind = get_section_type(self, table)
-        keys = [self.get_key_min_version(kind, name) for name in table.list_explicit_keys() if name in self.keys]
-        return max([self.since, self.types.get(kind, {}).get("since", ""), *keys], key=parse_version)
+        type_name = get_section_type(self, table)
+        versions = [self.since, self.get_object_type(type_name).since]
+        versions += [self.get_key_min_version(type_name, key) for key in table.list_explicit_keys() if key in self.keys]
+        return max(versions, key=parse_version)
 
-    def get_key_min_version(self, kind: str, key: str) -> str:
+    def get_key_min_version(self, type_name: str, key: str) -> str:
         """Return the first Proxmox VE version in which objects of one type have this setting."""
-        return str(self.types.get(kind, {}).get("later", {}).get(key, self.keys[key].since))
+        return self.get_object_type(type_name).keys_since.get(key, self.keys[key].since)
 
     @property
     def is_indivisible(self) -> bool:
@@ -79,50 +116,81 @@ class Collection(NamedTuple):
         return self.name == "ha.rule" or self.group == "sdn"
 
 
-def _list_type_specific_keys(one: dict[str, Any]) -> list[str]:
-    return [*one.get("needs", ()), *one.get("takes", ())]
-
-
 @cache
 def load_cluster_object_kinds() -> dict[str, Collection]:
     """Return the kinds of Proxmox VE object that collections.toml defines, by table name such as "ha.rule"."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "collections.toml"), "rb") as file:
-        return {one.name: one for one in _parse_cluster_object_kinds("", parse_toml_cached("collections", file.read()))}
+        tables = parse_toml_cached("collections", file.read())
+    return {collection.name: collection for collection in _parse_collections("", tables)}
 
 
-def _parse_cluster_object_kinds(name: str, data: dict[str, Any]) -> Iterator[Collection]:
-    """Yield the kinds of Proxmox VE object that one table of collections.toml, or its nested tables, define."""
-    if "path" not in data:
-        for inner, table in data.items():
-            yield from _parse_cluster_object_kinds(f"{name}.{inner}".lstrip("."), table)
+def _parse_collections(name: str, table: dict[str, Any]) -> Iterator[Collection]:
+    """Yield the collection that a table of collections.toml defines, or those of a group such as [ha]."""
+    is_group = "path" not in table
+    if is_group:
+        for inner_name, inner_table in table.items():
+            yield from _parse_collections(f"{name}.{inner_name}".lstrip("."), inner_table)
         return
-    lists = {key: tuple(value) for key, value in data.items() if isinstance(value, list)}
-    keys = {key: _parse_setting_declaration(data["since"], *values) for key, values in data["keys"].items()}
-    yield Collection(name, **{**data, **lists, "keys": keys})
+
+    fields = _parse_fields(table)
+    fields["keys"] = {key: _parse_key(words, table["since"]) for key, words in table["keys"].items()}
+    if "types" in table:
+        fields["types"] = {type_name: ObjectType(**_parse_fields(own)) for type_name, own in table["types"].items()}
+        fields["create_needs_type"] = True
+    yield Collection(name, **fields)
 
 
-def _parse_setting_declaration(first: str, kind: str, example: str, doc: str, *more: str) -> Key:
-    versions = [*(one for one in more if one != "!"), "", ""]
-    return Key(kind, example, doc, "!" in more, versions[0] or first, versions[1])
+def _parse_fields(table: dict[str, Any]) -> dict[str, Any]:
+    fields = {name: tuple(value) if isinstance(value, list) else value for name, value in table.items()}
+    if "prompted_secret" in table:
+        fields["prompted_secret"] = Secret(**table["prompted_secret"])
+    return fields
 
 
-def get_secret_option(one: Collection, table: Any) -> str:
-    """Return the name of the Proxmox VE option that holds an object's password or token.
+def _parse_key(words: list[str], collection_since: str) -> Key:
+    kind, example, doc, *details = words
+    versions = [word for word in details if word != "required"]
+    return Key(
+        kind=kind,
+        item_kind=kind.removeprefix("list ").removeprefix("many "),
+        is_repeated=kind.startswith("many "),
+        example=example,
+        doc=doc,
+        is_needed="required" in details,
+        since=versions[0] if versions else collection_since,
+        until=versions[1] if len(versions) > 1 else "",
+    )
 
-    - "" if the object has no secret.
-    - The name followed by "?" if the secret is optional.
-    - "secret=NAME" for a webhook, where NAME is the one secret that its templates use.
-    """
-    option, _, key = str(one.types.get(get_section_type(one, table), {}).get("ask", one.ask)).partition(" ")
-    if key == "named":
-        names = _list_webhook_secrets(table)
-        return f"{option}={names[0]}" if len(names) == 1 else ""
-    return "" if key and getattr(table, key) is None else option
+
+def find_prompted_secret(collection: Collection, table: Any) -> Secret | None:
+    """Return the secret of a described object, if it has one that the `secret` command can set."""
+    object_type = collection.get_object_type(get_section_type(collection, table))
+    secret = object_type.prompted_secret or collection.prompted_secret
+    if secret is None:
+        return None
+    if secret.only_with_key and getattr(table, secret.only_with_key) is None:
+        return None
+    if secret.is_named_by_templates and len(_list_webhook_secrets(table)) != 1:
+        return None
+    return secret
 
 
-def list_manual_secrets(one: Collection, table: Any) -> list[str]:
+def format_secret_argument(collection: Collection, table: Any) -> str:
+    """Return an object's secret as the shell code takes it: "", OPTION, OPTION? if it is optional, or OPTION=NAME."""
+    secret = find_prompted_secret(collection, table)
+    if secret is None:
+        return ""
+    if secret.is_named_by_templates:
+        return f"{secret.option}={_list_webhook_secrets(table)[0]}"
+    return f"{secret.option}?" if secret.is_optional else secret.option
+
+
+def list_manual_secrets(collection: Collection, table: Any) -> list[str]:
     """Return the secrets of a webhook that has several, which the `secret` command cannot set."""
-    return _list_webhook_secrets(table) if one.ask.endswith(" named") and not get_secret_option(one, table) else []
+    if collection.prompted_secret is None or not collection.prompted_secret.is_named_by_templates:
+        return []
+    names = _list_webhook_secrets(table)
+    return names if len(names) > 1 else []
 
 
 def _list_webhook_secrets(table: Any) -> list[str]:
@@ -136,35 +204,39 @@ def _list_webhook_secrets(table: Any) -> list[str]:
     return sorted({name for text in texts for name in re.findall(pattern, text)})
 
 
-def format_object_location(one: Collection, table: Any, description: Any) -> str:
+def format_object_location(collection: Collection, table: Any, description: Any) -> str:
     """Return "FILE/ID" for an object in the description: its Proxmox VE configuration file and its section ID there."""
-    return format_object_location_by_name(one, get_object_name(one, table, description))
+    return format_object_location_by_name(collection, get_object_name(collection, table, description))
 
 
-def format_object_location_by_name(one: Collection, name: str) -> str:
+def format_object_location_by_name(collection: Collection, name: str) -> str:
     """Return "FILE/ID" for the Proxmox VE object with this name: its configuration file and its section ID there."""
-    return f"{one.file}/{name.partition(':')[2] if one.type == 'of id' else name}"
+    return f"{collection.file}/{name.partition(':')[2] if collection.is_type_in_id else name}"
 
 
 def list_object_kinds_with_prefix(name: str) -> list[Collection]:
     """Return the kinds of Proxmox VE object that match a name such as "ha.rule" or a prefix such as "ha"."""
-    return [one for one in load_cluster_object_kinds().values() if f"{one.name}.".startswith(f"{name}.")]
+    return [
+        collection
+        for collection in load_cluster_object_kinds().values()
+        if f"{collection.name}.".startswith(f"{name}.")
+    ]
 
 
-def get_object_name(one: Collection, table: Any, description: Any) -> str:
+def get_object_name(collection: Collection, table: Any, description: Any) -> str:
     """Return the ID that Proxmox VE uses for a described object. An SDN subnet's ID combines its zone and network."""
-    name = str(getattr(table, one.id))
-    if one.type != "subnet":
+    name = str(getattr(table, collection.id))
+    if collection.type != "subnet":
         return name
     zone = next((vnet.zone for vnet in description.sdn.vnet if vnet.vnet == table.vnet), "")
     return f"{zone}-{name.replace('/', '-')}"
 
 
-def get_section_type(one: Collection, table: Any) -> str:
+def get_section_type(collection: Collection, table: Any) -> str:
     """Return the type of an object's section in its configuration file."""
-    if one.type == "of id":
-        return str(getattr(table, one.id)).partition(":")[0]
-    return one.type or str(table.type)
+    if collection.is_type_in_id:
+        return str(getattr(table, collection.id)).partition(":")[0]
+    return collection.type or str(table.type)
 
 
 def list_described_objects(description: Any, name: str) -> tuple[Any, ...]:

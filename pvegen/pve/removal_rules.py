@@ -68,7 +68,7 @@ def define_kind(kind: RemovalKind) -> Iterator[str]:
 def _list_section_types(kind: RemovalKind) -> list[str]:
     """Return the types whose removal is known. Another type, such as a storage plugin, might delete data with it."""
     if collection := load_cluster_object_kinds().get(kind.name):
-        return ["vm", "ct"] if collection.type == "of id" else [*collection.types] or [collection.type]
+        return ["vm", "ct"] if collection.is_type_in_id else [*collection.types] or [collection.type]
     types = {"storage": [*storage.TYPES], "realm": [*access.REALMS], "backup": ["vzdump"], "sync": ["realm-sync"]}
     return types.get(kind.name, [kind.name])
 

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import os
 import tomllib
-from dataclasses import dataclass
 from functools import cache
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pvegen.support import textfile
 from pvegen.targets.facts import FILE, LATER, list_os_definition_files
 
+if TYPE_CHECKING:
+    from pvegen.targets import sections
+
 _FOLDER = os.path.dirname(__file__)
 
 
-@dataclass(eq=False, repr=False)
 class Target:
     """One supported combination of OS and Proxmox VE version.
 
@@ -23,20 +24,26 @@ class Target:
     - `data`: its properties, such as file paths and service names, by section of its definition file.
     """
 
-    name: str
-    title: str
-    data: dict[str, Any]
+    def __init__(self, name: str, title: str, data: dict[str, Any]) -> None:
+        self.name = name
+        self.title = title
+        self.data = data
+
+        self.pve: sections.Pve = data["pve"]
+        self.release: sections.Release = data["release"]
+        self.network: sections.Network = data["network"]
+        self.packages: sections.Packages = data["packages"]
+        self.time: sections.Time = data["time"]
+        self.ssh: sections.Ssh = data["ssh"]
+        self.rrdcached: sections.Rrdcached = data["rrdcached"]
+        self.corosync: sections.Corosync = data["corosync"]
+        self.pvecm: sections.Pvecm = data["pvecm"]
+        self.services: sections.Services = data["services"]
 
     @property
     def may_be_classic(self) -> bool:
         """Whether nodes may use classic ifupdown, which has no ifreload, instead of ifupdown2."""
-        return bool(self.network["manager"] == "ifupdown2") and "ifreload" not in self.release["commands"]
-
-    def __getattr__(self, section: str) -> Any:
-        try:
-            return self.data[section]
-        except KeyError:
-            raise AttributeError(f"target {self.name} has no section [{section}]") from None
+        return self.network["manager"] == "ifupdown2" and "ifreload" not in self.release["commands"]
 
 
 class Targets:

@@ -83,15 +83,15 @@ def _format_typed_section(file: str, section_type: str, keys: Iterable[str], tab
 
 def _format_collection_section(collection: Collection, section_type: str) -> str:
     name = section_type if collection.types else collection.keys[collection.id].example.strip('"')
-    header = {"of id": name.replace(":", ": "), "id": name, "subnet": "subnet: simple-10.1.0.0-24"}
+    header = {"": name.replace(":", ": "), "id": name, "subnet": "subnet: simple-10.1.0.0-24"}
     options = sorted(collection.list_settings_for_object_type(section_type) - {collection.id})
-    needed = collection.types.get(section_type, {}).get("needs", ())
+    needed = collection.get_object_type(section_type).needs
     examples = {
         option: re.sub(r'[]["]| (?=")', "", collection.keys[option].example)
         for option in options
-        if collection.keys[option].is_needed or option in (*needed, *collection.any[:1])
+        if collection.keys[option].is_needed or option in (*needed, *collection.needs_one_of[:1])
     }
-    free = [option for option in options if collection.keys[option].kind.split()[-1] in _FREE_KINDS]
+    free = [option for option in options if collection.keys[option].item_kind in _FREE_KINDS]
     return _format_section(collection.file, header.get(section_type, f"{section_type}: {name}"), examples, free)
 
 

@@ -78,6 +78,7 @@ def _is_router_reachable(node: NodeView, route: Route) -> bool:
     Any next hop may be reachable if the node's main address is a /32 or /128, or is "keep" (its subnet is then
     unknown).
     """
+    assert not isinstance(route.via, str)
     return (
         route.via.is_link_local
         or node.main.has_only_single_host_networks(route.via.version)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import assign_link_numbers
@@ -44,19 +45,19 @@ def _check_corosync_link_support(context: CheckContext) -> None:
     assert context.target is not None
     if not context.view.is_cluster:
         return
-    data = context.target.data
-    allowed = data["corosync"]["links"]
+    target = context.target
+    allowed = target.corosync["links"]
     for index, (link, number) in enumerate(
         zip(context.description.link, assign_link_numbers(context.description), strict=True)
     ):
         here: Path = ("link", index)
-        facts = {"target": context.target.name, "corosync": data["pve"]["corosync"]}
+        facts: dict[str, Any] = {"target": context.target.name, "corosync": target.pve["corosync"]}
         if number >= allowed and context.is_valid((*here, "number")):
             stated = link.number is not None
             place: Path = (*here, "number") if stated else here
             error_name = "target_has_one_link" if allowed == 1 else "link_number_too_high_for_target"
             context.report(error_name, place, number=number, links=allowed, last=allowed - 1, **facts)
-        elif link.priority is not None and not data["pvecm"]["priority"]:
+        elif link.priority is not None and not target.pvecm["priority"]:
             context.report("target_lacks_link_priority", (*here, "priority"), value=link.priority, **facts)
 
 
@@ -79,7 +80,7 @@ def _check_bridge_support(context: CheckContext) -> None:
                 path = context.locate_interface_key(node, interface, "name")
                 if interface.kind == "bridge" and context.is_valid(path) and not OLD_BRIDGE.fullmatch(interface.name):
                     context.report("invalid_bridge_name", path, value=interface.name)
-    if context.target.data["network"]["vlan_aware"]:
+    if context.target.network["vlan_aware"]:
         return
     for node in context.view.nodes:
         for interface in node.interfaces:
@@ -90,7 +91,7 @@ def _check_bridge_support(context: CheckContext) -> None:
 
 def _check_bond_support(context: CheckContext) -> None:
     assert context.target is not None
-    if context.target.data["network"]["bond"]:
+    if context.target.network["bond"]:
         return
     for node in context.view.nodes:
         for interface in node.interfaces:

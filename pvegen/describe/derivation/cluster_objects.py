@@ -33,7 +33,7 @@ def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
         return
     for table in list_described_objects(view.description, kind.name):
         name = get_object_name(collection, table, view.description)
-        if collection.type == "of id":
+        if collection.is_type_in_id:
             guest_type, _, guest = name.partition(":")
             yield ClusterObject(kind, guest, {"type": guest_type})
         else:

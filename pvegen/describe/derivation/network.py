@@ -152,7 +152,7 @@ def _build_main_interfaces(
     carrier.own = True
     carrier.keys = carrier.keys | _OWN
     carrier.keep = node.address == "keep"
-    carrier.address = None if carrier.keep else node.address
+    carrier.address = None if node.address == "keep" else node.address
     carrier.address6, carrier.addresses = node.address6, node.addresses
     carrier.gateway = node.gateway or network.gateway
     carrier.gateway6 = node.gateway6 or network.gateway6

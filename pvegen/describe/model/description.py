@@ -6,14 +6,13 @@ The tables in this package and in `pvegen.tables` are the only definition of the
 
 from __future__ import annotations
 
-from typing import Any
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.network import Network
 from pvegen.describe.model.node import Node
 from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
+from pvegen.support.ip_types import IPNetwork
 from pvegen.tables import AllTableKeys
 from pvegen.tables.accounts.model import LOGIN_KEY, LOGIN_KEY_EXAMPLE
 
@@ -238,7 +237,7 @@ class Limits(Table):
 class Link(Table):
     """A corosync link, defined by its network: it uses each node's address in that network."""
 
-    network: Any = declare_toml_key(
+    network: IPNetwork = declare_toml_key(
         kinds.NETWORK,
         "Network of the link. Each node must have exactly one address in it.",
         "`--link<number> <address>` of `pvecm create` and `pvecm add`",

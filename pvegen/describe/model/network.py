@@ -8,6 +8,7 @@ from typing import Any
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
+from pvegen.support.ip_types import IPAddress, IPInterface, IPNetwork
 
 # Reference texts that several tables share: the files and options in which their values end up.
 ETCNET_OPTIONS = "etcnet: `/etc/net/ifaces/<interface>/options`"
@@ -39,13 +40,13 @@ def declare_extra_addresses_setting(where: str) -> Any:
 class Route(Table):
     """A static route, in addition to the default route of `gateway`."""
 
-    to: Any = declare_toml_key(
+    to: IPNetwork = declare_toml_key(
         kinds.NETWORK,
         "The destination network.",
         "etcnet: `ipv4route` or `ipv6route` of the interface; ifupdown2: `post-up ip route replace ...`",
         '"10.8.0.0/16"',
     )
-    via: Any = declare_toml_key(
+    via: IPAddress | str = declare_toml_key(
         kinds.ROUTER,
         "The router's address, or an interface name if the destination is directly on that link.",
         "`via` or `dev` of `ip route`",
@@ -149,7 +150,7 @@ class Vlan(Table):
         '"fd00:10::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on this VLAN")
+    addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on this VLAN")
     mtu: int | None = declare_toml_key(kinds.MTU, "MTU.", MTU, "9000", default=None, derived=OWN_MTU)
 
 
@@ -202,7 +203,7 @@ class Bridge(Table):
         '"fd00:1::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on the bridge")
+    addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on the bridge")
     masquerade: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether guests on the bridge reach other networks through NAT with the node's IPv4 address. The bridge "
@@ -263,7 +264,7 @@ class Interface(Table):
         '"fd00:20::1/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_extra_addresses_setting("on this NIC")
+    addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on this NIC")
     mtu: int | None = declare_toml_key(
         kinds.MTU,
         "MTU of the NIC.",
@@ -353,7 +354,7 @@ class Network(Table):
         default=None,
         derived=f"`{kinds.ALL_VLANS}` for a new bridge",
     )
-    nameservers: tuple[Any, ...] = declare_toml_key(
+    nameservers: tuple[IPAddress, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
         "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; "

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
-from typing import Any
+from typing import Any, Literal
 
 from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_table, declare_table_array, declare_toml_key
@@ -19,6 +19,7 @@ from pvegen.describe.model.network import (
     Route,
     Vlan,
 )
+from pvegen.support.ip_types import IPInterface
 from pvegen.tables.accounts.model import NodeSsh
 from pvegen.tables.acme.model import AcmeDomain, NodeAcme
 from pvegen.tables.ceph.model import Osd
@@ -68,7 +69,7 @@ class Node(Table):
         default=None,
         derived="not checked",
     )
-    address: Any = declare_toml_key(
+    address: ipaddress.IPv4Interface | Literal["keep"] = declare_toml_key(
         kinds.ADDRESS_OR_KEEP,
         "The node's main IPv4 address. Without `nic`, the node must already have it, on any interface. "
         '"keep" keeps the current address of `nic`.',
@@ -92,7 +93,7 @@ class Node(Table):
         '"fd00::251/64"',
         default=None,
     )
-    addresses: tuple[Any, ...] = declare_toml_key(
+    addresses: tuple[IPInterface, ...] = declare_toml_key(
         ListOf(kinds.CIDR),
         "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and corosync links "
         "do not use them. Without `nic`, the node must already have them on any interface, "
@@ -225,10 +226,10 @@ class Node(Table):
         unmanaged=True,
         risk="zfs_tuning",
     )
-    sysctl: Any = declare_sysctl_key(
+    sysctl: kinds.FrozenMap | None = declare_sysctl_key(
         "Sysctl settings of this node. They add to those in `[sysctl]`, and win in a conflict."
     )
-    values: Any = declare_values_key(
+    values: kinds.FrozenMap | None = declare_values_key(
         "Values of this node for templates. They add to those in `[values]`, and win in a conflict."
     )
     kernel: Kernel = declare_table(

@@ -10,6 +10,7 @@ from pvegen.describe.model.declarations import Key, Table, declare_table, declar
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf, MapOf
 from pvegen.describe.model.named_kinds import make_decimal_value_type
 from pvegen.pve.storage import CEPH_COPIES, CEPH_MIN_COPIES
+from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.ceph.settings import SECTIONS, SETTINGS
 from pvegen.tables.disks.model import SIZE, parse_size
 
@@ -296,14 +297,14 @@ class CephConfig(Table):
 class Ceph(Table):
     """Ceph on the cluster's own nodes. The scripts set it up and extend it, but never remove anything."""
 
-    network: Any = declare_toml_key(
+    network: IPNetwork | None = declare_toml_key(
         kinds.NETWORK,
         "The Ceph public network. Every node that runs a Ceph service needs an address in it.",
         _FILE + "`public_network`",
         '"10.10.10.0/24"',
         default=None,
     )
-    cluster_network: Any = declare_toml_key(
+    cluster_network: IPNetwork | None = declare_toml_key(
         kinds.NETWORK,
         "The network for replication between OSDs.",
         _FILE + "`cluster_network`",

@@ -30,8 +30,8 @@ def check_cluster_objects(context: CheckContext) -> None:
 
 def _check_version_supports_object(context: CheckContext, collection: Collection, here: Path, table: Any) -> bool:
     """Return whether the Proxmox VE version supports this kind of object, and report an error if it does not."""
-    gone, instead = collection.until
-    since = collection.types.get(getattr(table, "type", ""), {}).get("since", collection.since)
+    gone, instead = collection.until, collection.replacement
+    since = collection.get_object_type(getattr(table, "type", "")).since or collection.since
     if gone and context.target_lacks_feature(collection.since, gone):
         advice = advise_on_ha_group(context, here, table)
         context.report(
@@ -84,12 +84,12 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
             context.report("target_lacks_option", path, "key", key=name, since=since)
         else:
             _check_object_references(context, collection, path, known, getattr(table, name))
-    needs = collection.types.get(kind, {}).get("needs", [])
+    needs = collection.get_object_type(kind).needs
     missing = [name for name in needs if getattr(table, name) is None and context.is_valid((*here, name))]
-    if collection.any and all(
-        getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.any
+    if collection.needs_one_of and all(
+        getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.needs_one_of
     ):
-        missing.append(" or ".join(map(spell_key, collection.any)))
+        missing.append(" or ".join(map(spell_key, collection.needs_one_of)))
     if missing:
         context.report(
             "missing_object_keys", here, "key", table=collection.name, type=kind or collection.type, keys=missing
@@ -107,7 +107,7 @@ def _check_object_references(context: CheckContext, collection: Collection, path
             context.report("subnet_of_undescribed_vnet", place, value=item)
         elif refers and item not in names:
             context.report_undescribed_object(place, refers, item)
-        if nodes and known.kind.split(" ")[-1] in ("node", "node:priority") and item.partition(":")[0] not in nodes:
+        if nodes and known.item_kind in ("node", "node:priority") and item.partition(":")[0] not in nodes:
             context.report("unknown_node", place, value=item, known=nodes[:20])
 
 

@@ -47,7 +47,7 @@ def _build_cluster_object_table_class(collection: Collection) -> type[Table]:
         (Table,),
         {
             "__doc__": collection.doc,
-            "SECRETS": collection.secret,
+            "SECRETS": collection.secret_options,
             "ID_KEY": collection.id,
             **_declare_cluster_object_keys(collection),
         },

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.pve.collections import (
     Collection,
+    find_prompted_secret,
     format_object_location,
     format_object_location_by_name,
+    format_secret_argument,
     get_object_name,
-    get_secret_option,
     get_section_type,
     list_described_objects,
     list_manual_secrets,
@@ -34,10 +34,10 @@ _GUEST_PREREQUISITES = ("guest/", "ha/resources.cfg/")
 
 def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
     """Yield the steps that set up objects such as HA rules and SDN zones."""
-    for name in dict.fromkeys(one.group for one in load_cluster_object_kinds().values()):
+    for name in dict.fromkeys(collection.group for collection in load_cluster_object_kinds().values()):
         # The ACME plugins share their step with the accounts; see tables/acme/plan.py.
         kinds = list_object_kinds_with_prefix(name)
-        if name != "acme" and any(list_described_objects(view.description, one.name) for one in kinds):
+        if name != "acme" and any(list_described_objects(view.description, collection.name) for collection in kinds):
             values = plan_object_group(name, view, target)
             if name == "ha":
                 values["ha_services"] = list_required_services(view, node)
@@ -50,29 +50,47 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
 def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
     """Return the values of `objects.fragment.sh` for one group of collections, such as "ha"."""
     group = list_object_kinds_with_prefix(name)
-    found = [(one, table) for one in group for table in list_described_objects(view.description, one.name)]
-    prerequisites = {what for one, table in found for what in _list_external_prerequisites(one, table, view)}
+    found = [
+        (collection, table)
+        for collection in group
+        for table in list_described_objects(view.description, collection.name)
+    ]
+    prerequisites = {
+        what for collection, table in found for what in _list_external_prerequisites(collection, table, view)
+    }
     return {
         "maker": view.nodes[0].name,
         "needs": [
-            {"what": f"{one.name} {getattr(table, one.id)}", "since": since}
-            for one, table in found
-            if (since := get_min_version_to_check_on_node(target, one.get_min_version(table)))
+            {"what": f"{collection.name} {getattr(table, collection.id)}", "since": since}
+            for collection, table in found
+            if (since := get_min_version_to_check_on_node(target, collection.get_min_version(table)))
         ],
         "there": sorted(what for what in prerequisites if not what.startswith(_GUEST_PREREQUISITES)),
-        "servers": [server for one, table in found for server in _list_required_servers(one, table, view.description)],
-        "things": [_build_cluster_object_arguments(one, table, view, target) for one, table in found],
+        "servers": [
+            server
+            for collection, table in found
+            for server in _list_required_servers(collection, table, view.description)
+        ],
+        "things": [_build_cluster_object_arguments(collection, table, view, target) for collection, table in found],
         "packages": _list_required_packages(name, view, target) if found else [],
-        "files": sorted({one.file for one in group if not target_lacks_feature(target, one.since, one.until[0])}),
+        "files": sorted(
+            {
+                collection.file
+                for collection in group
+                if not target_lacks_feature(target, collection.since, collection.until)
+            }
+        ),
     }
 
 
 def list_objects_with_secrets(view: View, _: NodeView) -> Iterator[str]:
     """Yield the names by which the script's `secret` command knows the objects with a password or token."""
-    for one in load_cluster_object_kinds().values():
-        tables = list_described_objects(view.description, one.name)
+    for collection in load_cluster_object_kinds().values():
+        tables = list_described_objects(view.description, collection.name)
         yield from (
-            format_object_location(one, table, view.description) for table in tables if get_secret_option(one, table)
+            format_object_location(collection, table, view.description)
+            for table in tables
+            if find_prompted_secret(collection, table)
         )
 
 
@@ -93,51 +111,86 @@ def _list_required_packages(group: str, view: View, target: Target) -> list[str]
     return found
 
 
-def _build_cluster_object_arguments(one: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
+def _build_cluster_object_arguments(collection: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
     """Return the arguments for the shell function `want_thing`, which creates or updates one Proxmox VE object."""
-    description = view.description
-    name, kind = get_object_name(one, table, description), get_section_type(one, table)
-    path = one.path.format(vnet=getattr(table, "vnet", ""))
-    made = f"{path}/{name}" if one.at == "path" else f"{path} --{one.id} {getattr(table, one.id)}"
-    change = " ".join(filter(None, (f"pvesh set {path}/{name}", one.change and f"{one.change} {kind}")))
-    create = " ".join(filter(None, ("pvesh create", made, f"--type {kind}" if one.types else one.create)))
-    # Keys that are part of the API path are not passed as options.
-    in_path = [key for key in one.keys if f"{{{key}}}" in one.path]
-    words = {
-        key: list(_format_option_arguments(one, key, getattr(table, key)))
-        for key in _list_specified_option_names(one, table)
-        if key not in in_path
-    }
-    fixed = [word for key in one.fixed for word in words.pop(key, ())]
-    # Several types may share one file, and therefore one namespace.
-    if one.types or Counter(other.file for other in load_cluster_object_kinds().values())[one.file] > 1:
-        fixed.insert(0, f"type={kind}")
-    is_whole = get_version_range(target)[0] < parse_version(one.whole) if isinstance(one.whole, str) else one.whole
-    wanted = [word for of_key in words.values() for word in of_key]
+    create_command, update_command = _format_api_commands(collection, table, view)
     return {
-        "thing": format_object_location(one, table, description),
-        "secret": get_secret_option(one, table),
-        "manual_secrets": list_manual_secrets(one, table),
-        "function": _GUEST_FUNCTIONS.get(one.name, "want_after"),
-        "after": list(dict.fromkeys(_list_dependencies(one, table, view))),
-        "create": change if name in one.built_in else create,
-        "change": change,
-        "words": [*fixed, *(["--"] if fixed else []), *(["whole", *in_path] if is_whole else []), *wanted],
+        "thing": format_object_location(collection, table, view.description),
+        "secret": format_secret_argument(collection, table),
+        "manual_secrets": list_manual_secrets(collection, table),
+        "function": _GUEST_FUNCTIONS.get(collection.name, "want_after"),
+        "after": list(dict.fromkeys(_list_dependencies(collection, table, view))),
+        "create": create_command,
+        "change": update_command,
+        "words": _list_option_words(collection, table, target),
     }
 
 
-def _list_specified_option_names(one: Collection, table: Any) -> list[str]:
+def _format_api_commands(collection: Collection, table: Any, view: View) -> tuple[str, str]:
+    """Return the commands that create and update an object, without its options."""
+    name = get_object_name(collection, table, view.description)
+    path = collection.path.format(vnet=getattr(table, "vnet", ""))
+    type_option = f" --type {get_section_type(collection, table)}"
+
+    update_command = f"pvesh set {path}/{name}"
+    if collection.update_needs_type:
+        update_command += type_option
+    if name in collection.built_in:
+        return update_command, update_command
+
+    if collection.is_id_in_create_path:
+        create_command = f"pvesh create {path}/{name}"
+    else:
+        create_command = f"pvesh create {path} --{collection.id} {getattr(table, collection.id)}"
+    if collection.create_needs_type:
+        create_command += type_option
+    return create_command, update_command
+
+
+def _list_option_words(collection: Collection, table: Any, target: Target) -> list[str]:
+    """Return an object's options as `want_thing` takes them: [FIXED-OPTION... --] [whole PATH-KEY...] OPTION..."""
+    # Keys that are part of the API path are not passed as options.
+    path_keys = [key for key in collection.keys if f"{{{key}}}" in collection.path]
+    option_keys = [key for key in _list_specified_option_names(collection, table) if key not in path_keys]
+
+    words = []
+    # Several types may share one file, and therefore one namespace.
+    files = [other.file for other in load_cluster_object_kinds().values()]
+    if collection.types or files.count(collection.file) > 1:
+        words.append(f"type={get_section_type(collection, table)}")
+    for key in collection.fixed:
+        if key in option_keys:
+            words += _format_option_arguments(collection, key, getattr(table, key))
+    if words:
+        words.append("--")
+
+    if _must_update_all_keys(collection, target):
+        words += ["whole", *path_keys]
+    for key in option_keys:
+        if key not in collection.fixed:
+            words += _format_option_arguments(collection, key, getattr(table, key))
+    return words
+
+
+def _must_update_all_keys(collection: Collection, target: Target) -> bool:
+    if collection.update_needs_all_keys_before:
+        oldest_version = get_version_range(target)[0]
+        return oldest_version < parse_version(collection.update_needs_all_keys_before)
+    return collection.update_needs_all_keys
+
+
+def _list_specified_option_names(collection: Collection, table: Any) -> list[str]:
     """Return the names of the settings that the description specifies for an object, except its name and type."""
-    return [key for key in table.list_explicit_keys() if key not in (one.id, "type")]
+    return [key for key in table.list_explicit_keys() if key not in (collection.id, "type")]
 
 
-def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[str]:
+def _format_option_arguments(collection: Collection, key: str, value: Any) -> Iterator[str]:
     """Yield a Proxmox VE option as KEY=VALUE. An option that can repeat is yielded once for each of its values."""
-    if one.keys[key].kind.startswith("many "):
+    if collection.keys[key].is_repeated:
         yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
         # Priority 0 is the default, which Proxmox VE omits (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
-        has_priority = one.keys[key].kind.endswith("node:priority")
+        has_priority = collection.keys[key].item_kind == "node:priority"
         yield f"{key}={','.join(sorted(str(item).removesuffix(':0') if has_priority else str(item) for item in value))}"
     elif isinstance(value, bool):
         yield f"{key}={int(value)}"
@@ -148,65 +201,78 @@ def _format_option_arguments(one: Collection, key: str, value: Any) -> Iterator[
 # ------------------------------------------------------------ dependencies
 
 
-def _get_setting_as_string_list(one: Collection, table: Any, key: str) -> list[str]:
+def _get_setting_as_string_list(table: Any, key: str) -> list[str]:
     """Return the value of an object's setting as a list of strings, or [] if the setting is not specified."""
     value = getattr(table, key)
     return [] if value is None else [str(item) for item in (value if isinstance(value, tuple) else (value,))]
 
 
-def _list_referenced_objects(one: Collection, table: Any, description: Any) -> Iterator[tuple[Collection, str, Any]]:
+def _list_referenced_objects(
+    collection: Collection, table: Any, description: Any
+) -> Iterator[tuple[Collection, str, Any]]:
     """Yield (kind, name, table) for each Proxmox VE object that this object refers to.
 
     The table is None if the description does not define the referenced object.
     """
-    for key, refers in one.refers.items():
-        for name in _get_setting_as_string_list(one, table, key):
-            others = [other for other in list_object_kinds_with_prefix(refers) if name not in other.built_in]
-            tables = [(other, of) for other in others for of in list_described_objects(description, other.name)]
-            found = [(other, name, of) for other, of in tables if getattr(of, other.id) == name]
-            yield from found or [
-                (other, name, None) for other in others[:1] if len(others) == len(list_object_kinds_with_prefix(refers))
-            ]
+    for key, refers in collection.refers.items():
+        candidates = list_object_kinds_with_prefix(refers)
+        for name in _get_setting_as_string_list(table, key):
+            is_built_in = is_described = False
+            for other in candidates:
+                if name in other.built_in:
+                    is_built_in = True
+                    continue
+                for other_table in list_described_objects(description, other.name):
+                    if getattr(other_table, other.id) == name:
+                        is_described = True
+                        yield other, name, other_table
+            if not is_built_in and not is_described:
+                yield candidates[0], name, None
 
 
-def _list_external_prerequisites(one: Collection, table: Any, view: View) -> Iterator[str]:
+def _list_external_prerequisites(collection: Collection, table: Any, view: View) -> Iterator[str]:
     """Yield the guests, objects and paths that must already exist for this object, because no script creates them."""
-    for key, known in one.keys.items():
-        names = _get_setting_as_string_list(one, table, key)
+    for key, known in collection.keys.items():
+        names = _get_setting_as_string_list(table, key)
         if known.kind == "replication":
             yield from (f"guest/{name.partition('-')[0]}" for name in names)
-        elif known.kind.endswith("guest"):
+        elif known.item_kind == "guest":
             yield from (f"guest/{name.partition(':')[2]}" for name in names)
     yield from (
         format_object_location_by_name(other, name)
-        for other, name, of in _list_referenced_objects(one, table, view.description)
-        if of is None
+        for other, name, other_table in _list_referenced_objects(collection, table, view.description)
+        if other_table is None
     )
-    if one.name == "mapping.dir":
+    if collection.name == "mapping.dir":
         # Only the paths of the node that creates the mapping are checked (PVE::Mapping::Dir, assert_valid_map_list).
         parts = [dict(re.findall(r"(\w+)=([^,]*)", item)) for item in table.map]
         yield from (part["path"] for part in parts if part.get("node") == view.nodes[0].name and "path" in part)
 
 
-def _list_dependencies(one: Collection, table: Any, view: View) -> Iterator[str]:
+def _list_dependencies(collection: Collection, table: Any, view: View) -> Iterator[str]:
     """Yield the things that must exist before a Proxmox VE object, such as an HA rule, can be created.
 
     These are guests, nodes that join the cluster later, and referenced objects that still need a password or token.
     """
-    yield from (what for what in _list_external_prerequisites(one, table, view) if not what.startswith("/"))
-    for key in one.joined:
-        nodes = (name.partition(":")[0] for name in _get_setting_as_string_list(one, table, key))
+    yield from (what for what in _list_external_prerequisites(collection, table, view) if not what.startswith("/"))
+    for key in collection.member_keys:
+        nodes = (name.partition(":")[0] for name in _get_setting_as_string_list(table, key))
         yield from (f"node/{name}" for name in nodes if name != view.nodes[0].name)
-    for other, _, of in _list_referenced_objects(one, table, view.description):
-        if of is not None:
-            if get_secret_option(other, of).rstrip("?") == get_secret_option(other, of) != "":
-                yield format_object_location(other, of, view.description)
-            yield from _list_dependencies(other, of, view)
+    for other, _, other_table in _list_referenced_objects(collection, table, view.description):
+        if other_table is not None:
+            secret = find_prompted_secret(other, other_table)
+            if secret and not secret.is_optional:
+                yield format_object_location(other, other_table, view.description)
+            yield from _list_dependencies(other, other_table, view)
 
 
-def _list_required_servers(one: Collection, table: Any, description: Any) -> Iterator[dict[str, Any]]:
+def _list_required_servers(collection: Collection, table: Any, description: Any) -> Iterator[dict[str, Any]]:
     """Yield the server that Proxmox VE test-connects to before it saves the object, if there is one."""
-    if one.name != "metrics.server" or table.disable:
+    if collection.name != "metrics.server" or table.disable:
         return
     if {table.proto, table.influxdbproto} & {"tcp", "http", "https"} or table.type == "opentelemetry":
-        yield {"thing": format_object_location(one, table, description), "server": table.server, "port": table.port}
+        yield {
+            "thing": format_object_location(collection, table, description),
+            "server": table.server,
+            "port": table.port,
+        }

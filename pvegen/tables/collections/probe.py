@@ -60,7 +60,7 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
 
 
 def _is_section_of_object_kind(section: Section, one: Collection) -> bool:
-    return one.type == "of id" or section.type in (one.type, *one.types)
+    return one.is_type_in_id or section.type in (one.type, *one.types)
 
 
 def _list_unknown_options(one: Collection, section: Section) -> list[str]:
@@ -68,7 +68,7 @@ def _list_unknown_options(one: Collection, section: Section) -> list[str]:
     return [
         option
         for option, text in dict(section.options).items()
-        if option not in (*one.secret, "order") and (option not in one.keys or text == HIDDEN)
+        if option not in (*one.secret_options, "order") and (option not in one.keys or text == HIDDEN)
     ]
 
 
@@ -86,14 +86,14 @@ def _convert_section_to_table(one: Collection, section: Section) -> ImportedTabl
     kind: Any = Description
     for part in one.name.split("."):
         kind = kind.KEYS[part].kind
-    found = ImportedTable({one.id: f"{section.type}:{section.id}" if one.type == "of id" else section.id}, [])
+    found = ImportedTable({one.id: f"{section.type}:{section.id}" if one.is_type_in_id else section.id}, [])
     if one.type == "subnet":
         # The ID of a subnet includes its zone: simple-10.1.0.0-24.
         found.table[one.id] = "/".join(section.id.partition("-")[2].rsplit("-", 1))
     if one.types:
         found.table["type"] = section.type
     for option, text in section.options:
-        if option in one.keys and one.keys[option].kind.startswith("many ") and text != HIDDEN:
+        if option in one.keys and one.keys[option].is_repeated and text != HIDDEN:
             assert isinstance(kind.KEYS[option].kind, ListOf)
             found.table.setdefault(option, []).append(text)
         elif not _follows_guest(one, option, text):

@@ -15,6 +15,7 @@ from pvegen.describe.model.declarations import (
 )
 from pvegen.describe.model.kinds import Kind, ListOf, make_enum_value_type, make_integer_value_type
 from pvegen.pve.firewall import HELPERS, SINCE
+from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.firewall import kinds as kinds_firewall
 from pvegen.tables.firewall.kinds import LOG_LEVEL, POLICY
 
@@ -76,7 +77,9 @@ class FirewallAlias(Table):
     DUPLICATE_ERROR = None  # names ignore case
 
     name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[ALIASES]`", '"office"')
-    cidr: Any = declare_toml_key(own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"')
+    cidr: IPNetwork = declare_toml_key(
+        own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"'
+    )
     comment: str | None = _declare_comment()
 
 
@@ -108,7 +111,7 @@ class FirewallGroup(Table):
 class Firewall(Table):
     """The host firewall of the nodes. It allows only the listed ports and those that the cluster needs."""
 
-    management: tuple[Any, ...] = declare_toml_key(
+    management: tuple[IPNetwork, ...] = declare_toml_key(
         ListOf(own.NETWORK_OR_HOST),
         "The networks that can use SSH, the web interface and consoles. Proxmox VE adds the alias `local_network`, "
         "or without it the node's subnet.",
@@ -117,7 +120,7 @@ class Firewall(Table):
         default=(),
         unmanaged=True,
     )
-    allow: tuple[Any, ...] | None = declare_toml_key(
+    allow: tuple[own.Port, ...] | None = declare_toml_key(
         ListOf(own.PORT),
         "Additional open ports on the nodes, for all sources or for one network or host. The rules take effect "
         "first. Without this key, there are none.",

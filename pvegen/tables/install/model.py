@@ -91,7 +91,7 @@ class Install(Table):
     copies: int | None = _declare_disk_option(
         kinds.make_integer_value_type(1, 3), "`zfs`: how many copies of each block are stored.", "copies", "2"
     )
-    nic_names: tuple[Any, ...] = declare_toml_key(
+    nic_names: tuple[own.NicName, ...] = declare_toml_key(
         ListOf(own.NIC_NAME),
         "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "
         "by name needs an entry.",

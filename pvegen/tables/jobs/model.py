@@ -10,6 +10,7 @@ from pvegen.describe.model.declarations import Table, declare_optional_key, decl
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options
 from pvegen.pve import datacenter as known
+from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.jobs.kinds import NOTES, NOTES_TEMPLATE
 
 
@@ -18,7 +19,7 @@ class Datacenter(Table):
 
     FILE = "`/etc/pve/datacenter.cfg`: "
     OPTIONS = declare_options("datacenter")
-    replication_network: Any  # one of OPTIONS
+    replication_network: IPNetwork | None  # one of OPTIONS
 
     language: str | None = declare_optional_key(
         kinds.make_enum_value_type(*known.LANGUAGES), "Language of the web interface.", '"ru"'
@@ -48,7 +49,7 @@ class Datacenter(Table):
         "How many guests a node starts, stops or migrates in parallel.",
         "4",
     )
-    migration_network: Any = declare_optional_key(
+    migration_network: IPNetwork | None = declare_optional_key(
         kinds.NETWORK,
         "Network for migrating guests; every node needs one address in it.",
         '"10.10.10.0/24"',

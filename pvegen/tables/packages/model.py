@@ -114,7 +114,7 @@ class Packages(Table):
 
     install: tuple[str, ...] = _SHARED_KEYS["install"]
     remove: tuple[str, ...] = _SHARED_KEYS["remove"]
-    proxmox: Any = declare_toml_key(
+    proxmox: own.PackageRepository | None = declare_toml_key(
         own.SOURCE,
         'The Proxmox VE repository: "enterprise", "no-subscription", or the URL of a mirror or a mounted medium '
         "(`file:///...`). Add the component after the URL unless it is `pve-no-subscription`.",
@@ -134,7 +134,7 @@ class Packages(Table):
         default=None,
         derived="no installation",
     )
-    ceph: Any = declare_toml_key(
+    ceph: own.PackageRepository | None = declare_toml_key(
         own.SOURCE,
         'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
         _FILES + "ceph.list` or `.sources`",

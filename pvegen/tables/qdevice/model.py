@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
+from pvegen.support.ip_types import IPAddress
 
 
 class Qdevice(Table):
     """An external vote that keeps quorum when half of the nodes are down. Run `qdevice_host.sh` on its host."""
 
-    address: Any = declare_toml_key(
+    address: IPAddress | None = declare_toml_key(
         kinds.IP,
         "The address of the QDevice host, which must not be a node or a guest of this cluster.",
         "`pvecm qdevice setup <address>`",

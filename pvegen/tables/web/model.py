@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
+from pvegen.support.ip_types import IPNetwork
 
 _FILE = "`/etc/default/pveproxy`: "
 
@@ -14,7 +13,7 @@ _FILE = "`/etc/default/pveproxy`: "
 class Web(Table):
     """Access rules for the web interface and the API. Without this table, they are left unchanged."""
 
-    allow: tuple[Any, ...] = declare_toml_key(
+    allow: tuple[IPNetwork, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are allowed access. The nodes are always included.",
         _FILE + "`ALLOW_FROM`",
@@ -22,7 +21,7 @@ class Web(Table):
         default=(),
         derived="none",
     )
-    deny: tuple[Any, ...] = declare_toml_key(
+    deny: tuple[IPNetwork, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are denied access.",
         _FILE + "`DENY_FROM`",

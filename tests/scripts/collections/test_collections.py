@@ -44,10 +44,10 @@ EXTRA_TABLES = {
 def generate_tables(target: Any) -> Iterator[str]:
     """Yields a table with every key for each type of every collection that the target supports."""
     for one in load_cluster_object_kinds().values():
-        for kind, of_type in (one.types or {"": {}}).items():
-            if not target_lacks_feature(target, of_type.get("since", one.since), one.until[0]):
+        for kind in one.types or [""]:
+            if not target_lacks_feature(target, one.get_object_type(kind).since or one.since, one.until):
                 yield "\n".join([f"[[{one.name}]]", *generate_key_lines(one, kind, target)])
-        if one.name in EXTRA_TABLES and not target_lacks_feature(target, one.since, one.until[0]):
+        if one.name in EXTRA_TABLES and not target_lacks_feature(target, one.since, one.until):
             yield EXTRA_TABLES[one.name]
 
 

@@ -26,4 +26,4 @@ def test_every_describable_option_is_declared_harmless_or_not():
 
 @pytest.mark.parametrize("collection", load_cluster_object_kinds().values(), ids=lambda collection: collection.name)
 def test_no_secret_option_is_harmless(collection):
-    assert not set(collection.secret) & set(get_harmless_options(collection.file))
+    assert not set(collection.secret_options) & set(get_harmless_options(collection.file))
