@@ -8,6 +8,8 @@
 #   verify            test that the nodes are as described and healthy
 #   update [DIR]      copy the scripts to /root, and show the next step of a
 #                     rolling update; DIR has the APT source files of a medium
+#   update --all      update and reboot all nodes in turn, from DIR or from a
+#                     medium beside the bundle; the same command resumes
 #   --node NAME       only this node; can be repeated
 #   --only STEP       only this step
 #   --yes             with apply: do not ask, and leave removals pending
@@ -39,7 +41,7 @@ results=/run/pvegen/all-nodes
 main() {
     reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
     has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit='' site_notice=''
+    signed_commit='' site_notice='' medium_folder='' medium_nodes='' keeps_medium=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -50,6 +52,7 @@ main() {
     if [ "$call" = update ]; then prepare_update; fi
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
+    if [ "$call" != verify ]; then supply_missing_packages; fi
     case $call in
         check | plan) show_plans ;;
         apply) apply_and_verify ;;
@@ -118,7 +121,10 @@ finish() {
         print_wrapped "Access from outside is untested. Try a new login to: $(join_words "$exposed_nodes")."
     fi
     if writes_report; then write_report_once || exit_status=1; fi
-    for cleaned_node in $reached_nodes; do on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null; done
+    for cleaned_node in $reached_nodes; do
+        on_node "$cleaned_node" rm -rf "$run_folder" </dev/null 2>/dev/null
+        release_medium "$cleaned_node"
+    done
     if [ "$#" -gt 0 ]; then print_wrapped "$@" ${remaining_access:+"$remaining_access"}; fi
     exit "$exit_status"
 }
@@ -127,6 +133,7 @@ finish() {
 
 parse_arguments() {
     call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''
+    updates_all=''
     folder=$(cd "$(dirname "$0")" && pwd)
     # The launcher pvegen-bundle runs a temporary copy, and names the bundle in PVEGEN_BUNDLE.
     if [ -n "${PVEGEN_BUNDLE:-}" ]; then
@@ -145,6 +152,7 @@ parse_arguments() {
                 parse_option_value "$1" "${2:-}"
                 shift
                 ;;
+            --all) updates_all=yes ;;
             --yes | -y) yes=yes ;;
             --allow-removals) allows_removals=yes ;;
             --take-back | --overwrite) overrides="$overrides $1" ;;
@@ -189,6 +197,10 @@ need_matching_options() {
         reject_usage '--take-back and --overwrite are not for verify.'
     elif [ "$call" = update ] && { [ -n "$only" ] || is_word --overwrite "$overrides"; }; then
         reject_usage '--only and --overwrite are not for update.'
+    elif [ -n "$updates_all" ] && { [ "$call" != update ] || [ -n "$named_nodes" ]; }; then
+        reject_usage '--all is only for update, without --node.'
+    elif [ -n "$updates_all" ] && ! has_terminal; then
+        reject_usage 'update --all needs a terminal for its questions. Over SSH, use: ssh -t'
     elif [ -n "$allows_removals" ] && [ -z "$yes" ]; then
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
@@ -207,7 +219,9 @@ reject_usage() {
 # format_command COMMAND [NODES]: prints the command line with the options of this run that select its changes.
 format_command() {
     printf '%s' "$own_command $1"
-    if [ -n "${package_folder:-}" ]; then printf ' %s' "$(quote_words "$package_folder")"; fi
+    if [ "$1" = update ]; then
+        printf '%s' "${updates_all:+ --all}${package_folder:+ $(quote_words "$package_folder")}"
+    fi
     for formatted_node in ${2:-$named_nodes}; do printf ' --node %s' "$formatted_node"; done
     printf '%s\n' "${only:+ --only $only}$overrides"
 }
@@ -393,7 +407,9 @@ reach_selected_nodes() {
     absent_nodes=$(drop_words "$selected_nodes" "$reached_nodes")
     if [ -z "$absent_nodes" ]; then return 0; fi
     set -- "Nothing was changed, because these nodes are not available: $(join_words "$absent_nodes")."
-    if [ -n "$reached_nodes" ]; then set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"; fi
+    if [ -n "$reached_nodes" ] && [ -z "$updates_all" ]; then
+        set -- "$@" "For the others, run:" "  $(format_same_command "$reached_nodes")"
+    fi
     if is_word "$call" 'check plan apply'; then set -- "$@" "$(describe_absent_nodes "$absent_nodes")"; fi
     finish 1 "$@"
 }
@@ -606,6 +622,7 @@ supply_waiting_nodes() {
 # stop_at_console_node: the findings of verify are expected now, so they are only in the report.
 stop_at_console_node() {
     supply_waiting_nodes
+    keeps_medium=yes
     stop_reason="Stopped before $console_node, because its step $console_step needs that node's console."
     # "apply --ask" would make a new plan, which nobody has reviewed.
     if [ -n "$reviewed_report" ] && is_safe_to_drive console <"$results/$console_node.plan" >/dev/null; then
@@ -625,7 +642,7 @@ list_console_commands() {
             echo "On $visited_node, unpack the bundle, and run:"
             visited_script=$visited_node.sh
         fi
-        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides"
+        echo "  sh $visited_script apply --ask${only:+ --only $only}$overrides$(print_medium_option "$visited_node")"
     done
 }
 
@@ -939,9 +956,11 @@ send_secret() {
 # prepare_update: gives the members their scripts without applying them, so these may be for the next release.
 prepare_update() {
     is_bundled update.sh || finish 1 'Nothing was changed, because this build has no update.sh.'
+    if [ -n "$updates_all" ]; then need_updatable_members; fi
     if is_update_unfinished; then
         print_wrapped 'No script was copied, because an update or a stop is unfinished.'
         is_update_script /root/update.sh || finish 1 'Continue with the update.sh that began it.'
+        if [ -n "$updates_all" ]; then reach_updating_members; fi
     else
         reach_selected_nodes
         need_described_machines
@@ -953,6 +972,7 @@ prepare_update() {
         print_wrapped "The scripts are in /root on: $(join_words "$selected_nodes")."
         has_current_copy "$here" update.sh || finish 4 'On one of these nodes, run: sh /root/update.sh'
     fi
+    if [ -n "$updates_all" ]; then update_members; fi
     write_report_once
     on_node "$here" sh /root/update.sh ${package_folder:+"$package_folder"}
     case $? in
@@ -960,6 +980,365 @@ prepare_update() {
         2) conclude 4 ;;
         *) conclude 1 ;;
     esac
+}
+
+# --- The command update --all. It runs the steps that update.sh names, as pvegen/remote/update.py does
+
+update_locks=/etc/pve/pvegen-update
+
+need_updatable_members() {
+    [ -z "$undescribed_members" ] || conclude 4 'Nothing was changed, because --all needs a script for each member.'
+    [ -z "$(list_stops)" ] || finish 4 'Nothing was changed, because a stop is unfinished. Run: sh /root/update.sh start'
+}
+
+# reach_updating_members: in an unfinished update, one of them may be rebooting.
+reach_updating_members() {
+    for awaited_node in $selected_nodes; do wait_for_member "$awaited_node" ''; done
+    reach_selected_nodes
+    need_described_machines
+}
+
+# update_members: runs all due steps, and ends the run. A step is "NODE ACTION REASON".
+update_members() {
+    supply_update_medium
+    due_step=$(find_step_after_reboot)
+    [ -n "$due_step" ] || survey_members
+    if [ -n "$due_step" ]; then confirm_update; fi
+
+    while [ -n "$due_step" ]; do
+        run_due_step
+        [ -n "$due_step" ] || survey_members
+    done
+
+    keeps_medium=''
+    for finished_node in $selected_nodes; do
+        has_applied_script "$finished_node" ||
+            conclude 4 'The update is complete, but this build has not been applied. Run:' "  $(format_command apply)"
+        # A reboot has emptied /run.
+        prepare_node "$finished_node" || fail_on_node "$finished_node" 'the update is complete, but not verified.'
+    done
+    print_wrapped 'The update is complete.'
+    verify_nodes
+}
+
+# supply_update_medium: gives each member its copy, and sets $update_source to the folder for update.sh, if any.
+supply_update_medium() {
+    medium_folder=$(find_medium)
+    update_source=$package_folder
+    if [ -n "$medium_folder" ]; then
+        update_source=$medium_copy
+        for copied_node in $selected_nodes; do
+            copy_medium "$copied_node" 2>"$results/error" ||
+                fail_on_node "$copied_node" "cannot copy the medium: $(print_last_error)"
+        done
+    elif [ -z "$package_folder" ]; then
+        print_wrapped 'No complete medium is beside the bundle, so the nodes use their own APT repositories.'
+    fi
+}
+
+# find_step_after_reboot: prints "back" for a node that an earlier run has rebooted, and adds that reboot to the history.
+# A survey would name another reboot if the node has booted its old kernel.
+find_step_after_reboot() {
+    for locked_node in $selected_nodes; do
+        grep -s -e '^reboot ' "$update_locks/$locked_node" | tail -n 1 | while read -r _ noted_boot noted_reason; do
+            has_other_boot "$locked_node" "$noted_boot" || continue
+            printf '%s\n' "$locked_node reboot $noted_reason" >>"$results/history"
+            echo "$locked_node back "
+        done
+    done
+}
+
+# survey_members: shows their state, and sets $due_step, which is empty at the end of the update.
+survey_members() {
+    print_progress_line 'Reading the state of the nodes ...'
+    run_update_script "$here" ''
+    if has_status "$here" 0; then return 0; fi
+    if ! has_status "$here" 2 || [ -z "$due_step" ]; then stop_update "$here" 'The update cannot go on; see above.'; fi
+}
+
+confirm_update() {
+    print_wrapped '' 'The nodes are updated one at a time. If a node needs a reboot, its guests are moved first.' \
+        "Note this now. If $here reboots, log in again, and run:" "$(list_resuming_commands)"
+    ask_yes 'Update the nodes? Type yes:' || finish 4 'Not confirmed. This run has updated no node.'
+    keeps_medium=yes
+}
+
+# run_due_step: runs $due_step, and replaces it by the next one, if that is known without a survey.
+run_due_step() {
+    step_node=${due_step%% *}
+    step_action=$(printf '%s\n' "$due_step" | cut -d ' ' -f 2)
+    step_reason=${due_step#* * }
+    if [ "$step_action" = mount ]; then
+        finish 4 "$step_node lacks the medium. Mount it there at $update_source, then run:" "  $(format_same_command)"
+    fi
+    printf '%s\n' "$due_step" >>"$results/history"
+    if is_update_stuck <"$results/history"; then
+        finish 4 "Stopped, because \"$step_action\" is due again on $step_node: $step_reason" \
+            'Fix the cause, then run:' "  $(format_same_command)"
+    fi
+
+    wait_for_member "$step_node" ''
+    print_wrapped "$step_node: sh update.sh $step_action ..."
+    if [ "$step_action" = reboot ]; then
+        reboot_member "$step_node" "$step_reason"
+    else
+        run_update_script "$step_node" "$step_action"
+        has_status "$step_node" 0 || stop_update "$step_node" "Stopped at \"$step_action\" on $step_node; see above."
+    fi
+}
+
+# is_update_stuck <STEPS: returns whether the last step has been tried without effect. An action may be due up to four
+# times for different reasons: small updates, a repair, the last updates of a release, and the upgrade.
+is_update_stuck() {
+    awk '
+        {
+            node = $1; action = $2
+            reason = substr($0, length(node action) + 3)
+            if (action == "back") is_stuck = previous == node " back"
+            else is_stuck = (node, action, reason) in tried
+            if (action == "guests" && (node, "reboot", reason) in tried) is_stuck = 1
+            if (++count[node, action] > 4) is_stuck = 1
+            tried[node, action, reason]
+            previous = node " " action
+        }
+        END { exit !is_stuck }'
+}
+
+# reboot_member NODE REASON: "back" follows without a survey, because it waits for the quorum itself.
+reboot_member() {
+    old_boot=$(get_boot_id "$1") || fail_on_node "$1" 'it does not answer.'
+    [ -e "$update_locks/$1" ] || fail_on_node "$1" 'it no longer holds the update lock.'
+    printf '%s\n' "reboot $old_boot $2" >>"$update_locks/$1" || fail_on_node "$1" '/etc/pve is not writable.'
+    if [ "$1" = "$here" ]; then
+        write_report_once
+        print_wrapped "When $here has rebooted, log in again, and run:" "$(list_resuming_commands)"
+    fi
+
+    run_update_script "$1" reboot
+    # The shutdown may end the script or its login.
+    has_status "$1" '0 129 143 255' || stop_update "$1" "Stopped at \"reboot\" on $1; see above."
+    if [ "$1" = "$here" ]; then finish 4; fi
+    wait_for_member "$1" "$old_boot"
+    due_step="$1 back "
+}
+
+# list_resuming_commands: prints the mounts and the command for a new login. A device may get another name at a boot.
+list_resuming_commands() {
+    for needed_folder in "$(print_bundle_folder)" "${medium_folder:-${package_folder:-/}}"; do
+        mount_point=$(findmnt -n -f -o TARGET -T "$needed_folder")
+        if [ "${mount_point:-/}" = / ]; then continue; fi
+        mount_source=$(findmnt -n -f -o UUID -T "$needed_folder" | sed 's/^./UUID=&/')
+        echo "  $(quote_words mount "${mount_source:-$(findmnt -n -f -o SOURCE -T "$needed_folder")}" "$mount_point")"
+    done | uniq
+    if [ -z "${PVEGEN_BUNDLE:-}" ]; then echo "  $(quote_words cd "$PWD")"; fi
+    echo "  $(format_same_command)"
+}
+
+# wait_for_member NODE OLD-BOOT-ID: waits until the node answers with another boot ID, or ends the run.
+wait_for_member() {
+    if has_other_boot "$1" "$2"; then return 0; fi
+    print_wrapped "Waiting up to 15 minutes for $1 ..."
+    boot_deadline=$(($(cut -d . -f 1 /proc/uptime) + 900))
+    until has_other_boot "$1" "$2"; do
+        [ "$(cut -d . -f 1 /proc/uptime)" -lt "$boot_deadline" ] ||
+            fail_on_node "$1" 'it has not come back. Check its console. For the state, run: sh /root/update.sh'
+        sleep 3
+    done
+}
+
+# has_other_boot NODE BOOT-ID
+has_other_boot() {
+    get_boot_id "$1" | grep -q -v -x -F -e "$2"
+}
+
+# get_boot_id NODE: fails if the node does not answer. A booting node would reject the login until its pmxcfs has root's
+# keys, and could ban this node for that.
+get_boot_id() {
+    [ "$1" = "$here" ] || is_up "$1" || return 1
+    on_node "$1" cat /proc/sys/kernel/random/boot_id </dev/null 2>/dev/null | grep -x -E -e '[0-9a-f-]{36}'
+}
+
+# stop_update NODE LINE: ends the run after a refusal or a failure of the node's update.sh.
+stop_update() {
+    stop_status=1
+    if has_status "$1" '2 78'; then stop_status=4; fi
+    finish "$stop_status" "$2" 'Run any advised command in /root of its node. To continue, run here:' \
+        "  $(format_same_command)"
+}
+
+# --- One run of update.sh on a member. print_marker and say_as in update.sh define its markers
+
+# run_update_script NODE ACTION: runs the action, or with '' the survey. It stores the status for has_status, and sets
+# $due_step to the step that the script names.
+run_update_script() {
+    rm -f "$results/$1.status" "$results/answers"
+    mkfifo "$results/answers" || finish 1 'Cannot write to /run/pvegen.'
+    # shellcheck disable=SC2016,SC2094 # for the node's shell; the answers return through the FIFO
+    {
+        on_node "$1" env PVEGEN_MARKERS=yes "PVEGEN_CONSOLE=$here" sh -c '
+            run_folder=$1
+            shift
+            (umask 077 && mkdir -p "$run_folder") && echo "$$" >"$run_folder/pid" || exit 1
+            exec sh /root/update.sh "$@" 2>&1' sh "$run_folder" ${2:+"$2"} ${update_source:+"$update_source"}
+        echo "$?" >"$results/$1.status"
+    } <"$results/answers" 2>&1 | tee "$results/update.output" | relay_update "$1" "$2" 3>"$results/answers"
+    due_step=$(awk '
+        { marker = $1; node = $2 }
+        marker == "pvegen-state" { reasons[node] = substr($0, length(marker node) + 3) }
+        marker == "pvegen-next" { action = $3; step = node " " action " " reasons[node] }
+        END { print step }' "$results/update.output")
+}
+
+# relay_update NODE ACTION <OUTPUT 3>ANSWERS: shows the output, and asks its questions. A console cannot scroll back, so
+# only the warnings of a command stay on the screen, and its last lines if it fails.
+relay_update() {
+    place=script
+    while IFS= read -r update_line; do
+        case $place:$update_line in
+            *:pvegen-begin) place='command' && true >"$results/command.output" ;;
+            *pvegen-end) place=script ;;
+            *:pvegen-failed) print_for_node "$1" "$(tail -n 12 "$results/command.output")" ;;
+            command:*) relay_command_line "$1" "$update_line" ;;
+            *:pvegen-question) if ask_yes "$1: Type yes to go on:"; then echo yes >&3; else echo no >&3; fi ;;
+            *:pvegen-state\ *)
+                survey_row=${update_line#* }
+                [ -n "$2" ] || print_for_node "${survey_row%% *}" "${survey_row#* }"
+                ;;
+            *:pvegen-progress\ *) print_progress_line "$1: ${update_line#* }" ;;
+            *:pvegen-advice\ * | *:pvegen-option\ * | *:pvegen-refusal\ *) print_for_node "$1" "${update_line#* }" ;;
+            script:pvegen-*) ;;
+            *) print_for_node "$1" "$update_line" ;;
+        esac
+    done
+    # The connection was lost.
+    if [ "$place" = command ]; then print_for_node "$1" "$(tail -n 2 "$results/command.output")"; fi
+    print_progress_line ''
+}
+
+# relay_command_line NODE LINE
+relay_command_line() {
+    printf '%s\n' "$2" >>"$results/command.output"
+    case $2 in
+        [WE]:\ * | *WARN* | *ERROR* | *[Ww]arning[:!]* | *[Ee]rror[:!]* | *[Ff]ailed*) print_for_node "$1" "$2" ;;
+        *) print_progress_line "$1: $2" ;;
+    esac
+}
+
+# print_for_node NODE TEXT: prints it in place of the progress line.
+print_for_node() {
+    print_progress_line ''
+    print_wrapped "$1: $2"
+}
+
+# --- The members' copies of a medium of "pvegen medium"
+
+# $medium_folder is the medium of this run, if any. The nodes in $medium_nodes have it at this path.
+medium_copy=/var/cache/pvegen-medium
+
+# find_medium: prints the folder of the medium that is given, or beside the bundle. A full mirror does not count.
+find_medium() {
+    searched_folder=$(print_bundle_folder)
+    # The printed instructions unpack a copy of the bundle.
+    if [ -z "${PVEGEN_BUNDLE:-}" ] && [ ! -f "$searched_folder/$cluster.tar" ]; then
+        if [ -f "$printed_mount_point/$cluster.tar" ]; then searched_folder=$printed_mount_point; fi
+    fi
+    searched_folder=${package_folder:-$searched_folder}
+    if is_pvegen_medium "$searched_folder"; then printf '%s\n' "$searched_folder"; fi
+}
+
+# supply_missing_packages: copies the medium to the nodes that lack a described package. After a failure, such a node
+# uses its own repositories.
+supply_missing_packages() {
+    is_word "${only:-install}" 'install repositories' || return 0
+    medium_folder=$(find_medium)
+    [ -n "$medium_folder" ] || return 0
+    for queried_node in $selected_nodes; do
+        on_node "$queried_node" sh "$run_folder/$queried_node.sh" lacks-packages </dev/null >/dev/null 2>&1 || continue
+        copy_medium "$queried_node" 2>"$results/error" ||
+            print_wrapped "Warning: $queried_node cannot use the medium: $(print_last_error)"
+    done
+}
+
+# print_medium_option NODE: prints a space and the option for the node's script, if the node has got a copy.
+print_medium_option() {
+    if is_word "$1" "${medium_nodes:-}"; then echo " --medium $medium_copy"; fi
+}
+
+# copy_medium NODE: gives the node an intact copy, and adds it to $medium_nodes.
+copy_medium() {
+    [ -e "$results/medium/SHA256SUMS" ] || index_medium || return 1
+    if ! has_intact_medium "$1" "$medium_copy"; then
+        print_wrapped "Copying the medium in $medium_folder to $1 ..."
+        send_medium "$1" || return 1
+        has_intact_medium "$1" "$medium_copy.new" || { echo 'the copy differs from the medium' >&2 && return 1; }
+        remove_medium_copy "$1" || return 1
+        on_node "$1" mv -T "$medium_copy.new" "$medium_copy" </dev/null || return 1
+    fi
+    medium_nodes="$medium_nodes $1"
+}
+
+# index_medium: lists the files to copy. It writes new source files to $results/medium, and last the checksums of all.
+index_medium() (
+    mkdir -p "$results/medium" && cd "$results/medium" || exit 1
+    list_medium_files "$medium_folder" >../medium.files || exit 1
+    list_medium_source_files "$medium_folder" >../medium.sources || exit 1
+    while read -r source_file; do
+        mkdir -p "${source_file%/*}"
+        print_medium_entries "$medium_folder" "$source_file" "$medium_copy" >"./$source_file" || exit 1
+    done <../medium.sources
+    xargs sha256sum <../medium.sources >../medium.checksums || exit 1
+    (cd "$medium_folder" && xargs sha256sum) <../medium.files >>../medium.checksums || exit 1
+    mv ../medium.checksums SHA256SUMS
+)
+
+# has_intact_medium NODE FOLDER: returns whether the folder has the indexed medium.
+has_intact_medium() {
+    # shellcheck disable=SC2016
+    on_node "$1" sh -c 'cd "$1" && cmp -s - SHA256SUMS && sha256sum -c --status SHA256SUMS' sh "$2" \
+        <"$results/medium/SHA256SUMS" >/dev/null 2>&1
+}
+
+# send_medium NODE: unpacks it beside the node's copy, readable for APT's user. Installed packages take up to four
+# times their size, and an initramfs needs room too.
+send_medium() {
+    needed_mib=$(cd "$medium_folder" && xargs stat -c %s <"$results/medium.files" |
+        awk '{ bytes += $1 } END { print int(5 * bytes / 1048576) + 256 }')
+    # shellcheck disable=SC2016,SC2046 # for the node's shell; the names are plain words
+    tar -c -f - --no-recursion --dereference --hard-dereference --mode=644 \
+        -C "$results/medium" SHA256SUMS $(cat "$results/medium.sources") \
+        -C "$medium_folder" -T "$results/medium.files" | on_node "$1" sh -c '
+        new_copy=$1 needed_mib=$2
+        umask 022
+        rm -rf "$new_copy" && mkdir "$new_copy" || exit 1
+        free_mib=$(df -m --output=avail "$new_copy" | tr -c -d 0-9)
+        if [ "${free_mib:-0}" -lt "$needed_mib" ]; then
+            echo "${new_copy%/*} has $free_mib MiB free, but the copy and the installation need $needed_mib MiB." >&2
+            exit 1
+        fi
+        tar -x -m -o -f - -C "$new_copy"' sh "$medium_copy.new" "$needed_mib"
+}
+
+# remove_medium_copy NODE: fails while packages are being installed. That outlives the terminal, and APT does not cache
+# the packages of a local repository.
+remove_medium_copy() {
+    # shellcheck disable=SC2016
+    on_node "$1" sh -c '
+        copy=$1
+        [ -e "$copy" ] || exit 0
+        pgrep -x --ns "$$" --nslist pid apt-get >/dev/null
+        search_status=$?
+        case $search_status:$(systemctl is-active pvegen-update) in
+            1:inactive | 1:failed | 1:unknown) rm -rf "$copy" ;;
+            *) echo "an installation may still be using the present copy. Try again when APT has ended." >&2 && exit 1 ;;
+        esac' sh "$medium_copy" </dev/null
+}
+
+# release_medium NODE: removes the node's copy at the end of a run, unless the job goes on.
+release_medium() {
+    [ -n "$medium_folder" ] || return 0
+    on_node "$1" rm -rf "$medium_copy.new" </dev/null 2>/dev/null
+    if [ -n "$keeps_medium" ] || is_update_unfinished; then return 0; fi
+    remove_medium_copy "$1" 2>"$results/error" || print_wrapped "$1 keeps $medium_copy: $(print_last_error)"
 }
 
 # --- The command verify, and the last lines of a run
@@ -1036,7 +1415,9 @@ describe_success() {
         echo "As described and healthy: $(join_words "$selected_nodes")."
     fi
     unchecked_nodes=$(drop_words "$described_members" "$selected_nodes")
-    if [ -n "$unchecked_nodes" ]; then echo "Not checked: $(join_words "$unchecked_nodes")."; fi
+    if [ -z "$unchecked_nodes" ]; then return 0; fi
+    echo "Not checked: $(join_words "$unchecked_nodes"). For a report of all nodes, finish with:"
+    echo "  $own_command verify"
 }
 
 # conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.
@@ -1344,6 +1725,7 @@ run_script() {
     shift
     script_options="--tap ${only:+--only $only}"
     if [ "$1" != verify ]; then script_options="$script_options$overrides"; fi
+    script_options=$script_options$(print_medium_option "$script_node")
     # shellcheck disable=SC2016,SC2086 # split into words
     start_script "$script_node" '
         receipt=$1
@@ -1385,7 +1767,10 @@ stop_script() {
     # shellcheck disable=SC2016
     on_node "$1" sh -c '
         node=$1 run_folder=$2 signal=$3
-        read -r pid <"$run_folder/pid" && grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
+        read -r pid <"$run_folder/pid" || exit 0
+        # sshd has given update.sh a process group. Its installation is a systemd unit, and goes on.
+        if grep -q -F -e /root/update.sh "/proc/$pid/cmdline"; then kill -s TERM -- "-$pid"; fi
+        grep -q -F -e "/$node.sh" "/proc/$pid/cmdline" || exit 0
         kill -s "$signal" "$pid"
         flock -w 60 /run/pvegen/lock true || echo "$node: the script stops after its current command."
     ' sh "$1" "$run_folder" "$2" </dev/null 2>/dev/null
@@ -2238,6 +2623,119 @@ get_account_field() {
     getent "$1" "$2" | cut -d : -f "$3"
 }
 
+# read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
+# input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
+# and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
+read_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" '
+        function end_stanza() {
+            if (first && tolower(field["enabled"]) !~ /^(no|false|off|without|0|disable)$/)
+                print first, last, field["types"], field["uris"], field["suites"], field["components"]
+            first = 0
+            split("", field)
+        }
+        function join_words(text) {
+            gsub(/[ \t\r]+/, " ", text)
+            gsub(/^ | $/, "", text)
+            return text
+        }
+        BEGIN { OFS = "\t" }
+        is_deb822 && /^[ \t\r]*$/ { end_stanza(); next }
+        is_deb822 {
+            last = NR
+            if (/^#/) next
+            if (!first) first = NR
+            if (match($0, /^[^ \t:]+:/)) {
+                name = tolower(substr($0, 1, RLENGTH - 1))
+                field[name] = ""
+                $0 = substr($0, RLENGTH + 1)
+            }
+            field[name] = join_words(field[name] " " $0)
+            next
+        }
+        $1 ~ /^(deb|rpm)(-src|-dir)?$/ {
+            # Brackets hold options, the name of a signer, or the label of a CD-ROM.
+            gsub(/\[[^]]*\]/, "")
+            sub(/[ \t]#.*/, "")
+            $0 = components = join_words($0)
+            sub(/^[^ ]+ [^ ]+ [^ ]+ ?/, "", components)
+            print NR, NR, $1, $2, $3, components
+        }
+        END { end_stanza() }' "${2:--}"
+}
+
+# is_pvegen_medium DIRECTORY: returns whether "pvegen medium" has completed a release in it.
+is_pvegen_medium() {
+    [ -n "$(list_medium_releases "$1")" ]
+}
+
+# list_medium_releases DIRECTORY: prints the complete releases. The source file of each is written last.
+list_medium_releases() {
+    for medium_marker in "$1"/*/pvegen-medium; do
+        release_folder=${medium_marker%/*}
+        case ${release_folder##*/} in *[!a-z]*) continue ;; *) ;; esac
+        if [ -f "$release_folder/update.list" ] && [ ! -L "$release_folder" ]; then echo "${release_folder##*/}"; fi
+    done
+}
+
+# list_medium_paths DIRECTORY: prints the relative paths of the releases' regular files, if their names are plain.
+list_medium_paths() {
+    for medium_release in $(list_medium_releases "$1"); do
+        (cd "$1" && find "$medium_release" -name '*[!A-Za-z0-9_.+~%:@=,-]*' -prune -o -type f -print)
+    done | sort
+}
+
+# list_medium_files DIRECTORY: prints the paths that a copy needs: markers, signed indexes and packages.
+list_medium_files() {
+    list_medium_paths "$1" | grep -E -e '^[a-z]+/(pvegen-medium$|(system|security|proxmox|(ceph|repository)-[^/]+)/)' |
+        grep -E -e '/(pvegen-medium|InRelease|Release|Release[.]gpg|Packages([.][a-z2]+)?|[^/]+[.]deb)$'
+}
+
+# list_medium_source_files DIRECTORY: prints the paths of the source files. They are unsigned, so never copy them.
+list_medium_source_files() {
+    list_medium_paths "$1" | grep -x -E -e '[a-z]+(/nodes/[^/]+)?/update[.]list'
+}
+
+# print_medium_entries DIRECTORY SOURCE-FILE ROOT: prints new APT entries for the repositories that the file names, on a
+# medium at ROOT. An option such as trusted=yes would let APT accept any package, so only the names of folders, suites
+# and components are taken, and the keys are the node's. If a name is invalid, it prints only an error, and fails.
+print_medium_entries() {
+    # shellcheck disable=SC2016 # awk text
+    read_apt_sources "$2" "$1/$2" | path=$1/$2 root=$3 awk -F '\t' -v release="${2%%/*}" '
+        function get_keyring(folder) {
+            sub(/[.][0-9]+$/, "", folder)
+            if (folder ~ /^repository-/) return "/etc/apt/keyrings/pvegen-" folder ".asc"
+            # These releases have their keys in /etc/apt/trusted.gpg.d.
+            if (release ~ /^(stretch|buster|bullseye|bookworm)$/) return ""
+            return "/usr/share/keyrings/" (folder ~ /^(system|security)$/ ? "debian" : "proxmox") "-archive-keyring.gpg"
+        }
+        function is_valid(uri, suite, components,    folder, word, name) {
+            folder = "(system|security|proxmox|ceph-[a-z]+|repository-[a-z0-9_-]+([.][0-9]+)?)"
+            word = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
+            name = word "(/" word ")*"
+            if (uri !~ ("^file:.*/" release "/" folder "$")) return 0
+            if (components == "") return suite ~ ("^(" name "|[.])?/$")
+            return (suite " " components) ~ ("^" name "( " name ")+$")
+        }
+        {
+            Type = $3; Folder = Uri = $4; Suite = $5; Components = $6
+            if (Type != "deb" || !is_valid(Uri, Suite, Components)) IsInvalid = 1
+            sub(/.*\//, "", Folder)
+            Keyring = get_keyring(Folder)
+            Options = "check-valid-until=false target=Packages" (Keyring == "" ? "" : " signed-by=" Keyring)
+            Entries = Entries "deb [" Options "] file:" ENVIRON["root"] "/" release "/" Folder " " Suite
+            Entries = Entries (Components == "" ? "" : " " Components) "\n"
+        }
+        END {
+            if (IsInvalid || Entries == "") {
+                print ENVIRON["path"] " is damaged or was edited. Run \"pvegen medium\" again." | "cat >&2"
+                exit 1
+            }
+            printf "%s", Entries
+        }'
+}
+
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
 members() {
     tr -d ' \t\n' 2>/dev/null </etc/pve/.members
@@ -2307,6 +2805,13 @@ print_section() {
         { sub(/#.*/, ""); $1 = $1 }
         /^\[/ { inside = tolower($0) == tolower(section) }
         inside && /./' "/etc/pve/$1"
+}
+
+# list_stops: prints the name of a node that is stopped, and "all_nodes" if the whole cluster is.
+list_stops() {
+    for stop_file in /etc/pve/pvegen-update/*.stop; do
+        if [ -e "$stop_file" ]; then basename "$stop_file" .stop; fi
+    done
 }
 
 # awk_tap: classifies each line for the rules that follow it, and leaves $0 unchanged. TapKind and TapText are:

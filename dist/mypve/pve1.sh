@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d7e052e0d3414eba7db5119d069b9de9301f9cb6962e14f18528946157504b2'
+digest='471cf94d02b24cfb63fa28a282b9f04e77114b47df21619d3f25b0939cadb9ff'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -1011,13 +1011,15 @@ need_name_servers() {
 
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
-# a start has failed (startall in PVE::API2::Nodes).
-# CHAPTER failed-guests fa9d2cc29cd7cd15a06dc13ac7ca41dc563d07af469db4c93373b3728c04a00b
+# a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
+# PVE::API2::Nodes).
+# CHAPTER failed-guests b61b2ec22ec274e110598517743b473c959dbd8734ba113159372bf546346100
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
 # --- health/failed_starts.awk
-# Prints "VMID ERROR" for each guest whose last start or stop is a start that has failed since the boot.
+# Prints "VMID ERROR" for each of the VMIDs in Guests whose last start or stop is a start that has failed since the
+# boot. A guest without any such task gets the error of the task "startall", if that was aborted.
 #
 # It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
 # (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
@@ -1032,25 +1034,38 @@ Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
 
 FILENAME ~ /active$/ { next }
 
-Upid[6] ~ /^(qm|vz)(stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
-    delete StartError[Upid[7]]
-}
-
-Upid[6] ~ /^(qm|vz)start$/ {
+{
     Status = $0
     sub(/^[^ ]* [^ ]* /, "", Status)
-    StartError[Upid[7]] = Status
-    StartTime[Upid[7]] = Upid[5]
-    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) delete StartError[Upid[7]]
+    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) Status = ""
+}
+
+Upid[6] == "startall" { StartAllError[Upid[5]] = Status }
+
+Upid[6] ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    TaskTime[Upid[7]] = Upid[5]
+    StartError[Upid[7]] = Upid[6] ~ /start$/ ? Status : ""
+}
+
+# Returns the error of the first "startall" since the boot, or "". Later ones are bulk starts of selected guests.
+function get_startall_error(    time, first) {
+    first = ""
+    for (time in StartAllError) {
+        if (time "" >= BootTime && (first == "" || time "" < first)) first = time ""
+    }
+    return StartAllError[first] == "" ? "" : "startall was aborted: " StartAllError[first]
 }
 
 END {
     # The times have eight digits, so they can be compared as text.
     if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
-    for (Guest in StartError) {
-        if (Guest !~ /^[0-9]+$/ || StartTime[Guest] "" < BootTime) continue
-        gsub(/[^ -~]/, "?", StartError[Guest])
-        print Guest, substr(StartError[Guest], 1, 200)
+    UntriedError = get_startall_error()
+    split(Guests, GuestAt, " ")
+    for (Position in GuestAt) {
+        Guest = GuestAt[Position]
+        Error = TaskTime[Guest] "" < BootTime ? UntriedError : StartError[Guest]
+        gsub(/[^ -~]/, "?", Error)
+        if (Error != "") print Guest, substr(Error, 1, 200)
     }
 }
 '
@@ -1077,7 +1092,8 @@ list_failed_starts() {
     for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
         if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
     done
-    awk "$awk_failed_starts" "$@" | sort -n
+    local_guest_ids=$(list_guest_configs "$node" | sed -n 's|.*/\([0-9]*\)[.]conf$|\1|p' | tr '\n' ' ')
+    awk -v Guests="$local_guest_ids" "$awk_failed_starts" "$@" | sort -n
 }
 
 # ---------------------------------------------------------------------------
@@ -1631,7 +1647,7 @@ answers_ping() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 07244a8ac1fbee92f59de9ce6380073a74c314e6e0970a04c5b8d65ff7c3afd8
+# CHAPTER membership 6ecd26965d6ce8275491696d14205ba4fe6c01d37fb0673b8b2538c8bb56d097
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -1691,6 +1707,7 @@ expect_quorum() {
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     report_quorum_conflicts '' --fault 'quorum.options' 'corosync.conf has a quorum option that does not fit the cluster' \
         'the quorum options in corosync.conf fit the cluster'
+    warn_of_unknown_quorum_options
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
@@ -1781,8 +1798,8 @@ list_copies_by_age() {
 }
 
 # ---------------------------------------------------------------------------
-# Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 66b2965bc15a8eee2829bcc339fe8b1e3da2237ae04f421be571fb63889481f4
+# Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
+# CHAPTER network-path 1b7bd809ab8aff8ab04dda2ded44e3f14d3b5bf8047b12d2a7c9ffa9b853abba
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -1826,6 +1843,20 @@ find_mtu_fault() {
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
+# is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+is_closed_by_sshd() {
+    case $1 in
+        *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# advise_on_closed_login NAME: prints where that node may reject the login.
+advise_on_closed_login() {
+    printf '%s\n' "On $1, /etc/hosts.allow and /etc/hosts.deny must admit all addresses of the other nodes to sshd. Other causes are PAM rules, and sshd's MaxStartups and PerSourcePenalties. See there: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
@@ -1942,7 +1973,7 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers 5ff0ef43280ab70b0f898ce5233ec00e69d125053450b203e89bbb69332bba2f
+# CHAPTER peers e6912d0c26f75b07470d3acaa5d251333a796e6955f629ee7ac1ed969a48c619
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
@@ -1959,7 +1990,7 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then
             explain_failed_login "${other%%=*}" "${other#*=}"
             continue
@@ -2021,8 +2052,10 @@ expect_transfer_login() {
     elif [ "$transfer_address" = "${1#*=}" ] || actual=$(ssh_to "$transfer_peer=$transfer_address" true 2>&1); then
         same "root can log in to $transfer_peer in the migration network $2"
     else
+        transfer_advice="Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+        if is_closed_by_sshd "$actual"; then transfer_advice=$(advise_on_closed_login "$transfer_peer"); fi
         fail_or_warn health --fault "health.migration|name=$transfer_peer|network=$2" "root cannot log in to $transfer_peer in the migration network $2" "$(printf '%s' "$actual" | tr -d '\r')" \
-            "Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+            "$transfer_advice"
     fi
 }
 
@@ -2256,7 +2289,7 @@ advise_on_repair_steps() {
 
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 4a77bea7da93184186c2cc3df036fef3f71757de64a76ef538533e30804981b5
+# CHAPTER quorum-options 75d15de7d23fb4b8aa410d93789ae8476e734efc206fab1d7b90ea00cd5c9359
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
@@ -2267,6 +2300,22 @@ report_quorum_conflicts() {
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
     leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+}
+
+# warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
+# (main_config_parser_cb in coroparse.c; votequorum_readconfig). It also warns of a missing provider
+# (quorum_exec_init_fn in vsf_quorum.c).
+warn_of_unknown_quorum_options() {
+    look_member
+    quorum_options=$(printf '%s' "$corosync_options" | sed -n 's/^quorum \([^ ]*\) .*/\1/p' | tr '\n' ' ')
+    if ! is_word provider "$quorum_options"; then note_warning 'The quorum section of corosync.conf lacks "provider: corosync_votequorum", so a node that is cut off keeps quorum. See: man votequorum'; fi
+    for quorum_option in $quorum_options; do
+        case $quorum_option in
+            provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
+            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            *) note_warning "The quorum option $quorum_option in corosync.conf is unknown, so its effect is not checked. See: man votequorum" ;;
+        esac
+    done
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
@@ -3313,7 +3362,7 @@ list_transfer_networks() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+# CHAPTER shared-list_quorum_conflicts 3906f880861695e69b48defaeb8a52f8ea0237e55f64c04d4489defc1ba8911b
 
 # list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
 # for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
@@ -3340,6 +3389,7 @@ list_quorum_conflicts() {
             }
             if (has_qdevice) report_qdevice_conflicts()
             else report_size_conflicts()
+            report_expected_votes()
         }
 
         function add_node(node_votes) {
@@ -3363,6 +3413,8 @@ list_quorum_conflicts() {
         }
         function report(option, effect) {
             if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+            # The printed edit deletes the option, so the remaining ones are judged without it.
+            value["/quorum/" option] = 0
         }
         function report_qdevice_conflicts(    effect, i, weighted) {
             effect = "with a QDevice, corosync does not start"
@@ -3378,12 +3430,30 @@ list_quorum_conflicts() {
                 print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
             }
         }
+        # expected_votes overrides the node list, unless corosync tracks the votes itself. A removal also removes the
+        # QDevice. It only reduces the harm of a low value, on which the remaining nodes may depend until then.
+        function report_expected_votes(    expected, all_votes, quorum, needed_at_start) {
+            if (is_set("expected_votes_tracking") || is_set("allow_downscale")) return
+            expected = value["/quorum/expected_votes"] + 0
+            all_votes = votes + (has_qdevice && change != "remove" ? qdevice_votes : 0)
+            quorum = int(expected / 2) + 1
+            needed_at_start = quorum
+            if (is_set("two_node") && !is_set("auto_tie_breaker")) needed_at_start = 1
+            if (waits_for_all()) needed_at_start = expected
+
+            if (2 * quorum <= all_votes && change != "remove")
+                report("expected_votes", "quorum needs only " quorum " of " all_votes " votes, which is no majority")
+            else if (nodes && needed_at_start > all_votes)
+                report("expected_votes", "quorum needs " needed_at_start " votes, but the cluster has " all_votes)
+        }
         # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
-        function report_size_conflicts(    waits_for_all) {
-            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        function waits_for_all() {
+            return is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        }
+        function report_size_conflicts() {
             if (!is_set("auto_tie_breaker")) {
                 if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
-            } else if (votes % 2 && !waits_for_all) {
+            } else if (votes % 2 && !waits_for_all()) {
                 report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
             }
         }'
@@ -3512,7 +3582,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet c80e3f4d2391ae0f5f48ee6d6d2e645cf67006c9dc78e8735ec8b97a13684704
+# RUNTIME 0.13.0 etcnet e3f46991712cc8194f3c5b76efe5f92cfa9d0c364c448dfb6f0a57d4930729f9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -5890,7 +5960,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.12.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
@@ -6785,7 +6855,7 @@ mark_changes() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.12.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.13.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

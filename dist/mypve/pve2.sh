@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='20a95cf9b48ed250de5f59c2a8f29117f0a88945476a6ea0ab4dfd2cacc049f4'
+digest='a36c00d52aff98fdc03999a84b1249acc5ed4b5ebac2feb1775e88afe82ca306'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -706,6 +706,482 @@ print_backup_failure() {
 }
 
 # ---------------------------------------------------------------------------
+# Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
+# filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
+# CHAPTER bridge-filter 1e44053d6f792fffdb0aece147dde77d06e17de3e48d36bd137efc6507ee8cd1
+
+# shellcheck disable=SC2016 # awk text
+awk_bridge_filter='
+# --- shared/words.awk
+# Lists of words. awk cannot return an array, so a short list is a string
+# with one space between its words.
+
+# Turns any text into such a list. A backslash at the end of a line counts as a space.
+function squeeze_spaces(text) {
+    gsub(/\\[ \t\r]*(\n|$)|[ \t\r\n]/, " ", text)
+    gsub(/  +/, " ", text)
+    sub(/^ /, "", text)
+    sub(/ $/, "", text)
+    return text
+}
+
+function get_first_word(words) {
+    return substr(words, 1, index(words " ", " ") - 1)
+}
+
+function drop_first_word(words) {
+    return substr(words, index(words " ", " ") + 1)
+}
+
+function append_word(words, word) {
+    return words == "" ? word : words " " word
+}
+
+function has_word(words, word) {
+    return word != "" && index(" " words " ", " " word " ") > 0
+}
+
+function count_words(words,    word) {
+    return split(words, word, " ")
+}
+
+# Returns "" if KEYWORD is missing.
+function find_word_after(words, keyword,    at) {
+    at = index(" " words " ", " " keyword " ")
+    return at ? get_first_word(substr(words, at + length(keyword) + 1)) : ""
+}
+
+# Removes the first KEYWORD and the word after it.
+function drop_pair(words, keyword,    at) {
+    at = index(" " words " ", " " keyword " ")
+    if (!at) return words
+    return squeeze_spaces(substr(words, 1, at - 1) drop_first_word(drop_first_word(substr(words, at))))
+}
+
+# Replaces the first word of TEXT that equals OLD, and keeps the spacing. TEXT need not be a list.
+function replace_word(text, old, new,    done, word) {
+    while (match(text, /[^ \t\r\n\\"\047]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        word = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        if (word == old) return done new text
+        done = done word
+    }
+    return done text
+}
+
+# Returns true if whatever follows TEXT is part of the name of a file on disk. A path below
+# /proc/sys/net does not count: it names an interface.
+function ends_in_file_path(text) {
+    return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
+}
+
+# --- firewall/bridges/main.awk
+# Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
+# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
+#   cuts     the chain drops it, and bridge filtering is still off
+#   drops    the chain drops it, and bridge filtering is on
+#   unclear  the chain may drop it, or the guests may not need it
+# Prints "unread NODE" if the input is incomplete.
+# The variables Node, Versions and HasNftablesOption are the arguments of judge_guest_bridges.
+
+NF == 0 { next }
+$1 == "@" {
+    Source = $2
+    HasSource[Source] = 1
+    next
+}
+Source == "guests" && $1 == "nic" { GuestNics[++GuestNicCount] = $0 }
+Source == "guests" && $1 == "ipv6" { UsesIpv6 = 1 }
+Source == "filtering" { IsFiltered[$0 ~ /ip6tables/ ? 6 : 4] = $0 ~ /:1$/ }
+Source == "links" { read_link($2, find_word_after($0, "master")) }
+Source == "ipv6-addresses" { HasIpv6Address[$2] = 1 }
+
+END {
+    # See get_nftables_option in PVE::Firewall.
+    if (HasNftablesOption == 1 && HasSource["proxmox-firewall"]) Versions = ""
+    if (HasSource["failure"] || !HasSource["end"]) print "unread", Node
+    if (HasSource["end"]) report_hooks()
+}
+
+function read_link(name, master) {
+    sub(/[@:].*/, "", name)
+    if (/\\ +bridge /) IsBridge[name] = 1
+    if (/ vlan_filtering 1/) IsVlanAware[name] = 1
+    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) PortCount[master]++
+    if (IsBridge[name] && name ~ /^vmbr[0-9]+$/) StandardBridges[++StandardBridgeCount] = name
+}
+
+# Adds the bridges that a NIC uses while its guest runs (tap_plug in PVE::Network). Open vSwitch does not filter.
+function add_guest_nic(record,    fields, bridge, tag, firewall_bridge) {
+    split(record, fields, " ")
+    bridge = fields[2]
+    tag = fields[3]
+    firewall_bridge = fields[4]
+    if (HasIpv6Address[bridge]) UsesIpv6 = 1
+    if (firewall_bridge != "-") add_ports(firewall_bridge, 2, ALWAYS)
+    if (!IsBridge[bridge]) return
+    if (tag == 0) add_ports(bridge, 1, ALWAYS)
+    else if (IsVlanAware[bridge]) add_ports(bridge, 1, MAYBE) # br_nf_forward_ip skips frames that leave with a tag
+    else add_ports(bridge "v" tag, 2, ALWAYS)
+}
+
+# EXPOSURE says whether the traffic of these ports reaches the forward hook.
+function add_ports(bridge, count, exposure) {
+    if (!(bridge in Exposure)) Bridges[++BridgeCount] = bridge
+    if (exposure > Exposure[bridge]) Exposure[bridge] = exposure
+    PortCount[bridge] += count
+}
+
+function report_hooks(    number, version) {
+    for (number = 1; number <= GuestNicCount; number++) add_guest_nic(GuestNics[number])
+    # A node without guests, such as one that joins, may get them on any standard bridge.
+    if (!GuestNicCount)
+        for (number = 1; number <= StandardBridgeCount; number++) add_guest_nic("nic " StandardBridges[number] " 0 -")
+
+    for (version = 4; version <= 6; version += 2) {
+        if (!IsFiltered[version] && !has_word(Versions, version)) continue
+        for (number = 1; number <= HookCount; number++)
+            if (has_word(Chain[Hooks[number], "versions"], version)) report_hook(Hooks[number], version)
+    }
+}
+
+function report_hook(chain, version,    number, bridge, dropping, names, place) {
+    for (number = 1; number <= BridgeCount; number++) {
+        bridge = Bridges[number]
+        if (PortCount[bridge] < 2) continue # its only guest is routed
+        dropping = judge_hook(chain, bridge, version)
+        if (dropping == ALWAYS) dropping = version == 6 && !UsesIpv6 ? MAYBE : Exposure[bridge]
+        sub(/^fwbr.*/, "fwbr+", bridge)
+        if (!has_word(names[dropping], bridge)) names[dropping] = append_word(names[dropping], bridge)
+    }
+    # Future guests need only one bridge. The others may be for storage or corosync.
+    if (!GuestNicCount && names[NEVER] != "") return
+    if (!GuestNicCount && names[MAYBE] != "") names[ALWAYS] = ""
+
+    place = Node ": " chain " (IPv" version "):"
+    if (names[ALWAYS] != "") print (IsFiltered[version] ? "drops" : "cuts"), place, names[ALWAYS]
+    if (names[MAYBE] != "") print "unclear", place, names[MAYBE]
+}
+
+# --- firewall/bridges/rules.awk
+# Foreign rules, and their effect on a new TCP or UDP connection between two ports of a bridge. The forward hook sees
+# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses, ports and marks are unknown.
+#   Chain[TABLE " " NAME, FIELD]  policy: accept or drop, for a chain at the forward hook; versions: its IP versions;
+#                                 count: the number of its rules; a number: the RULE at that position
+#   Hooks[NUMBER]                 the chains at the forward hook. Each of them must accept a packet
+#   Rule[RULE, FIELD]             action: accept, drop, return, jump, goto, unknown, or nothing; target: a chain;
+#                                 count: the number of its conditions
+#   Condition[RULE, NUMBER, FIELD]  kind: see match_value; values: separated by commas; is_negated
+
+BEGIN {
+    NEVER = 0
+    MAYBE = 1
+    ALWAYS = 2
+}
+
+function add_hook(chain, policy, versions) {
+    Hooks[++HookCount] = chain
+    Chain[chain, "policy"] = policy
+    Chain[chain, "versions"] = versions
+}
+
+function add_rule(chain,    position) {
+    position = ++Chain[chain, "count"]
+    Chain[chain, position] = ++RuleCount
+    return RuleCount
+}
+
+function add_condition(rule, kind, values, is_negated,    number) {
+    number = ++Rule[rule, "count"]
+    Condition[rule, number, "kind"] = kind
+    Condition[rule, number, "values"] = values
+    Condition[rule, number, "is_negated"] = is_negated
+}
+
+# Returns NEVER, MAYBE or ALWAYS, like the next two functions.
+function match_value(kind, value, bridge, version) {
+    if (value ~ /^@/) return MAYBE # a named set
+    if (kind == "bridged") return ALWAYS
+    if (kind == "version") return value == "ipv" version ? ALWAYS : NEVER
+    if (kind == "protocol" && value ~ /icmp/) return NEVER
+    if (kind == "state" && value == "new") return ALWAYS
+    if (kind == "state" && value ~ /^(established|related|invalid|dnat|snat)$/) return NEVER
+    if (kind != "interface") return MAYBE
+    if (value ~ /[+*]$/) bridge = substr(bridge, 1, length(value) - 1) substr(value, length(value))
+    return value == bridge ? ALWAYS : NEVER
+}
+
+function match_condition(rule, number, bridge, version,    values, position, result, best) {
+    best = NEVER
+    for (position = split(Condition[rule, number, "values"], values, ","); position > 0; position--) {
+        result = match_value(Condition[rule, number, "kind"], values[position], bridge, version)
+        if (result > best) best = result
+    }
+    return Condition[rule, number, "is_negated"] ? ALWAYS - best : best
+}
+
+function match_rule(rule, bridge, version,    number, result, worst) {
+    worst = ALWAYS
+    for (number = 1; number <= Rule[rule, "count"] && worst != NEVER; number++) {
+        result = match_condition(rule, number, bridge, version)
+        if (result < worst) worst = result
+    }
+    return worst
+}
+
+# Returns whether a packet may return from the chain, and sets IsPossible["accept"] and IsPossible["drop"].
+function walk_chain(chain, bridge, version,    position, rule, action, matched, may_return, may_continue) {
+    if (chain in MayReturn) return MayReturn[chain]
+    for (position = 1; position <= Chain[chain, "count"]; position++) {
+        rule = Chain[chain, position]
+        action = Rule[rule, "action"]
+        matched = match_rule(rule, bridge, version)
+        if (action == "" || matched == NEVER) continue
+
+        may_continue = 0
+        if (action == "jump") may_continue = walk_chain(Rule[rule, "target"], bridge, version)
+        else if (action == "goto") may_return += walk_chain(Rule[rule, "target"], bridge, version)
+        else if (action == "return") may_return = 1
+        else if (action == "unknown") IsPossible["accept"] = IsPossible["drop"] = 1
+        else IsPossible[action] = 1
+        if (matched == ALWAYS && !may_continue) break
+    }
+    MayReturn[chain] = may_return || position > Chain[chain, "count"]
+    return MayReturn[chain]
+}
+
+# Returns whether a chain at the forward hook drops the connection: NEVER, MAYBE or ALWAYS.
+function judge_hook(chain, bridge, version) {
+    split("", IsPossible)
+    split("", MayReturn)
+    if (walk_chain(chain, bridge, version)) IsPossible[Chain[chain, "policy"]] = 1
+    if (!IsPossible["drop"]) return NEVER
+    return IsPossible["accept"] ? MAYBE : ALWAYS
+}
+
+# --- firewall/bridges/iptables.awk
+# Reads the output of iptables-save and ip6tables-save into the arrays of rules.awk.
+
+Source ~ /^ip6?tables/ {
+    if (/^[*]/) Table = Source " -t " substr($1, 2)
+    if (/^:/) Chain[Table " " substr($1, 2), "count"] = 0
+    if ($1 == ":FORWARD") add_hook(Table " FORWARD", tolower($2), Source ~ /^ip6/ ? 6 : 4)
+    if ($1 == "-A") read_iptables_rule(add_rule(Table " " $2))
+}
+
+function read_iptables_rule(rule,    field, option, is_negated) {
+    gsub(/\\./, "")
+    gsub(/"[^"]*"/, "TEXT")
+    for (field = 3; field <= NF; field++) {
+        option = $field
+        if (option == "-j" || option == "-g") break
+        if (option == "-m" || option == "--comment") field++
+        else if (option == "-i" || option == "-o") add_condition(rule, "interface", $(++field), is_negated)
+        else if (option == "-p") add_condition(rule, "protocol", $(++field), is_negated)
+        else if (option ~ /^--(ct)?state$/) add_condition(rule, "state", tolower($(++field)), is_negated)
+        else if (option == "--physdev-is-bridged") add_condition(rule, "bridged", option, is_negated)
+        else if (option != "!") add_condition(rule, "unknown", "-")
+        is_negated = option == "!"
+    }
+    Rule[rule, "target"] = Table " " $(field + 1)
+    Rule[rule, "action"] = get_iptables_action(option, $(field + 1))
+}
+
+function get_iptables_action(option, target) {
+    # This chain accepts no connection that a guest opens (generate_tap_rules_direction in PVE::Firewall).
+    if (target == "" || target == "PVEFW-FORWARD") return ""
+    if ((Table " " target, "count") in Chain) return option == "-g" ? "goto" : "jump"
+    if (target ~ /^(ACCEPT|DROP|RETURN)$/) return tolower(target)
+    if (target == "REJECT") return "drop"
+    if (target ~ /^(LOG|NFLOG|MARK|CONNMARK|TCPMSS|CHECKSUM|CLASSIFY|DSCP|TOS|TTL|HL|SET)$/) return ""
+    return "unknown"
+}
+
+# --- firewall/bridges/nftables.awk
+# Reads the output of "nft list ruleset" into the arrays of rules.awk.
+
+Source == "nft" {
+    if (/^table /) read_nft_table($2, $3)
+    else if (/^\tflags .*dormant/) TableVersions = ""
+    else if (/^\tchain /) ChainName = $2
+    else if (/^\t}/) ChainName = ""
+    else if (ChainName != "" && TableVersions != "") read_nft_line(Table " " ChainName)
+}
+
+function read_nft_table(family, name) {
+    Table = "nft " family " " name
+    SavedTable = family "tables-nft -t " name
+    TableVersions = ""
+    if (family == "ip") TableVersions = "4"
+    if (family == "ip6") TableVersions = "6"
+    if (family == "inet" && name != "proxmox-firewall") TableVersions = "4 6"
+}
+
+function read_nft_line(chain) {
+    if ($1 != "type") {
+        expand_nft_rule(chain, simplify_nft_rule($0))
+    } else if (/ hook forward / && !((SavedTable " " ChainName, "policy") in Chain)) {
+        # nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+        add_hook(chain, $0 ~ /policy drop/ ? "drop" : "accept", TableVersions)
+    }
+}
+
+# Removes quotes and statements without an effect, and makes one word of each list of values.
+function simplify_nft_rule(text) {
+    gsub(/(comment|prefix) "[^"]*"|counter packets [0-9]+ bytes [0-9]+/, "", text)
+    gsub(/["{}]/, "", text)
+    gsub(/, /, ",", text)
+    return text
+}
+
+# Adds the rule, or one rule for each element of its verdict map.
+function expand_nft_rule(chain, text,    parts, elements, count, number) {
+    if (split(text, parts, / vmap /) != 2 || parts[2] ~ /^@/) return read_nft_rule(add_rule(chain), text)
+    count = split(parts[2], elements, ",")
+    for (number = 1; number <= count; number++) {
+        sub(/ : /, " ", elements[number])
+        read_nft_rule(add_rule(chain), parts[1] " " elements[number])
+    }
+}
+
+function read_nft_rule(rule, text,    words, count, position, word, kind, is_negated) {
+    count = split(text, words, " ")
+    for (position = 1; position <= count; position++) {
+        word = words[position]
+        Rule[rule, "action"] = get_nft_action(word)
+        if (Rule[rule, "action"] != "") break
+
+        # A concatenation, a mask or a lookup of a route gives the same words another meaning.
+        kind = text ~ / [.&|\/!] |fib / ? "unknown" : get_nft_condition_kind(word)
+        if (kind != "unknown") {
+            is_negated = words[position + 1] == "!="
+            position += 1 + is_negated
+            add_condition(rule, kind, words[position], is_negated)
+        } else if (word ~ /^icmp(v6)?$/ && words[position + 1] == "type") {
+            add_condition(rule, "protocol", word)
+        } else if (word !~ /^(meta|ct|log)$/) {
+            add_condition(rule, "unknown", "-")
+        }
+    }
+    Rule[rule, "target"] = Table " " words[position + 1]
+}
+
+function get_nft_condition_kind(word) {
+    if (word ~ /^[io]if(name)?$/) return "interface"
+    if (word == "state" || word == "status") return "state"
+    if (word ~ /^(l4proto|protocol|nexthdr)$/) return "protocol"
+    return word == "nfproto" ? "version" : "unknown"
+}
+
+function get_nft_action(word) {
+    if (word ~ /^(accept|drop|return|jump|goto)$/) return word
+    if (word == "reject") return "drop"
+    return word ~ /^(vmap|queue|xt)$/ ? "unknown" : ""
+}
+'
+
+# need_open_bridges VERDICTS: requires that this output of judge_guest_bridges shows no guests that would be cut off.
+need_open_bridges() {
+    warn_of_bridge_verdicts "$1"
+    cutting_chains=$(select_bridge_verdicts cuts "$1")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    need_failed --fault 'bridges.cut' 'this change turns on bridge filtering, and a foreign FORWARD chain would then cut off the guests' 'Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.' '' "$cutting_chains"
+}
+
+# need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
+need_open_bridges_for_sysctl() {
+    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
+    need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
+}
+
+# judge_bridges_for_join NFTABLES: sets $wrong and $wrong_do if the cluster's enabled firewall would cut off this node's
+# guests. NFTABLES is that option in the cluster's host.fw for this node. A described one comes too late: pve-firewall
+# never turns bridge filtering off again.
+judge_bridges_for_join() {
+    join_verdicts=$(judge_guest_bridges "$node" '4 6' "$1")
+    if [ "$phase" = want ]; then warn_of_bridge_verdicts "$join_verdicts"; fi
+    cutting_chains=$(select_bridge_verdicts cuts "$join_verdicts")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    wrong="the cluster's firewall turns on bridge filtering, and a foreign FORWARD chain would then cut off this node's guests: $cutting_chains" wrong_do='Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.'
+}
+
+# warn_of_bridge_verdicts VERDICTS: warns of the verdicts that refuse nothing.
+warn_of_bridge_verdicts() {
+    unclear_chains=$(select_bridge_verdicts unclear "$1")
+    unread_nodes=$(select_bridge_verdicts unread "$1")
+    if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD rules may drop traffic of these guest bridges: $unclear_chains"; fi
+    if [ -n "$unread_nodes" ]; then note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"; fi
+}
+
+# select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
+select_bridge_verdicts() {
+    printf '%s\n' "$2" | awk -v pattern="^($1) " 'sub(pattern, "") { printf "%s%s", (count++ ? "; " : ""), $0 }'
+}
+
+# judge_guest_bridges NODE VERSIONS NFTABLES: prints the output of firewall/bridges/main.awk for this node or another
+# member. VERSIONS lists the IP versions to be filtered, and NFTABLES is the value of that option in its host.fw.
+judge_guest_bridges() {
+    {
+        echo '@ guests'
+        list_guest_nics "$1"
+        query_bridges "$1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+}
+
+# list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for
+# none, and "ipv6" if a guest's configuration has such an address. Templates never run.
+list_guest_nics() {
+    print_guest_lines "/etc/pve/nodes/$1"/qemu-server/*.conf "/etc/pve/nodes/$1"/lxc/*.conf |
+        awk "$awk_properties$awk_guests"'
+            Section != "-" { next }
+            Key == "template" { is_template[GuestId] = is_true($0) }
+            Key !~ /^(net|ipconfig)[0-9]+$/ || is_true(get_property($0, "link_down")) { next }
+            get_property($0, "ip6") ~ /:/ { records[GuestId] = records[GuestId] "ipv6\n" }
+            get_property($0, "bridge") != "" {
+                tag = get_property($0, "tag") + 0
+                firewall_bridge = is_true(get_property($0, "firewall")) ? "fwbr" GuestId "i" substr(Key, 4) : "-"
+                records[GuestId] = records[GuestId] "nic " get_property($0, "bridge") " " tag " " firewall_bridge "\n"
+            }
+            END { for (guest in records) if (!is_template[guest]) printf "%s", records[guest] }' | sort
+}
+
+# query_bridges NODE: runs the program of print_bridge_query on this node or another member.
+query_bridges() {
+    if [ "$1" = "$node" ]; then
+        sh -c "$(print_bridge_query)" </dev/null
+    else
+        queried_address=$(get_member_address "$1")
+        if [ -n "$queried_address" ]; then ssh_to "$1=$queried_address" "$(print_bridge_query)"; fi
+    fi
+}
+
+# print_bridge_query: prints a program that shows a node's bridges and rules. Both backends of iptables can have rules
+# at once, because pve-firewall.service selects the legacy one only when it starts.
+print_bridge_query() {
+    cat <<'END'
+has() { command -v "$1" >/dev/null; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part links ip -d -o link show
+part ipv6-addresses ip -6 -o address show scope global
+echo '@ filtering'
+grep -s -H -e . /proc/sys/net/bridge/bridge-nf-call-iptables /proc/sys/net/bridge/bridge-nf-call-ip6tables
+for tool in iptables ip6tables; do
+    if has "$tool-legacy-save"; then
+        part "$tool-legacy" "$tool-legacy-save"
+    elif has "$tool-save"; then
+        part "$tool" "$tool-save"
+    fi
+    if has "$tool-nft-save"; then part "$tool-nft" "$tool-nft-save"; fi
+done
+if has nft; then part nft nft list ruleset; fi
+if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
+echo '@ end'
+END
+}
+
+# ---------------------------------------------------------------------------
 # The cables of the described NICs.
 # CHAPTER carrier d4b4536015fdb191d58796865f6929c4a60d7a9898ca80854617210edf8458c4
 
@@ -804,13 +1280,15 @@ need_name_servers() {
 
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
-# a start has failed (startall in PVE::API2::Nodes).
-# CHAPTER failed-guests fa9d2cc29cd7cd15a06dc13ac7ca41dc563d07af469db4c93373b3728c04a00b
+# a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
+# PVE::API2::Nodes).
+# CHAPTER failed-guests b61b2ec22ec274e110598517743b473c959dbd8734ba113159372bf546346100
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
 # --- health/failed_starts.awk
-# Prints "VMID ERROR" for each guest whose last start or stop is a start that has failed since the boot.
+# Prints "VMID ERROR" for each of the VMIDs in Guests whose last start or stop is a start that has failed since the
+# boot. A guest without any such task gets the error of the task "startall", if that was aborted.
 #
 # It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
 # (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
@@ -825,25 +1303,38 @@ Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
 
 FILENAME ~ /active$/ { next }
 
-Upid[6] ~ /^(qm|vz)(stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
-    delete StartError[Upid[7]]
-}
-
-Upid[6] ~ /^(qm|vz)start$/ {
+{
     Status = $0
     sub(/^[^ ]* [^ ]* /, "", Status)
-    StartError[Upid[7]] = Status
-    StartTime[Upid[7]] = Upid[5]
-    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) delete StartError[Upid[7]]
+    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) Status = ""
+}
+
+Upid[6] == "startall" { StartAllError[Upid[5]] = Status }
+
+Upid[6] ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    TaskTime[Upid[7]] = Upid[5]
+    StartError[Upid[7]] = Upid[6] ~ /start$/ ? Status : ""
+}
+
+# Returns the error of the first "startall" since the boot, or "". Later ones are bulk starts of selected guests.
+function get_startall_error(    time, first) {
+    first = ""
+    for (time in StartAllError) {
+        if (time "" >= BootTime && (first == "" || time "" < first)) first = time ""
+    }
+    return StartAllError[first] == "" ? "" : "startall was aborted: " StartAllError[first]
 }
 
 END {
     # The times have eight digits, so they can be compared as text.
     if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
-    for (Guest in StartError) {
-        if (Guest !~ /^[0-9]+$/ || StartTime[Guest] "" < BootTime) continue
-        gsub(/[^ -~]/, "?", StartError[Guest])
-        print Guest, substr(StartError[Guest], 1, 200)
+    UntriedError = get_startall_error()
+    split(Guests, GuestAt, " ")
+    for (Position in GuestAt) {
+        Guest = GuestAt[Position]
+        Error = TaskTime[Guest] "" < BootTime ? UntriedError : StartError[Guest]
+        gsub(/[^ -~]/, "?", Error)
+        if (Error != "") print Guest, substr(Error, 1, 200)
     }
 }
 '
@@ -870,7 +1361,8 @@ list_failed_starts() {
     for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
         if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
     done
-    awk "$awk_failed_starts" "$@" | sort -n
+    local_guest_ids=$(list_guest_configs "$node" | sed -n 's|.*/\([0-9]*\)[.]conf$|\1|p' | tr '\n' ' ')
+    awk -v Guests="$local_guest_ids" "$awk_failed_starts" "$@" | sort -n
 }
 
 # ---------------------------------------------------------------------------
@@ -1449,7 +1941,7 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 5c56e68f58ab9847cbee32a614e90a8ddb2306a46c90e7ed6732f3be3667f1b5
+# CHAPTER joining 27a2370b200681ec986b56ca18dc98e7c39358afc4f949ab2c16ee41bba360d8
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -1563,14 +2055,13 @@ ask_member() {
         # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
             get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
                 if has_custom_ports; then echo custom-ports; fi
-                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
+            list_member_quorum_facts
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
@@ -1591,6 +2082,9 @@ ask_member() {
             case $member_said in
                 *'Connection refused'*) wrong_do="$join_member refuses connections to port 22 of $join_address, where its sshd must listen. See there: systemctl status $sshd_unit; sshd -T | grep listenaddress. If sshd listens there, a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
             esac
+            if is_closed_by_sshd "$member_said"; then
+                wrong="sshd on $join_member closes the connection from this node" wrong_do=$(advise_on_closed_login "$join_member")
+            fi
             return 1
             ;;
     esac
@@ -1608,6 +2102,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
+awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
+awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -1663,6 +2159,9 @@ judge_member() {
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     else
         judge_quorum_options
+    fi
+    if [ -z "$wrong" ] && member_state_matches '^firewall-enable [1-9][0-9]*'; then
+        judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
 }
@@ -2045,9 +2544,15 @@ does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
 }
 
-# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
-list_join_conflicts() {
-    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+# list_member_quorum_facts: prints "quorum-conflict TEXT" for each option in the member's corosync.conf that would not
+# fit once this node has joined, and "qdevice yes" if it has a QDevice.
+list_member_quorum_facts() {
+    get_member_value corosync.conf | list_quorum_conflicts join "$(get_join_option votes || echo 1)" |
+        sed 's/^/quorum-conflict /'
+    get_member_value corosync.conf | {
+        load_corosync_conf
+        if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+    }
 }
 
 # judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.
@@ -2224,7 +2729,11 @@ add_node() {
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
-        (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
+        (umask 077 && cat "$keys" >"$keys.pvegen") || {
+            # The next run would take an incomplete copy for the keys.
+            remove_key_backup
+            cannot_write /root/.ssh
+        }
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
     run_watched_join "$@"
@@ -2381,7 +2890,7 @@ answers_ping() {
 
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 07244a8ac1fbee92f59de9ce6380073a74c314e6e0970a04c5b8d65ff7c3afd8
+# CHAPTER membership 6ecd26965d6ce8275491696d14205ba4fe6c01d37fb0673b8b2538c8bb56d097
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -2441,6 +2950,7 @@ expect_quorum() {
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     report_quorum_conflicts '' --fault 'quorum.options' 'corosync.conf has a quorum option that does not fit the cluster' \
         'the quorum options in corosync.conf fit the cluster'
+    warn_of_unknown_quorum_options
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes
@@ -2531,8 +3041,8 @@ list_copies_by_age() {
 }
 
 # ---------------------------------------------------------------------------
-# Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 66b2965bc15a8eee2829bcc339fe8b1e3da2237ae04f421be571fb63889481f4
+# Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
+# CHAPTER network-path 1b7bd809ab8aff8ab04dda2ded44e3f14d3b5bf8047b12d2a7c9ffa9b853abba
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -2576,6 +3086,20 @@ find_mtu_fault() {
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
+# is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+is_closed_by_sshd() {
+    case $1 in
+        *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# advise_on_closed_login NAME: prints where that node may reject the login.
+advise_on_closed_login() {
+    printf '%s\n' "On $1, /etc/hosts.allow and /etc/hosts.deny must admit all addresses of the other nodes to sshd. Other causes are PAM rules, and sshd's MaxStartups and PerSourcePenalties. See there: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.
@@ -2692,7 +3216,7 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers 5ff0ef43280ab70b0f898ce5233ec00e69d125053450b203e89bbb69332bba2f
+# CHAPTER peers e6912d0c26f75b07470d3acaa5d251333a796e6955f629ee7ac1ed969a48c619
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
@@ -2709,7 +3233,7 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then
             explain_failed_login "${other%%=*}" "${other#*=}"
             continue
@@ -2771,8 +3295,10 @@ expect_transfer_login() {
     elif [ "$transfer_address" = "${1#*=}" ] || actual=$(ssh_to "$transfer_peer=$transfer_address" true 2>&1); then
         same "root can log in to $transfer_peer in the migration network $2"
     else
+        transfer_advice="Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+        if is_closed_by_sshd "$actual"; then transfer_advice=$(advise_on_closed_login "$transfer_peer"); fi
         fail_or_warn health --fault "health.migration|name=$transfer_peer|network=$2" "root cannot log in to $transfer_peer in the migration network $2" "$(printf '%s' "$actual" | tr -d '\r')" \
-            "Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+            "$transfer_advice"
     fi
 }
 
@@ -3006,7 +3532,7 @@ advise_on_repair_steps() {
 
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 4a77bea7da93184186c2cc3df036fef3f71757de64a76ef538533e30804981b5
+# CHAPTER quorum-options 75d15de7d23fb4b8aa410d93789ae8476e734efc206fab1d7b90ea00cd5c9359
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
@@ -3017,6 +3543,22 @@ report_quorum_conflicts() {
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
     leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+}
+
+# warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
+# (main_config_parser_cb in coroparse.c; votequorum_readconfig). It also warns of a missing provider
+# (quorum_exec_init_fn in vsf_quorum.c).
+warn_of_unknown_quorum_options() {
+    look_member
+    quorum_options=$(printf '%s' "$corosync_options" | sed -n 's/^quorum \([^ ]*\) .*/\1/p' | tr '\n' ' ')
+    if ! is_word provider "$quorum_options"; then note_warning 'The quorum section of corosync.conf lacks "provider: corosync_votequorum", so a node that is cut off keeps quorum. See: man votequorum'; fi
+    for quorum_option in $quorum_options; do
+        case $quorum_option in
+            provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
+            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            *) note_warning "The quorum option $quorum_option in corosync.conf is unknown, so its effect is not checked. See: man votequorum" ;;
+        esac
+    done
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.
@@ -4093,7 +4635,7 @@ list_transfer_networks() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+# CHAPTER shared-list_quorum_conflicts 3906f880861695e69b48defaeb8a52f8ea0237e55f64c04d4489defc1ba8911b
 
 # list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
 # for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
@@ -4120,6 +4662,7 @@ list_quorum_conflicts() {
             }
             if (has_qdevice) report_qdevice_conflicts()
             else report_size_conflicts()
+            report_expected_votes()
         }
 
         function add_node(node_votes) {
@@ -4143,6 +4686,8 @@ list_quorum_conflicts() {
         }
         function report(option, effect) {
             if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+            # The printed edit deletes the option, so the remaining ones are judged without it.
+            value["/quorum/" option] = 0
         }
         function report_qdevice_conflicts(    effect, i, weighted) {
             effect = "with a QDevice, corosync does not start"
@@ -4158,12 +4703,30 @@ list_quorum_conflicts() {
                 print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
             }
         }
+        # expected_votes overrides the node list, unless corosync tracks the votes itself. A removal also removes the
+        # QDevice. It only reduces the harm of a low value, on which the remaining nodes may depend until then.
+        function report_expected_votes(    expected, all_votes, quorum, needed_at_start) {
+            if (is_set("expected_votes_tracking") || is_set("allow_downscale")) return
+            expected = value["/quorum/expected_votes"] + 0
+            all_votes = votes + (has_qdevice && change != "remove" ? qdevice_votes : 0)
+            quorum = int(expected / 2) + 1
+            needed_at_start = quorum
+            if (is_set("two_node") && !is_set("auto_tie_breaker")) needed_at_start = 1
+            if (waits_for_all()) needed_at_start = expected
+
+            if (2 * quorum <= all_votes && change != "remove")
+                report("expected_votes", "quorum needs only " quorum " of " all_votes " votes, which is no majority")
+            else if (nodes && needed_at_start > all_votes)
+                report("expected_votes", "quorum needs " needed_at_start " votes, but the cluster has " all_votes)
+        }
         # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
-        function report_size_conflicts(    waits_for_all) {
-            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        function waits_for_all() {
+            return is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        }
+        function report_size_conflicts() {
             if (!is_set("auto_tie_breaker")) {
                 if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
-            } else if (votes % 2 && !waits_for_all) {
+            } else if (votes % 2 && !waits_for_all()) {
                 report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
             }
         }'
@@ -4292,7 +4855,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 etcnet c80e3f4d2391ae0f5f48ee6d6d2e645cf67006c9dc78e8735ec8b97a13684704
+# RUNTIME 0.13.0 etcnet e3f46991712cc8194f3c5b76efe5f92cfa9d0c364c448dfb6f0a57d4930729f9
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6670,7 +7233,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.12.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
@@ -7565,7 +8128,7 @@ mark_changes() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.12.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.13.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

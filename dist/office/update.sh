@@ -71,6 +71,7 @@ run_guests() {
     confirm_plan "$plan" "$warnings"
     take_update_lock
     add_notes failure "$failures"
+    add_notes module "$(list_loaded_dkms_modules)"
     pin_nic_names
     add_notes '' evacuated
     add_notes '' "$(list_running_guests | filter_guests was_started_normally)"
@@ -118,7 +119,10 @@ run_reboot() {
     require_quiet_cluster
     require_ceph_can_spare_node
     check_upgraded_node
-    warnings=$(list_pending_network_changes)
+    warnings=$(
+        list_pending_network_changes
+        list_dkms_warnings "$(get_next_kernel)"
+    )
     confirm_warnings "$warnings"
     rename_old_link_files
     add_link_files_to_initramfs
@@ -231,8 +235,10 @@ run_exclusively() {
 #   service NODE UNIT this HA service was running before it was stopped
 #   failback SID      "back" has to enable this option of an HA resource again
 #   failure TEXT      verify reported this before the update
+#   module NAME       this DKMS module was loaded; the update may remove its package
 #   confirmed TEXT    the administrator has accepted this warning
 #   downloaded FROM   the packages are in APT's cache
+#   reboot BOOT_ID TEXT   all_nodes.sh was about to end this boot, for this reason
 take_update_lock() {
     # mkdir is atomic in the whole cluster. A run that was killed right after it has left the directory empty.
     rmdir "$lock_dir" 2>/dev/null
@@ -1245,6 +1251,11 @@ format_command() (
     say "sh $typed_script${1:+ $1}${typed_dir:+ $typed_dir}"
 )
 
+# format_medium_options: prints a space and the options with which apt-get uses this run's medium, if there is one.
+format_medium_options() {
+    [ -z "$source_dir" ] || say " -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+}
+
 # join_lines SEPARATOR: prints the standard input as one line.
 join_lines() {
     awk -v separator="$1" 'NF { printf "%s%s", count++ ? separator : "", $0 } END { if (count) print "" }'
@@ -1840,7 +1851,7 @@ answer_failures() (
 answer_assessment() (
     running_answer=$(answer_running)
     say "$running_answer"
-    list_boot_warnings | sed "s/^Warning: /warning Warning: $here: /"
+    list_boot_warnings | sed "s/^Warning: /&$here: /; s/^/warning /"
     {
         say "$running_answer" | select_value guest | list_shutdown_obstacles
         ! is_installing || say 'packages are being installed.'
@@ -1866,6 +1877,7 @@ list_shutdown_obstacles() (
 # list_boot_warnings: prints why this node may not come back as it is.
 list_boot_warnings() {
     describe_boot_problem "$(get_next_kernel)" | sed 's/^/Warning: /'
+    list_dkms_warnings "$(get_next_kernel)"
     if is_partly_installed || has_outdated_boot_files; then
         say 'Warning: an update of its packages or boot files is unfinished, so it may not boot.'
     fi
@@ -3194,7 +3206,7 @@ run_checker() {
     fi
     if [ -n "$source_dir" ] && say "$checker_lines" | grep -q -e systemd-boot -e grub-efi -e microcode; then
         say 'To install an advised package from the medium, mount it, and add these options to apt-get:' \
-            "  -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$(get_medium_sources)"
+            " $(format_medium_options)"
     fi
     if ! say "$report" | grep -q "^FAILURES: *$accepted_failures\$"; then
         refuse "$checker reports failures. Fix them, and run this command again. For details: $checker --full"
@@ -3394,13 +3406,22 @@ find_kernel_pin() {
 # describe_pin_problem: prints why the kernel pin prevents this update, and fails if it does not. After an upgrade, a
 # pinned node would boot a kernel of the old release.
 describe_pin_problem() {
+    if find_kernel_pin >/dev/null && [ "$(get_major_version)" -lt "$oldest_major" ]; then
+        pin_need=$(describe_need_for_pin)
+        if [ -n "$pin_need" ]; then
+            say "its kernel pin prevents the upgrade, but $pin_need. Install its headers and build them first"
+            return 0
+        fi
+    fi
     [ "$(get_major_version)" -lt "$oldest_major" ] && pin=$(find_kernel_pin) || return 1
     say "$pin pins a kernel. Before the upgrade, run there: proxmox-boot-tool kernel unpin; proxmox-boot-tool refresh"
 }
 
 describe_pinned_kernel() {
     if pin=$(find_kernel_pin); then
-        say "kernel $(get_next_kernel) is pinned in $pin (to boot the newest: proxmox-boot-tool kernel unpin)"
+        pin_need=$(describe_need_for_pin)
+        pin_remark=${pin_need:-to boot the newest: proxmox-boot-tool kernel unpin}
+        say "kernel $(get_next_kernel) is pinned in $pin ($pin_remark)"
     fi
 }
 
@@ -3409,8 +3430,12 @@ get_next_kernel() {
     if pin=$(find_kernel_pin); then
         grep -m 1 . "$pin"
     else
-        find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
+        get_newest_kernel
     fi
+}
+
+get_newest_kernel() {
+    find /boot -name 'vmlinuz-*-pve' | sed 's/.*vmlinuz-//' | sort -V | tail -n 1
 }
 
 # list_kernel_predecessors: prints, for each kernel that the update adds, the newest installed one of the same vendor.
@@ -3629,6 +3654,112 @@ has_outdated_link_files() {
     [ -e "$1" ] && [ -e "$2" ] && [ -n "$(find "$link_dir/." -prune -newer "$1")" ]
 }
 
+# DKMS skips a kernel without headers, and a driver without AUTOINSTALL, with the exit status 0 (dkms_autoinstaller, and
+# autoinstall in dkms). These functions read files, because "dkms status" names packages instead of modules, and does
+# not know the kernel's own modules.
+
+# list_dkms_warnings RELEASE: prints a warning and the fixes if this kernel lacks a loaded DKMS module.
+list_dkms_warnings() (
+    release=$1
+    missing_modules=$(list_missing_dkms_modules "$release" | join_lines ', ')
+    [ -n "$missing_modules" ] || return 0
+
+    say "Warning: the next kernel, $release, lacks these loaded DKMS modules: $missing_modules"
+    {
+        say "Their devices may not work after the boot. If one is a NIC, $here may be unreachable."
+        advise_dkms_build "$release"
+        advise_keeping_kernel
+    } | sed 's/^/  /'
+)
+
+# list_missing_dkms_modules RELEASE: prints the loaded DKMS modules that this kernel lacks.
+list_missing_dkms_modules() (
+    release=$1
+    needed_modules=$(list_loaded_dkms_modules)
+    [ -n "$release" ] && [ -n "$needed_modules" ] || return 0
+
+    present_modules=$(list_kernel_modules "$release" | grep -x -F -e "$needed_modules")
+    list_missing_words "$needed_modules" "$present_modules"
+)
+
+# list_loaded_dkms_modules: if lsmod fails, all DKMS modules count as loaded.
+list_loaded_dkms_modules() (
+    dkms_modules=$(list_dkms_modules | tr - _ | sort -u)
+    [ -n "$dkms_modules" ] || return 0
+
+    loaded_modules=$(lsmod) || loaded_modules=$dkms_modules
+    say "$loaded_modules" | cut -d ' ' -f 1 | grep -x -F -e "$dkms_modules" | sort
+)
+
+# list_dkms_modules: prints the modules that DKMS provides for any kernel, or provided when this update began.
+list_dkms_modules() {
+    find /var/lib/dkms/*/*/*/*/module /lib/modules/*/updates/dkms 2>/dev/null | extract_module_names
+    # The update of a driver deletes all builds of its old version. The name of its package is the module's default.
+    name_setting='PACKAGE_NAME|(BUILT|DEST)_MODULE_NAME[^=]*'
+    sed -n -E "s/^[[:space:]]*($name_setting)=[\"']?([A-Za-z0-9_-]+).*/\\3/p" \
+        /var/lib/dkms/*/*/source/dkms.conf 2>/dev/null
+    list_notes module
+}
+
+# list_kernel_modules RELEASE: prints its installed and its built-in modules, named as by lsmod.
+list_kernel_modules() (
+    module_dir=/lib/modules/$1
+    {
+        find "$module_dir/" -xtype f
+        cat "$module_dir/modules.builtin"
+    } 2>/dev/null | extract_module_names | tr - _
+)
+
+# extract_module_names <PATHS: the suffixes are those of set_module_suffix in dkms.
+extract_module_names() {
+    sed -n -E 's,^.*/([^/]+)[.]ko([.](gz|xz|zst))?$,\1,p'
+}
+
+# advise_dkms_build RELEASE: DKMS does not rebuild the initramfs, which a disk controller's driver must be in.
+advise_dkms_build() (
+    release=$1
+    if [ -e "/lib/modules/$release/build/include" ]; then
+        say "The kernel's headers are installed. To build a driver that \"dkms status\" lists, run on $here:" \
+            "  dkms install NAME/VERSION -k $release"
+    else
+        say "To build them, ${source_dir:+mount the medium and }run on $here:" \
+            "  apt-get install $(list_header_packages "$release")$(format_medium_options)" \
+            "  dkms autoinstall -k $release"
+    fi
+    say "  update-initramfs -u -k $release"
+)
+
+# list_header_packages RELEASE: prints them in one line.
+list_header_packages() (
+    release=$1
+    prefix=proxmox-headers
+    [ "$(get_major_version)" -ge 8 ] || prefix=pve-headers
+    case $release in
+        # The package of the series brings the headers of later kernels.
+        *-pve) say "$prefix-$release $prefix-${release%.*}" ;;
+        *) say "linux-headers-$release" ;;
+    esac
+)
+
+# advise_keeping_kernel: prints how to boot the running kernel again, unless it has lost its image or a module.
+advise_keeping_kernel() (
+    release=$(uname -r)
+    [ -e "/boot/vmlinuz-$release" ] && [ -z "$(list_missing_dkms_modules "$release")" ] || return 0
+
+    say 'To keep the running kernel instead:'
+    if [ -n "$(get_next_boot_pin)" ]; then
+        say "  proxmox-boot-tool kernel pin $release --next-boot; proxmox-boot-tool refresh"
+    fi
+    say "  proxmox-boot-tool kernel pin $release; proxmox-boot-tool refresh"
+)
+
+# describe_need_for_pin: prints why the node should not boot its newest kernel; nothing if it can.
+describe_need_for_pin() (
+    release=$(get_newest_kernel)
+    missing_modules=$(list_missing_dkms_modules "$release" | join_lines ', ')
+    [ -z "$missing_modules" ] || say "$release lacks the DKMS modules $missing_modules"
+)
+
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
 # if it needs the medium first.
 select_next_action() {
@@ -3697,10 +3828,11 @@ survey_nodes() {
         case $node_kind in '?') unreachable_nodes="$unreachable_nodes $node" ;; *) ;; esac
         if [ "$node_action" != - ]; then
             node_rank=$(rank_node "$node" "$node_action" "$node_kind")
-            # Within a rank, the medium stays where it is.
+            # Within a rank, the medium stays where it is, and the node that runs all_nodes.sh follows the others.
             case $node_action:$node in
                 "mount:$here") node_rank=$node_rank.1 ;;
                 mount:*) node_rank=$node_rank.2 ;;
+                *:"${PVEGEN_CONSOLE:-}") node_rank=$node_rank.0 ;;
                 *) ;;
             esac
             queue=$(say "$queue" "$node_rank $node $node_action")

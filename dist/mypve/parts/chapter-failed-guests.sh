@@ -1,12 +1,14 @@
 # ---------------------------------------------------------------------------
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
-# a start has failed (startall in PVE::API2::Nodes).
-# CHAPTER failed-guests fa9d2cc29cd7cd15a06dc13ac7ca41dc563d07af469db4c93373b3728c04a00b
+# a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
+# PVE::API2::Nodes).
+# CHAPTER failed-guests b61b2ec22ec274e110598517743b473c959dbd8734ba113159372bf546346100
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
 # --- health/failed_starts.awk
-# Prints "VMID ERROR" for each guest whose last start or stop is a start that has failed since the boot.
+# Prints "VMID ERROR" for each of the VMIDs in Guests whose last start or stop is a start that has failed since the
+# boot. A guest without any such task gets the error of the task "startall", if that was aborted.
 #
 # It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
 # (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
@@ -21,25 +23,38 @@ Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
 
 FILENAME ~ /active$/ { next }
 
-Upid[6] ~ /^(qm|vz)(stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
-    delete StartError[Upid[7]]
-}
-
-Upid[6] ~ /^(qm|vz)start$/ {
+{
     Status = $0
     sub(/^[^ ]* [^ ]* /, "", Status)
-    StartError[Upid[7]] = Status
-    StartTime[Upid[7]] = Upid[5]
-    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) delete StartError[Upid[7]]
+    if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) Status = ""
+}
+
+Upid[6] == "startall" { StartAllError[Upid[5]] = Status }
+
+Upid[6] ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    TaskTime[Upid[7]] = Upid[5]
+    StartError[Upid[7]] = Upid[6] ~ /start$/ ? Status : ""
+}
+
+# Returns the error of the first "startall" since the boot, or "". Later ones are bulk starts of selected guests.
+function get_startall_error(    time, first) {
+    first = ""
+    for (time in StartAllError) {
+        if (time "" >= BootTime && (first == "" || time "" < first)) first = time ""
+    }
+    return StartAllError[first] == "" ? "" : "startall was aborted: " StartAllError[first]
 }
 
 END {
     # The times have eight digits, so they can be compared as text.
     if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
-    for (Guest in StartError) {
-        if (Guest !~ /^[0-9]+$/ || StartTime[Guest] "" < BootTime) continue
-        gsub(/[^ -~]/, "?", StartError[Guest])
-        print Guest, substr(StartError[Guest], 1, 200)
+    UntriedError = get_startall_error()
+    split(Guests, GuestAt, " ")
+    for (Position in GuestAt) {
+        Guest = GuestAt[Position]
+        Error = TaskTime[Guest] "" < BootTime ? UntriedError : StartError[Guest]
+        gsub(/[^ -~]/, "?", Error)
+        if (Error != "") print Guest, substr(Error, 1, 200)
     }
 }
 '
@@ -66,6 +81,7 @@ list_failed_starts() {
     for task_list in /var/log/pve/tasks/index.1 /var/log/pve/tasks/index /var/log/pve/tasks/active; do
         if [ -r "$task_list" ]; then set -- "$@" "$task_list"; fi
     done
-    awk "$awk_failed_starts" "$@" | sort -n
+    local_guest_ids=$(list_guest_configs "$node" | sed -n 's|.*/\([0-9]*\)[.]conf$|\1|p' | tr '\n' ' ')
+    awk -v Guests="$local_guest_ids" "$awk_failed_starts" "$@" | sort -n
 }
 

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 5c56e68f58ab9847cbee32a614e90a8ddb2306a46c90e7ed6732f3be3667f1b5
+# CHAPTER joining 27a2370b200681ec986b56ca18dc98e7c39358afc4f949ab2c16ee41bba360d8
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -114,14 +114,13 @@ ask_member() {
         # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
-            get_member_value corosync.conf | list_join_conflicts | sed 's/^/quorum-conflict /'
             get_member_value corosync.conf | {
                 load_corosync_conf
                 printf '%s' "$corosync_links" | sed 's/^/link /p; s/^link [^ ]* /ring/'
                 printf 'votes %s\n' "$corosync_votes"
                 if has_custom_ports; then echo custom-ports; fi
-                if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
             }
+            list_member_quorum_facts
             get_member_value storage.cfg | parse_storages | awk '$1 ~ /^local-/ { print "storage", $1, $5 }'
         )
         answer=in
@@ -142,6 +141,9 @@ ask_member() {
             case $member_said in
                 *'Connection refused'*) wrong_do="$join_member refuses connections to port 22 of $join_address, where its sshd must listen. See there: systemctl status $sshd_unit; sshd -T | grep listenaddress. If sshd listens there, a filter rejects the connection. Allow TCP port 22 between all nodes, in both directions." ;;
             esac
+            if is_closed_by_sshd "$member_said"; then
+                wrong="sshd on $join_member closes the connection from this node" wrong_do=$(advise_on_closed_login "$join_member")
+            fi
             return 1
             ;;
     esac
@@ -159,6 +161,8 @@ echo "members \$(tr -d ' \\t\\n' </etc/pve/.members)"
 sed 's/^/corosync.conf /' /etc/pve/corosync.conf
 find /etc/pve/nodes/$node -name '*.conf'
 awk '{ print "storage.cfg", \$0 }' /etc/pve/storage.cfg 2>/dev/null
+awk -F : '\$1 ~ /^ *enable/ { print "firewall-enable", \$2 + 0 }' /etc/pve/firewall/cluster.fw 2>/dev/null
+awk -F : '\$1 ~ /^ *nftables/ { print "firewall-nftables", \$2 + 0 }' /etc/pve/nodes/$node/host.fw 2>/dev/null
 cat /etc/machine-id $ssh_dir/ssh_host_*_key.pub
 :
 END
@@ -214,6 +218,9 @@ judge_member() {
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     else
         judge_quorum_options
+    fi
+    if [ -z "$wrong" ] && member_state_matches '^firewall-enable [1-9][0-9]*'; then
+        judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
 }
@@ -596,9 +603,15 @@ does_quorum_need_this_node() {
     [ "$(get_join_option votes || echo 1)" -ge "$(get_member_value votes)" ]
 }
 
-# list_join_conflicts <COROSYNC.CONF: prints the quorum options that would not fit once this node has joined.
-list_join_conflicts() {
-    list_quorum_conflicts join "$(get_join_option votes || echo 1)"
+# list_member_quorum_facts: prints "quorum-conflict TEXT" for each option in the member's corosync.conf that would not
+# fit once this node has joined, and "qdevice yes" if it has a QDevice.
+list_member_quorum_facts() {
+    get_member_value corosync.conf | list_quorum_conflicts join "$(get_join_option votes || echo 1)" |
+        sed 's/^/quorum-conflict /'
+    get_member_value corosync.conf | {
+        load_corosync_conf
+        if [ -n "$corosync_qdevice" ]; then echo 'qdevice yes'; fi
+    }
 }
 
 # judge_quorum_options: sets $wrong and $wrong_do if the member has such an option.
@@ -775,7 +788,11 @@ add_node() {
     # under its second default name, authorized_keys2.
     keys=/root/.ssh/authorized_keys
     if [ -L "$keys" ] && [ -s "$keys" ] && [ ! -e "$keys.pvegen" ]; then
-        (umask 077 && cat "$keys" >"$keys.pvegen") || cannot_write /root/.ssh
+        (umask 077 && cat "$keys" >"$keys.pvegen") || {
+            # The next run would take an incomplete copy for the keys.
+            remove_key_backup
+            cannot_write /root/.ssh
+        }
         ln -s authorized_keys.pvegen /root/.ssh/authorized_keys2 2>/dev/null
     fi
     run_watched_join "$@"

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
-# Why another node does not respond although it is up: a filter, or a network that loses large packets.
-# CHAPTER network-path 66b2965bc15a8eee2829bcc339fe8b1e3da2237ae04f421be571fb63889481f4
+# Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
+# CHAPTER network-path 1b7bd809ab8aff8ab04dda2ded44e3f14d3b5bf8047b12d2a7c9ffa9b853abba
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -44,6 +44,20 @@ find_mtu_fault() {
 find_refused_port() {
     [ "$(get_port_state "$2" "$3")" = closed ] || return 1
     wrong_do="Port $3 of $1 is closed. See there whether its service listens on it: ss -l -t -n. If not, run there: systemctl restart $4. Otherwise a filter rejects the connection. Allow TCP port $3 between all nodes, in both directions."
+}
+
+# is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+is_closed_by_sshd() {
+    case $1 in
+        *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# advise_on_closed_login NAME: prints where that node may reject the login.
+advise_on_closed_login() {
+    printf '%s\n' "On $1, /etc/hosts.allow and /etc/hosts.deny must admit all addresses of the other nodes to sshd. Other causes are PAM rules, and sshd's MaxStartups and PerSourcePenalties. See there: journalctl -b -u $sshd_unit"
 }
 
 # set_path_fault --fault ID TEXT ADVICE: sets the results of find_path_fault.

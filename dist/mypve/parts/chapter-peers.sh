@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers 5ff0ef43280ab70b0f898ce5233ec00e69d125053450b203e89bbb69332bba2f
+# CHAPTER peers e6912d0c26f75b07470d3acaa5d251333a796e6955f629ee7ac1ed969a48c619
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
@@ -17,7 +17,7 @@ expect_logins() {
         name_to_ssh "$other"
         expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
         "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the login fails, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
         if ! is_word "${other%%=*}" "$compared_peers"; then
             explain_failed_login "${other%%=*}" "${other#*=}"
             continue
@@ -79,8 +79,10 @@ expect_transfer_login() {
     elif [ "$transfer_address" = "${1#*=}" ] || actual=$(ssh_to "$transfer_peer=$transfer_address" true 2>&1); then
         same "root can log in to $transfer_peer in the migration network $2"
     else
+        transfer_advice="Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+        if is_closed_by_sshd "$actual"; then transfer_advice=$(advise_on_closed_login "$transfer_peer"); fi
         fail_or_warn health --fault "health.migration|name=$transfer_peer|network=$2" "root cannot log in to $transfer_peer in the migration network $2" "$(printf '%s' "$actual" | tr -d '\r')" \
-            "Migration or replication to that node would fail. Check the cables, VLANs and firewalls of that network. Try: ssh -v -o BatchMode=yes $ssh_options root@$transfer_address true"
+            "$transfer_advice"
     fi
 }
 

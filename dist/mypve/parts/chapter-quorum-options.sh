@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 4a77bea7da93184186c2cc3df036fef3f71757de64a76ef538533e30804981b5
+# CHAPTER quorum-options 75d15de7d23fb4b8aa410d93789ae8476e734efc206fab1d7b90ea00cd5c9359
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
@@ -11,6 +11,22 @@ report_quorum_conflicts() {
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
     leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+}
+
+# warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
+# (main_config_parser_cb in coroparse.c; votequorum_readconfig). It also warns of a missing provider
+# (quorum_exec_init_fn in vsf_quorum.c).
+warn_of_unknown_quorum_options() {
+    look_member
+    quorum_options=$(printf '%s' "$corosync_options" | sed -n 's/^quorum \([^ ]*\) .*/\1/p' | tr '\n' ' ')
+    if ! is_word provider "$quorum_options"; then note_warning 'The quorum section of corosync.conf lacks "provider: corosync_votequorum", so a node that is cut off keeps quorum. See: man votequorum'; fi
+    for quorum_option in $quorum_options; do
+        case $quorum_option in
+            provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
+            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            *) note_warning "The quorum option $quorum_option in corosync.conf is unknown, so its effect is not checked. See: man votequorum" ;;
+        esac
+    done
 }
 
 # list_own_quorum_conflicts ""|qdevice: runs list_quorum_conflicts for this node's cluster, if it has one.

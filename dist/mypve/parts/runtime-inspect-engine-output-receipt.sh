@@ -36,7 +36,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.12.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
     printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'

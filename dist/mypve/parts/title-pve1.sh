@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='9d7e052e0d3414eba7db5119d069b9de9301f9cb6962e14f18528946157504b2'
+digest='471cf94d02b24cfb63fa28a282b9f04e77114b47df21619d3f25b0939cadb9ff'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 07244a8ac1fbee92f59de9ce6380073a74c314e6e0970a04c5b8d65ff7c3afd8
+# CHAPTER membership 6ecd26965d6ce8275491696d14205ba4fe6c01d37fb0673b8b2538c8bb56d097
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -60,6 +60,7 @@ expect_quorum() {
     if [ "$call" = apply ]; then with_commands_allowed copy_cluster; fi
     report_quorum_conflicts '' --fault 'quorum.options' 'corosync.conf has a quorum option that does not fit the cluster' \
         'the quorum options in corosync.conf fit the cluster'
+    warn_of_unknown_quorum_options
     if [ "$call" != verify ] || are_members_online; then return 0; fi
     expect --fault 'cluster.votes' 'corosync expects fewer votes than the cluster has' \
         'corosync expects the votes of all nodes' 0 'The expected votes were lowered (pvecm expected), so this node can lose quorum at its next reboot. Start the nodes that are off, or remove them from the cluster. See: pvecm status' has_configured_votes

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_quorum_conflicts 8c709bb88e19083f1193b7c259d90105f9181d851004fc5c4c314b8889a434f0
+# CHAPTER shared-list_quorum_conflicts 3906f880861695e69b48defaeb8a52f8ea0237e55f64c04d4489defc1ba8911b
 
 # list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
 # for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and
@@ -26,6 +26,7 @@ list_quorum_conflicts() {
             }
             if (has_qdevice) report_qdevice_conflicts()
             else report_size_conflicts()
+            report_expected_votes()
         }
 
         function add_node(node_votes) {
@@ -49,6 +50,8 @@ list_quorum_conflicts() {
         }
         function report(option, effect) {
             if (is_set(option)) print_conflict(line["/quorum/" option], option, value["/quorum/" option], effect)
+            # The printed edit deletes the option, so the remaining ones are judged without it.
+            value["/quorum/" option] = 0
         }
         function report_qdevice_conflicts(    effect, i, weighted) {
             effect = "with a QDevice, corosync does not start"
@@ -64,12 +67,30 @@ list_quorum_conflicts() {
                 print_conflict(weighted[1], "quorum_votes", weighted[2], effect)
             }
         }
+        # expected_votes overrides the node list, unless corosync tracks the votes itself. A removal also removes the
+        # QDevice. It only reduces the harm of a low value, on which the remaining nodes may depend until then.
+        function report_expected_votes(    expected, all_votes, quorum, needed_at_start) {
+            if (is_set("expected_votes_tracking") || is_set("allow_downscale")) return
+            expected = value["/quorum/expected_votes"] + 0
+            all_votes = votes + (has_qdevice && change != "remove" ? qdevice_votes : 0)
+            quorum = int(expected / 2) + 1
+            needed_at_start = quorum
+            if (is_set("two_node") && !is_set("auto_tie_breaker")) needed_at_start = 1
+            if (waits_for_all()) needed_at_start = expected
+
+            if (2 * quorum <= all_votes && change != "remove")
+                report("expected_votes", "quorum needs only " quorum " of " all_votes " votes, which is no majority")
+            else if (nodes && needed_at_start > all_votes)
+                report("expected_votes", "quorum needs " needed_at_start " votes, but the cluster has " all_votes)
+        }
         # auto_tie_breaker turns two_node off, but only after that has set the default of wait_for_all.
-        function report_size_conflicts(    waits_for_all) {
-            waits_for_all = is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        function waits_for_all() {
+            return is_set(("/quorum/wait_for_all" in line) ? "wait_for_all" : "two_node")
+        }
+        function report_size_conflicts() {
             if (!is_set("auto_tie_breaker")) {
                 if (nodes > 2) report("two_node", "with " nodes " nodes, one that is cut off keeps quorum")
-            } else if (votes % 2 && !waits_for_all) {
+            } else if (votes % 2 && !waits_for_all()) {
                 report("last_man_standing", "with auto_tie_breaker and an odd number of votes, corosync does not start")
             }
         }'

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.12.0 ifupdown2 e5944453b9089c80c6c899f5ddd299adbc970f1000e92ece9a646e3e9951b0b6
+# RUNTIME 0.13.0 ifupdown2 1421e4b4adc6648285bad51d3007dc99d00cf995ab7c1b4e3fdf0e2bc19f2098
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

@@ -111,19 +111,18 @@ list_related_units() {
 is_needed_unit() {
     case $1 in
         ssh | sshd | ssh.socket | sshd.socket | networking | ifupdown2.networking | ifupdown2-pre | network) ;;
-        openvswitch | openvswitch-switch | network.target | network-online.target | sysinit.target) ;;
-        basic.target | local-fs.target | multi-user.target | graphical.target | default.target | dbus) ;;
-        dbus.socket | dbus-broker | systemd-journald | systemd-udevd | systemd-udev-trigger) ;;
-        systemd-remount-fs | systemd-modules-load | systemd-sysctl | systemd-tmpfiles-setup) ;;
-        systemd-user-sessions | corosync | corosync-qdevice | pve-cluster | rrdcached | watchdog-mux) ;;
-        pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd | ntpsec | openntpd | systemd-timesyncd) ;;
-        pvedaemon | pveproxy | pvestatd | pvescheduler | pvesr.timer | spiceproxy | pve-firewall) ;;
-        pvefw-logger | pvenetcommit | pve-firewall-commit | pve-sdn-commit | pve-daily-update) ;;
-        pve-daily-update.timer | cron | crond | pve-guests | pve-manager | qmeventd) ;;
-        pve-query-machine-capabilities | pve-container@* | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord) ;;
-        dnsmasq@* | pve-storage.target | etc-pve.mount | mnt-pve-*.mount | zfs.target | zfs-import*) ;;
-        zfs-mount | ceph.target | ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@*) ;;
-        var-lib-ceph-*.mount) ;;
+        openvswitch | openvswitch-switch | network.target | network-online.target | pvenetcommit) ;;
+        pve-sdn-commit | sysinit.target | basic.target | local-fs.target | multi-user.target) ;;
+        graphical.target | default.target | dbus | dbus.socket | dbus-broker | systemd-journald) ;;
+        systemd-udevd | systemd-udev-trigger | systemd-remount-fs | systemd-modules-load) ;;
+        systemd-sysctl | systemd-tmpfiles-setup | systemd-user-sessions | corosync | corosync-qdevice) ;;
+        pve-cluster | etc-pve.mount | watchdog-mux | pve-ha-crm | pve-ha-lrm | chrony | chronyd | ntp | ntpd) ;;
+        ntpsec | openntpd | systemd-timesyncd | pvedaemon | pveproxy | pvestatd | rrdcached | pvescheduler) ;;
+        cron | crond | pvesr.timer | spiceproxy | pve-firewall | pve-firewall-commit | pvefw-logger) ;;
+        pve-daily-update | pve-daily-update.timer | pve-guests | pve-manager | pve-container@* | qmeventd) ;;
+        pve-query-machine-capabilities | pve-lxc-syscalld | lxc | lxcfs | lxc-monitord | dnsmasq@*) ;;
+        pve-storage.target | mnt-pve-*.mount | zfs.target | zfs-import* | zfs-mount | ceph.target) ;;
+        ceph-mon* | ceph-mgr* | ceph-osd* | ceph-mds* | ceph-volume@* | var-lib-ceph-*.mount) ;;
         NetworkManager | systemd-networkd | connman | dhcpcd) systemctl is-active --quiet "$1" ;;
         *) return 1 ;;
     esac

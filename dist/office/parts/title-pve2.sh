@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='5bb1ce387578770438ad16ab1b01de919444f2843e05e67970f2a1fd18cb5868'
+digest='ed1d959de048429fd4d5694bae3501fee9ee975ea5e68aad07b523baa20e7ab1'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

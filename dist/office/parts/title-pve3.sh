@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='4f77aa1245fbf0dc032a00267ead66547f4166c1314e32a29dde6953fad7a6a7'
+digest='6a82b07d4a829d04a953e544eb285929c292a51f09e6f21a687a8eb6156fa999'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -603,7 +603,14 @@ ALLOW_FROM="127.0.0.0/8,::1/128,10.20.0.0/24,2001:db8:20::/64,10.20.0.11/32,10.2
 DENY_FROM=""
 POLICY="deny"
 END
-    settle pveproxy systemctl restart pveproxy spiceproxy
+    # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and
+    # $unit_file
+    look_at_unit spiceproxy
+    if [ "$unit_load" = masked ]; then
+        settle pveproxy systemctl restart pveproxy
+    else
+        settle pveproxy systemctl restart pveproxy spiceproxy
+    fi
 }
 
 # Sets cluster-wide options in /etc/pve/datacenter.cfg. Options that were never described are left unchanged.

@@ -1,0 +1,476 @@
+# ---------------------------------------------------------------------------
+# Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
+# filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
+# CHAPTER bridge-filter 1e44053d6f792fffdb0aece147dde77d06e17de3e48d36bd137efc6507ee8cd1
+
+# shellcheck disable=SC2016 # awk text
+awk_bridge_filter='
+# --- shared/words.awk
+# Lists of words. awk cannot return an array, so a short list is a string
+# with one space between its words.
+
+# Turns any text into such a list. A backslash at the end of a line counts as a space.
+function squeeze_spaces(text) {
+    gsub(/\\[ \t\r]*(\n|$)|[ \t\r\n]/, " ", text)
+    gsub(/  +/, " ", text)
+    sub(/^ /, "", text)
+    sub(/ $/, "", text)
+    return text
+}
+
+function get_first_word(words) {
+    return substr(words, 1, index(words " ", " ") - 1)
+}
+
+function drop_first_word(words) {
+    return substr(words, index(words " ", " ") + 1)
+}
+
+function append_word(words, word) {
+    return words == "" ? word : words " " word
+}
+
+function has_word(words, word) {
+    return word != "" && index(" " words " ", " " word " ") > 0
+}
+
+function count_words(words,    word) {
+    return split(words, word, " ")
+}
+
+# Returns "" if KEYWORD is missing.
+function find_word_after(words, keyword,    at) {
+    at = index(" " words " ", " " keyword " ")
+    return at ? get_first_word(substr(words, at + length(keyword) + 1)) : ""
+}
+
+# Removes the first KEYWORD and the word after it.
+function drop_pair(words, keyword,    at) {
+    at = index(" " words " ", " " keyword " ")
+    if (!at) return words
+    return squeeze_spaces(substr(words, 1, at - 1) drop_first_word(drop_first_word(substr(words, at))))
+}
+
+# Replaces the first word of TEXT that equals OLD, and keeps the spacing. TEXT need not be a list.
+function replace_word(text, old, new,    done, word) {
+    while (match(text, /[^ \t\r\n\\"\047]+/)) {
+        done = done substr(text, 1, RSTART - 1)
+        word = substr(text, RSTART, RLENGTH)
+        text = substr(text, RSTART + RLENGTH)
+        if (word == old) return done new text
+        done = done word
+    }
+    return done text
+}
+
+# Returns true if whatever follows TEXT is part of the name of a file on disk. A path below
+# /proc/sys/net does not count: it names an interface.
+function ends_in_file_path(text) {
+    return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
+}
+
+# --- firewall/bridges/main.awk
+# Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
+# Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
+#   cuts     the chain drops it, and bridge filtering is still off
+#   drops    the chain drops it, and bridge filtering is on
+#   unclear  the chain may drop it, or the guests may not need it
+# Prints "unread NODE" if the input is incomplete.
+# The variables Node, Versions and HasNftablesOption are the arguments of judge_guest_bridges.
+
+NF == 0 { next }
+$1 == "@" {
+    Source = $2
+    HasSource[Source] = 1
+    next
+}
+Source == "guests" && $1 == "nic" { GuestNics[++GuestNicCount] = $0 }
+Source == "guests" && $1 == "ipv6" { UsesIpv6 = 1 }
+Source == "filtering" { IsFiltered[$0 ~ /ip6tables/ ? 6 : 4] = $0 ~ /:1$/ }
+Source == "links" { read_link($2, find_word_after($0, "master")) }
+Source == "ipv6-addresses" { HasIpv6Address[$2] = 1 }
+
+END {
+    # See get_nftables_option in PVE::Firewall.
+    if (HasNftablesOption == 1 && HasSource["proxmox-firewall"]) Versions = ""
+    if (HasSource["failure"] || !HasSource["end"]) print "unread", Node
+    if (HasSource["end"]) report_hooks()
+}
+
+function read_link(name, master) {
+    sub(/[@:].*/, "", name)
+    if (/\\ +bridge /) IsBridge[name] = 1
+    if (/ vlan_filtering 1/) IsVlanAware[name] = 1
+    if (name !~ /^(tap|veth|fwpr|fwln)[0-9]+[ip][0-9]+$/) PortCount[master]++
+    if (IsBridge[name] && name ~ /^vmbr[0-9]+$/) StandardBridges[++StandardBridgeCount] = name
+}
+
+# Adds the bridges that a NIC uses while its guest runs (tap_plug in PVE::Network). Open vSwitch does not filter.
+function add_guest_nic(record,    fields, bridge, tag, firewall_bridge) {
+    split(record, fields, " ")
+    bridge = fields[2]
+    tag = fields[3]
+    firewall_bridge = fields[4]
+    if (HasIpv6Address[bridge]) UsesIpv6 = 1
+    if (firewall_bridge != "-") add_ports(firewall_bridge, 2, ALWAYS)
+    if (!IsBridge[bridge]) return
+    if (tag == 0) add_ports(bridge, 1, ALWAYS)
+    else if (IsVlanAware[bridge]) add_ports(bridge, 1, MAYBE) # br_nf_forward_ip skips frames that leave with a tag
+    else add_ports(bridge "v" tag, 2, ALWAYS)
+}
+
+# EXPOSURE says whether the traffic of these ports reaches the forward hook.
+function add_ports(bridge, count, exposure) {
+    if (!(bridge in Exposure)) Bridges[++BridgeCount] = bridge
+    if (exposure > Exposure[bridge]) Exposure[bridge] = exposure
+    PortCount[bridge] += count
+}
+
+function report_hooks(    number, version) {
+    for (number = 1; number <= GuestNicCount; number++) add_guest_nic(GuestNics[number])
+    # A node without guests, such as one that joins, may get them on any standard bridge.
+    if (!GuestNicCount)
+        for (number = 1; number <= StandardBridgeCount; number++) add_guest_nic("nic " StandardBridges[number] " 0 -")
+
+    for (version = 4; version <= 6; version += 2) {
+        if (!IsFiltered[version] && !has_word(Versions, version)) continue
+        for (number = 1; number <= HookCount; number++)
+            if (has_word(Chain[Hooks[number], "versions"], version)) report_hook(Hooks[number], version)
+    }
+}
+
+function report_hook(chain, version,    number, bridge, dropping, names, place) {
+    for (number = 1; number <= BridgeCount; number++) {
+        bridge = Bridges[number]
+        if (PortCount[bridge] < 2) continue # its only guest is routed
+        dropping = judge_hook(chain, bridge, version)
+        if (dropping == ALWAYS) dropping = version == 6 && !UsesIpv6 ? MAYBE : Exposure[bridge]
+        sub(/^fwbr.*/, "fwbr+", bridge)
+        if (!has_word(names[dropping], bridge)) names[dropping] = append_word(names[dropping], bridge)
+    }
+    # Future guests need only one bridge. The others may be for storage or corosync.
+    if (!GuestNicCount && names[NEVER] != "") return
+    if (!GuestNicCount && names[MAYBE] != "") names[ALWAYS] = ""
+
+    place = Node ": " chain " (IPv" version "):"
+    if (names[ALWAYS] != "") print (IsFiltered[version] ? "drops" : "cuts"), place, names[ALWAYS]
+    if (names[MAYBE] != "") print "unclear", place, names[MAYBE]
+}
+
+# --- firewall/bridges/rules.awk
+# Foreign rules, and their effect on a new TCP or UDP connection between two ports of a bridge. The forward hook sees
+# the bridge as both interfaces (br_nf_forward_ip in the kernel). Addresses, ports and marks are unknown.
+#   Chain[TABLE " " NAME, FIELD]  policy: accept or drop, for a chain at the forward hook; versions: its IP versions;
+#                                 count: the number of its rules; a number: the RULE at that position
+#   Hooks[NUMBER]                 the chains at the forward hook. Each of them must accept a packet
+#   Rule[RULE, FIELD]             action: accept, drop, return, jump, goto, unknown, or nothing; target: a chain;
+#                                 count: the number of its conditions
+#   Condition[RULE, NUMBER, FIELD]  kind: see match_value; values: separated by commas; is_negated
+
+BEGIN {
+    NEVER = 0
+    MAYBE = 1
+    ALWAYS = 2
+}
+
+function add_hook(chain, policy, versions) {
+    Hooks[++HookCount] = chain
+    Chain[chain, "policy"] = policy
+    Chain[chain, "versions"] = versions
+}
+
+function add_rule(chain,    position) {
+    position = ++Chain[chain, "count"]
+    Chain[chain, position] = ++RuleCount
+    return RuleCount
+}
+
+function add_condition(rule, kind, values, is_negated,    number) {
+    number = ++Rule[rule, "count"]
+    Condition[rule, number, "kind"] = kind
+    Condition[rule, number, "values"] = values
+    Condition[rule, number, "is_negated"] = is_negated
+}
+
+# Returns NEVER, MAYBE or ALWAYS, like the next two functions.
+function match_value(kind, value, bridge, version) {
+    if (value ~ /^@/) return MAYBE # a named set
+    if (kind == "bridged") return ALWAYS
+    if (kind == "version") return value == "ipv" version ? ALWAYS : NEVER
+    if (kind == "protocol" && value ~ /icmp/) return NEVER
+    if (kind == "state" && value == "new") return ALWAYS
+    if (kind == "state" && value ~ /^(established|related|invalid|dnat|snat)$/) return NEVER
+    if (kind != "interface") return MAYBE
+    if (value ~ /[+*]$/) bridge = substr(bridge, 1, length(value) - 1) substr(value, length(value))
+    return value == bridge ? ALWAYS : NEVER
+}
+
+function match_condition(rule, number, bridge, version,    values, position, result, best) {
+    best = NEVER
+    for (position = split(Condition[rule, number, "values"], values, ","); position > 0; position--) {
+        result = match_value(Condition[rule, number, "kind"], values[position], bridge, version)
+        if (result > best) best = result
+    }
+    return Condition[rule, number, "is_negated"] ? ALWAYS - best : best
+}
+
+function match_rule(rule, bridge, version,    number, result, worst) {
+    worst = ALWAYS
+    for (number = 1; number <= Rule[rule, "count"] && worst != NEVER; number++) {
+        result = match_condition(rule, number, bridge, version)
+        if (result < worst) worst = result
+    }
+    return worst
+}
+
+# Returns whether a packet may return from the chain, and sets IsPossible["accept"] and IsPossible["drop"].
+function walk_chain(chain, bridge, version,    position, rule, action, matched, may_return, may_continue) {
+    if (chain in MayReturn) return MayReturn[chain]
+    for (position = 1; position <= Chain[chain, "count"]; position++) {
+        rule = Chain[chain, position]
+        action = Rule[rule, "action"]
+        matched = match_rule(rule, bridge, version)
+        if (action == "" || matched == NEVER) continue
+
+        may_continue = 0
+        if (action == "jump") may_continue = walk_chain(Rule[rule, "target"], bridge, version)
+        else if (action == "goto") may_return += walk_chain(Rule[rule, "target"], bridge, version)
+        else if (action == "return") may_return = 1
+        else if (action == "unknown") IsPossible["accept"] = IsPossible["drop"] = 1
+        else IsPossible[action] = 1
+        if (matched == ALWAYS && !may_continue) break
+    }
+    MayReturn[chain] = may_return || position > Chain[chain, "count"]
+    return MayReturn[chain]
+}
+
+# Returns whether a chain at the forward hook drops the connection: NEVER, MAYBE or ALWAYS.
+function judge_hook(chain, bridge, version) {
+    split("", IsPossible)
+    split("", MayReturn)
+    if (walk_chain(chain, bridge, version)) IsPossible[Chain[chain, "policy"]] = 1
+    if (!IsPossible["drop"]) return NEVER
+    return IsPossible["accept"] ? MAYBE : ALWAYS
+}
+
+# --- firewall/bridges/iptables.awk
+# Reads the output of iptables-save and ip6tables-save into the arrays of rules.awk.
+
+Source ~ /^ip6?tables/ {
+    if (/^[*]/) Table = Source " -t " substr($1, 2)
+    if (/^:/) Chain[Table " " substr($1, 2), "count"] = 0
+    if ($1 == ":FORWARD") add_hook(Table " FORWARD", tolower($2), Source ~ /^ip6/ ? 6 : 4)
+    if ($1 == "-A") read_iptables_rule(add_rule(Table " " $2))
+}
+
+function read_iptables_rule(rule,    field, option, is_negated) {
+    gsub(/\\./, "")
+    gsub(/"[^"]*"/, "TEXT")
+    for (field = 3; field <= NF; field++) {
+        option = $field
+        if (option == "-j" || option == "-g") break
+        if (option == "-m" || option == "--comment") field++
+        else if (option == "-i" || option == "-o") add_condition(rule, "interface", $(++field), is_negated)
+        else if (option == "-p") add_condition(rule, "protocol", $(++field), is_negated)
+        else if (option ~ /^--(ct)?state$/) add_condition(rule, "state", tolower($(++field)), is_negated)
+        else if (option == "--physdev-is-bridged") add_condition(rule, "bridged", option, is_negated)
+        else if (option != "!") add_condition(rule, "unknown", "-")
+        is_negated = option == "!"
+    }
+    Rule[rule, "target"] = Table " " $(field + 1)
+    Rule[rule, "action"] = get_iptables_action(option, $(field + 1))
+}
+
+function get_iptables_action(option, target) {
+    # This chain accepts no connection that a guest opens (generate_tap_rules_direction in PVE::Firewall).
+    if (target == "" || target == "PVEFW-FORWARD") return ""
+    if ((Table " " target, "count") in Chain) return option == "-g" ? "goto" : "jump"
+    if (target ~ /^(ACCEPT|DROP|RETURN)$/) return tolower(target)
+    if (target == "REJECT") return "drop"
+    if (target ~ /^(LOG|NFLOG|MARK|CONNMARK|TCPMSS|CHECKSUM|CLASSIFY|DSCP|TOS|TTL|HL|SET)$/) return ""
+    return "unknown"
+}
+
+# --- firewall/bridges/nftables.awk
+# Reads the output of "nft list ruleset" into the arrays of rules.awk.
+
+Source == "nft" {
+    if (/^table /) read_nft_table($2, $3)
+    else if (/^\tflags .*dormant/) TableVersions = ""
+    else if (/^\tchain /) ChainName = $2
+    else if (/^\t}/) ChainName = ""
+    else if (ChainName != "" && TableVersions != "") read_nft_line(Table " " ChainName)
+}
+
+function read_nft_table(family, name) {
+    Table = "nft " family " " name
+    SavedTable = family "tables-nft -t " name
+    TableVersions = ""
+    if (family == "ip") TableVersions = "4"
+    if (family == "ip6") TableVersions = "6"
+    if (family == "inet" && name != "proxmox-firewall") TableVersions = "4 6"
+}
+
+function read_nft_line(chain) {
+    if ($1 != "type") {
+        expand_nft_rule(chain, simplify_nft_rule($0))
+    } else if (/ hook forward / && !((SavedTable " " ChainName, "policy") in Chain)) {
+        # nft also lists the chains of iptables-nft, but cannot show all of their conditions.
+        add_hook(chain, $0 ~ /policy drop/ ? "drop" : "accept", TableVersions)
+    }
+}
+
+# Removes quotes and statements without an effect, and makes one word of each list of values.
+function simplify_nft_rule(text) {
+    gsub(/(comment|prefix) "[^"]*"|counter packets [0-9]+ bytes [0-9]+/, "", text)
+    gsub(/["{}]/, "", text)
+    gsub(/, /, ",", text)
+    return text
+}
+
+# Adds the rule, or one rule for each element of its verdict map.
+function expand_nft_rule(chain, text,    parts, elements, count, number) {
+    if (split(text, parts, / vmap /) != 2 || parts[2] ~ /^@/) return read_nft_rule(add_rule(chain), text)
+    count = split(parts[2], elements, ",")
+    for (number = 1; number <= count; number++) {
+        sub(/ : /, " ", elements[number])
+        read_nft_rule(add_rule(chain), parts[1] " " elements[number])
+    }
+}
+
+function read_nft_rule(rule, text,    words, count, position, word, kind, is_negated) {
+    count = split(text, words, " ")
+    for (position = 1; position <= count; position++) {
+        word = words[position]
+        Rule[rule, "action"] = get_nft_action(word)
+        if (Rule[rule, "action"] != "") break
+
+        # A concatenation, a mask or a lookup of a route gives the same words another meaning.
+        kind = text ~ / [.&|\/!] |fib / ? "unknown" : get_nft_condition_kind(word)
+        if (kind != "unknown") {
+            is_negated = words[position + 1] == "!="
+            position += 1 + is_negated
+            add_condition(rule, kind, words[position], is_negated)
+        } else if (word ~ /^icmp(v6)?$/ && words[position + 1] == "type") {
+            add_condition(rule, "protocol", word)
+        } else if (word !~ /^(meta|ct|log)$/) {
+            add_condition(rule, "unknown", "-")
+        }
+    }
+    Rule[rule, "target"] = Table " " words[position + 1]
+}
+
+function get_nft_condition_kind(word) {
+    if (word ~ /^[io]if(name)?$/) return "interface"
+    if (word == "state" || word == "status") return "state"
+    if (word ~ /^(l4proto|protocol|nexthdr)$/) return "protocol"
+    return word == "nfproto" ? "version" : "unknown"
+}
+
+function get_nft_action(word) {
+    if (word ~ /^(accept|drop|return|jump|goto)$/) return word
+    if (word == "reject") return "drop"
+    return word ~ /^(vmap|queue|xt)$/ ? "unknown" : ""
+}
+'
+
+# need_open_bridges VERDICTS: requires that this output of judge_guest_bridges shows no guests that would be cut off.
+need_open_bridges() {
+    warn_of_bridge_verdicts "$1"
+    cutting_chains=$(select_bridge_verdicts cuts "$1")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    need_failed --fault 'bridges.cut' 'this change turns on bridge filtering, and a foreign FORWARD chain would then cut off the guests' 'Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.' '' "$cutting_chains"
+}
+
+# need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
+need_open_bridges_for_sysctl() {
+    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
+    need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
+}
+
+# judge_bridges_for_join NFTABLES: sets $wrong and $wrong_do if the cluster's enabled firewall would cut off this node's
+# guests. NFTABLES is that option in the cluster's host.fw for this node. A described one comes too late: pve-firewall
+# never turns bridge filtering off again.
+judge_bridges_for_join() {
+    join_verdicts=$(judge_guest_bridges "$node" '4 6' "$1")
+    if [ "$phase" = want ]; then warn_of_bridge_verdicts "$join_verdicts"; fi
+    cutting_chains=$(select_bridge_verdicts cuts "$join_verdicts")
+    if [ -z "$cutting_chains" ]; then return 0; fi
+    wrong="the cluster's firewall turns on bridge filtering, and a foreign FORWARD chain would then cut off this node's guests: $cutting_chains" wrong_do='Accept each listed bridge in that chain, and make the rule persistent. With Docker, use the listed program as in: iptables -I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT. Such a rule for fwbr+ (NICs with firewall=1) can bypass the guests'\'' own firewalls; set the chain'\''s policy to ACCEPT instead.'
+}
+
+# warn_of_bridge_verdicts VERDICTS: warns of the verdicts that refuse nothing.
+warn_of_bridge_verdicts() {
+    unclear_chains=$(select_bridge_verdicts unclear "$1")
+    unread_nodes=$(select_bridge_verdicts unread "$1")
+    if [ -n "$unclear_chains" ]; then note_warning "with bridge filtering, foreign FORWARD rules may drop traffic of these guest bridges: $unclear_chains"; fi
+    if [ -n "$unread_nodes" ]; then note_warning "cannot read the FORWARD rules of these nodes, so test the network of their guests: $unread_nodes"; fi
+}
+
+# select_bridge_verdicts PATTERN VERDICTS: prints the subjects of the matching verdicts, on one line.
+select_bridge_verdicts() {
+    printf '%s\n' "$2" | awk -v pattern="^($1) " 'sub(pattern, "") { printf "%s%s", (count++ ? "; " : ""), $0 }'
+}
+
+# judge_guest_bridges NODE VERSIONS NFTABLES: prints the output of firewall/bridges/main.awk for this node or another
+# member. VERSIONS lists the IP versions to be filtered, and NFTABLES is the value of that option in its host.fw.
+judge_guest_bridges() {
+    {
+        echo '@ guests'
+        list_guest_nics "$1"
+        query_bridges "$1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+}
+
+# list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for
+# none, and "ipv6" if a guest's configuration has such an address. Templates never run.
+list_guest_nics() {
+    print_guest_lines "/etc/pve/nodes/$1"/qemu-server/*.conf "/etc/pve/nodes/$1"/lxc/*.conf |
+        awk "$awk_properties$awk_guests"'
+            Section != "-" { next }
+            Key == "template" { is_template[GuestId] = is_true($0) }
+            Key !~ /^(net|ipconfig)[0-9]+$/ || is_true(get_property($0, "link_down")) { next }
+            get_property($0, "ip6") ~ /:/ { records[GuestId] = records[GuestId] "ipv6\n" }
+            get_property($0, "bridge") != "" {
+                tag = get_property($0, "tag") + 0
+                firewall_bridge = is_true(get_property($0, "firewall")) ? "fwbr" GuestId "i" substr(Key, 4) : "-"
+                records[GuestId] = records[GuestId] "nic " get_property($0, "bridge") " " tag " " firewall_bridge "\n"
+            }
+            END { for (guest in records) if (!is_template[guest]) printf "%s", records[guest] }' | sort
+}
+
+# query_bridges NODE: runs the program of print_bridge_query on this node or another member.
+query_bridges() {
+    if [ "$1" = "$node" ]; then
+        sh -c "$(print_bridge_query)" </dev/null
+    else
+        queried_address=$(get_member_address "$1")
+        if [ -n "$queried_address" ]; then ssh_to "$1=$queried_address" "$(print_bridge_query)"; fi
+    fi
+}
+
+# print_bridge_query: prints a program that shows a node's bridges and rules. Both backends of iptables can have rules
+# at once, because pve-firewall.service selects the legacy one only when it starts.
+print_bridge_query() {
+    cat <<'END'
+has() { command -v "$1" >/dev/null; }
+part() { printf '\n@ %s\n' "$1"; shift; "$@" || printf '\n@ failure\n'; }
+part links ip -d -o link show
+part ipv6-addresses ip -6 -o address show scope global
+echo '@ filtering'
+grep -s -H -e . /proc/sys/net/bridge/bridge-nf-call-iptables /proc/sys/net/bridge/bridge-nf-call-ip6tables
+for tool in iptables ip6tables; do
+    if has "$tool-legacy-save"; then
+        part "$tool-legacy" "$tool-legacy-save"
+    elif has "$tool-save"; then
+        part "$tool" "$tool-save"
+    fi
+    if has "$tool-nft-save"; then part "$tool-nft" "$tool-nft-save"; fi
+done
+if has nft; then part nft nft list ruleset; fi
+if [ -x /usr/libexec/proxmox/proxmox-firewall ]; then echo '@ proxmox-firewall'; fi
+echo '@ end'
+END
+}
+
