@@ -102,16 +102,15 @@ def command(
     # A node's APT reads the medium as an unprivileged user.
     own_umask = os.umask(0o022)
     try:
-        lines = create_medium(view, target, load_previous_target(target, targets), nodes, request)
+        create_medium(view, target, load_previous_target(target, targets), nodes, request)
     finally:
         os.umask(own_umask)
     names = {"cluster": view.description.cluster.name, "mount": mount}
-    print("", medium_message("description"), *lines, medium_message("apply", **names), "", sep="\n")
     reported = {node.name for node in nodes}
     if absent := [node.name for node in view.nodes if node.name not in reported]:
-        print_wrapped(medium_message("absent", nodes=", ".join(absent)))
+        print_wrapped(medium_message("absent", nodes=", ".join(absent), **names))
         return errors.EXIT_CHANGES
-    print_wrapped(medium_message("complete", **names))
+    print(medium_message("complete", **names))
     return 0
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import io
+import re
 import subprocess
 import tarfile
 from collections.abc import Sequence
@@ -25,6 +26,7 @@ from pvegen.targets import Target
 # PVE::CLI::pve8to9). The patterns also match nothing without an error.
 _ADVISED_NAMES = ("systemd-boot-efi", "systemd-boot-tools", "grub-efi-amd64", "amd64-microcode", "intel-microcode")
 _ADVISED = ["install", *(f"?exact-name({name})?architecture(amd64)?not(?virtual)" for name in _ADVISED_NAMES)]
+_REINSTALL_GRUB = ["--reinstall", "install", "grub-efi-amd64"]
 _KEY_FOLDERS = ("./etc/apt/trusted.gpg.d/", "./usr/share/keyrings/")
 
 
@@ -43,7 +45,7 @@ class Contents:
         resolver = self._get_resolver(node, state, repositories)
         updates = self._add(resolver, state, ["dist-upgrade"])
         updated = self._predict(resolver, state, ["dist-upgrade"])
-        self._add_if_possible(resolver, updated, _ADVISED)
+        self._add_advised_packages(resolver, state, updated, is_upgrade=True)
         keys = dict(state.keys)
         for package in updates:
             if "-archive-keyring_" in package.path:
@@ -67,11 +69,10 @@ class Contents:
             update.append(get_kernel_package_prefix(target) + pin)
         resolver = self._get_resolver(node.name, state, select_usable_repositories(repositories, state))
         self._add(resolver, state, update)
-        if not is_upgrade and _format_installation(view, node, state) is None:
+        if not (is_upgrade or state.get_version("dkms") or _format_installation(view, node, state)):
             return
         updated = self._predict(resolver, state, update)
-        if is_upgrade:
-            self._add_if_possible(resolver, updated, _ADVISED)
+        self._add_advised_packages(resolver, state, updated, is_upgrade=is_upgrade, pin=pin or "")
         # The node script writes the described keys before it installs, which may be before or after the update.
         keys = dict(state.keys) | {one.keyring: one.key for one in repositories if one.key}
         resolver = self._get_resolver(node.name, state._replace(keys=tuple(keys.items())), repositories)
@@ -79,6 +80,16 @@ class Contents:
             self._add(resolver, updated, installation)
         if not is_upgrade and (installation := _format_installation(view, node, state)):
             self._add_if_possible(resolver, state, installation)
+
+    def _add_advised_packages(
+        self, resolver: Resolver, state: PackageState, updated: PackageState, *, is_upgrade: bool, pin: str = ""
+    ) -> None:
+        """Adds the packages that update.sh may ask the administrator to install before the reboot."""
+        commands = [_ADVISED, _REINSTALL_GRUB] if is_upgrade else []
+        if state.get_version("dkms"):
+            commands += [["install", name] for name in _list_header_packages(state, updated, pin)]
+        for arguments in commands:
+            self._add_if_possible(resolver, updated, arguments)
 
     def _get_resolver(self, node: str, state: PackageState, repositories: Sequence[Repository]) -> Resolver:
         identity = (tuple(repositories), state.architectures, state.keys)
@@ -126,6 +137,22 @@ class Contents:
 def select_usable_repositories(repositories: Sequence[Repository], state: PackageState) -> list[Repository]:
     """Returns those that a node can update from: a [[packages.repository]] needs the key that its script writes."""
     return [one for one in repositories if not one.key or one.keyring in dict(state.keys)]
+
+
+def _list_header_packages(state: PackageState, updated: PackageState, pin: str) -> list[str]:
+    """Returns the headers of the new, the newest and the pinned kernel, and those of their series."""
+    kernels = _list_kernels(updated)
+    pinned = [name for name in kernels if re.search(rf"-kernel-{re.escape(pin)}([.]|$)", name)]
+    bootable = (set(kernels) - set(_list_kernels(state))) | {*kernels[-1:], *pinned[-1:]}
+    headers = {name.replace("-kernel-", "-headers-") for name in bootable}
+    return sorted(headers | {name.rpartition(".")[0] for name in headers})
+
+
+def _list_kernels(state: PackageState) -> list[str]:
+    """Returns the installed kernel images, the oldest first, with names such as proxmox-kernel-6.14.8-2-pve."""
+    names = re.findall(r"(?m)^Package: ((?:proxmox|pve)-kernel-\d[\w.-]{1,40}-pve(?:-signed)?)$", state.status)
+    installed = [name.removesuffix("-signed") for name in names if state.get_version(name)]
+    return sorted(installed, key=lambda name: [int(number) for number in re.findall(r"\d+", name)])
 
 
 def _format_installation(view: View, node: NodeView, state: PackageState) -> list[str] | None:

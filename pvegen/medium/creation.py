@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-import json
+import re
+import signal
+import sys
 import tempfile
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,8 +15,9 @@ from pvegen.describe.derivation.views import NodeView, View
 from pvegen.medium import medium_error, medium_message
 from pvegen.medium.apt import Apt, AptFailure
 from pvegen.medium.contents import Contents, select_usable_repositories
-from pvegen.medium.folder import SOURCE_FILE, require_own_folders, write_medium
+from pvegen.medium.folder import write_medium
 from pvegen.medium.indexes import copy_indexes
+from pvegen.medium.ownership import SOURCE_FILE, require_own_folders
 from pvegen.medium.package_data import NodeData
 from pvegen.medium.repositories import Mirrors, Repository, select_further_repositories, select_vendor_repositories
 from pvegen.output.lock import lock_folder
@@ -38,8 +42,8 @@ class _Route(NamedTuple):
     new: list[Repository]
 
 
-def create_medium(view: View, target: Target, older: Target, nodes: Sequence[NodeData], request: Request) -> list[str]:
-    """Writes the medium, and returns the lines of [packages] that use it. Raises UserError."""
+def create_medium(view: View, target: Target, older: Target, nodes: Sequence[NodeData], request: Request) -> None:
+    """Writes the medium. Raises UserError."""
     outdated = [node for node in nodes if _needs_upgrade(node, target, older)]
     old = select_vendor_repositories(view, older, outdated, request.mirrors) if outdated else []
     new = select_vendor_repositories(view, target, nodes, request.mirrors)
@@ -49,23 +53,58 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
         # In the order of the source files that [packages] writes: APT takes a file from the first that has it.
         own = sorted([*new, *select_further_repositories(view, target, node.name, request.mirrors)])
         routes.append(_Route(views[node.name], node, old if node in outdated else [], own))
-    suite = target.packages["suite"]
-    source_files = {}
+    cluster = view.description.cluster.name
+    with lock_folder(request.folder), _create_work_folder() as work:
+        require_own_folders(request.folder, {repository.release for repository in (*old, *new)}, cluster)
+        online = _create_online_apt(work / "online", routes, request.passwords)
+        contents, copied = _find_contents(view, target, routes, work, online)
+        source_files = {
+            f"{folder}/{SOURCE_FILE}": _format_sources(_select_copies(repositories, copied), request.mount)
+            for folder, repositories in _list_source_folders(routes, old, new)
+        }
+        write_medium(request.folder.absolute(), cluster, work / "copy", contents.packages, source_files, online)
+
+
+@contextmanager
+def _create_work_folder() -> Iterator[Path]:
+    """The folder gets passwords, so it is also removed when the terminal is closed."""
+
+    def exit_once(number: int, _frame: object) -> None:
+        signal.signal(number, signal.SIG_IGN)
+        sys.exit(128 + number)
+
+    with ExitStack() as stack:
+        for number in (signal.SIGHUP, signal.SIGTERM):
+            if signal.getsignal(number) == signal.SIG_DFL:
+                signal.signal(number, exit_once)
+                stack.callback(signal.signal, number, signal.SIG_DFL)
+        # APT cannot quote the path of a keyring.
+        parent = None if re.fullmatch(r"[\w./+-]+", tempfile.gettempdir()) else "/tmp"
+        work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="pvegen-medium-", dir=parent)))
+        work.chmod(0o711)  # root's APT downloads as another user
+        yield work
+
+
+def _list_source_folders(
+    routes: Sequence[_Route], old: list[Repository], new: list[Repository]
+) -> Iterator[tuple[str, list[Repository]]]:
+    """Yields the folder and the repositories of each source file, in the order of writing."""
+    release = new[0].release
     for route in routes:
-        if (usable := select_usable_repositories(route.new, route.data.state)) != new:
-            source_files[f"{suite}/nodes/{route.node.name}/{SOURCE_FILE}"] = _format_sources(usable, request.mount)
-    source_files[f"{suite}/{SOURCE_FILE}"] = _format_sources(new, request.mount)
+        usable = select_usable_repositories(route.new, route.data.state)
+        if usable != new:
+            yield f"{release}/nodes/{route.node.name}", usable
+        if usable != route.new:
+            # Only the node script has the keys of the others.
+            yield f"{release}/install/{route.node.name}", route.new
+    yield release, new
     if old:
         # No node starts its upgrade without this file.
-        source_files[f"{older.packages['suite']}/{SOURCE_FILE}"] = _format_sources(old, request.mount)
-    with lock_folder(request.folder), tempfile.TemporaryDirectory(prefix="pvegen-medium-") as name:
-        require_own_folders(request.folder, {path.partition("/")[0] for path in source_files})
-        work = Path(name)
-        work.chmod(0o711)  # root's APT downloads as another user
-        online = _create_online_apt(work / "online", routes, request.passwords)
-        contents = _find_contents(view, target, routes, work, online)
-        write_medium(request.folder.absolute(), work / "copy", contents.packages, source_files, online)
-    return _format_description(dict.fromkeys(one for route in routes for one in route.new), target, request.mount)
+        yield old[0].release, old
+
+
+def _select_copies(repositories: Iterable[Repository], copied: Mapping[Repository, Repository]) -> list[Repository]:
+    return [copied[repository] for repository in repositories if repository in copied]
 
 
 def _needs_upgrade(node: NodeData, target: Target, older: Target) -> bool:
@@ -82,29 +121,31 @@ def _create_online_apt(folder: Path, routes: Sequence[_Route], passwords: bytes)
     return apt
 
 
-def _find_contents(view: View, target: Target, routes: Sequence[_Route], work: Path, online: Apt) -> Contents:
+def _find_contents(
+    view: View, target: Target, routes: Sequence[_Route], work: Path, online: Apt
+) -> tuple[Contents, dict[Repository, Repository]]:
     """The indexes of each stage are downloaded with the keys of all nodes. Each node's APT then uses only its own."""
     contents = Contents(work, work / "copy", online)
     states = {route.node.name: route.data.state for route in routes}
+    copied: dict[Repository, Repository] = {}
     for is_last in (False, True):
         stage = [route for route in routes if is_last or route.old]
         repositories = dict.fromkeys(one for route in stage for one in (route.new if is_last else route.old))
         keys = [keyring for state in states.values() for _, keyring in state.keys]
         online.trust(keys + [one.key for one in repositories if one.key])
-        copy_indexes(online, repositories, work / "copy")
+        copied |= copy_indexes(online, repositories, work / "copy")
         for route in stage:
             name = route.node.name
             print(medium_message("resolving" if is_last else "resolving_first", node=name), flush=True)
+            own = _select_copies(route.new if is_last else route.old, copied)
             try:
                 if is_last:
-                    contents.add_last_stage(
-                        view, target, route.node, states[name], route.new, is_upgrade=bool(route.old)
-                    )
+                    contents.add_last_stage(view, target, route.node, states[name], own, is_upgrade=bool(route.old))
                 else:
-                    states[name] = contents.add_first_stage(name, states[name], route.old)
+                    states[name] = contents.add_first_stage(name, states[name], own)
             except AptFailure as failure:
                 raise medium_error("unresolvable", node=name, output=failure.output) from None
-    return contents
+    return contents, copied
 
 
 def _format_sources(repositories: Iterable[Repository], mount: str) -> str:
@@ -116,21 +157,3 @@ def _format_sources(repositories: Iterable[Repository], mount: str) -> str:
             options.append(f"signed-by={one.keyring}")
         text += one.format_entries(f"file:{mount}/{one.folder}", *options)
     return text
-
-
-def _format_description(repositories: Iterable[Repository], target: Target, mount: str) -> list[str]:
-    lines, comments = ["[packages]"], []
-    for one in repositories:
-        url = f"file://{mount}/{one.folder}"
-        key, _, name = one.folder.partition("/")[2].partition("-")
-        if key == "repository":
-            comments.append(medium_message("repository_line", name=name.partition(".")[0], url=url))
-        elif key in ("proxmox", "ceph"):
-            lines.append(f'{key} = "{url} {one.components[0]}"')
-        else:
-            lines.append(f'{key} = "{url}"')
-        # Without this key, the nodes would lose their further components, such as the installer's contrib.
-        further = [name for name in one.components if name not in target.packages["components"].split()]
-        if key == "system" and further:
-            lines.append(f"components = {json.dumps(further)}")
-    return lines + comments

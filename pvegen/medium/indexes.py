@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from pvegen.medium import medium_error
+from pvegen.medium import medium_error, medium_message
 from pvegen.medium.apt import Apt, AptFailure
 from pvegen.medium.repositories import Repository
+from pvegen.messages.errors import UserError
+from pvegen.support.wrapping import print_wrapped
 
 SIGNED_FILES = ("InRelease", "Release", "Release.gpg")
 _COMPRESSIONS = ("xz", "gz", "bz2", "zst", "uncompressed")
@@ -19,25 +22,59 @@ def get_download_url(repository: Repository) -> str:
     return repository.url.replace("file://", "copy:", 1)
 
 
-def copy_indexes(apt: Apt, repositories: Iterable[Repository], copy: Path) -> None:
+def copy_indexes(apt: Apt, repositories: Iterable[Repository], copy: Path) -> dict[Repository, Repository]:
     """Downloads the indexes to each repository's folder in `copy`. Raises UserError if one is missing or not signed.
 
-    The nodes accept only files whose checksums the vendor has signed. APT keeps a download unchanged only if it already
-    has the requested compression (StageDownloadDone in acquire-item.cc), so each compression is tried.
+    Returns each copied repository, with the components that it really has.
     """
+    copied = {}
     for repository in repositories:
-        files: dict[str, bytes] = {}
-        for compression in _COMPRESSIONS:
-            found = _download_indexes(apt, repository, compression)
-            signed = b"".join(data for name, data in found.items() if name.endswith(SIGNED_FILES))
-            files |= {name: data for name, data in found.items() if name.endswith(SIGNED_FILES) or _is_in(signed, data)}
-            if set(map(_remove_compression, found)) <= set(map(_remove_compression, files)):
-                break
-        (copy / repository.folder).mkdir(parents=True)
+        try:
+            files = _download_signed_indexes(apt, repository)
+            copied[repository] = _drop_absent_components(repository, files, apt.architecture)
+        except UserError:
+            if not repository.is_optional:
+                raise
+            print_wrapped(medium_message("without_ceph", url=repository.url))
+            continue
         for name, data in files.items():
             path = copy / repository.folder / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(data)
+    return copied
+
+
+def _download_signed_indexes(apt: Apt, repository: Repository) -> dict[str, bytes]:
+    """Returns the files whose checksums the vendor has signed, because the nodes accept no others.
+
+    APT keeps a download unchanged only if it already has the requested compression (StageDownloadDone in
+    acquire-item.cc), so each compression is tried.
+    """
+    files: dict[str, bytes] = {}
+    for compression in _COMPRESSIONS:
+        found = _download_indexes(apt, repository, compression)
+        signed = _join_signed_files(found)
+        files |= {name: data for name, data in found.items() if name.endswith(SIGNED_FILES) or _is_in(signed, data)}
+        if set(map(_remove_compression, found)) <= set(map(_remove_compression, files)):
+            break
+    return files
+
+
+def _drop_absent_components(repository: Repository, files: dict[str, bytes], architecture: str) -> Repository:
+    """Raises UserError if the first one is absent. APT only warns of that (pkgAcqMetaClearSig::QueueIndexes)."""
+    signed = _join_signed_files(files).decode(errors="replace")
+    offered = sorted(set(re.findall(rf" (\S+)/binary-(?:{architecture}|all)/Packages", signed)))
+    for component in repository.components:
+        if component in offered:
+            continue
+        if component == repository.components[0]:
+            raise medium_error("no_component", url=repository.url, name=component, offered=", ".join(offered) or "-")
+        print_wrapped(medium_message("without_component", url=repository.url, name=component))
+    return repository._replace(components=tuple(name for name in repository.components if name in offered))
+
+
+def _join_signed_files(files: dict[str, bytes]) -> bytes:
+    return b"".join(data for name, data in files.items() if name.endswith(SIGNED_FILES))
 
 
 def _is_in(release: bytes, index: bytes) -> bool:

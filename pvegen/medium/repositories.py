@@ -14,7 +14,7 @@ from pvegen.medium.package_data import NodeData
 from pvegen.openpgp import convert_to_binary
 from pvegen.tables.packages.model import NodePackages, Packages
 from pvegen.tables.packages.model import Repository as DescribedRepository
-from pvegen.tables.packages.plan import get_debian_keyring, get_repository_keyring
+from pvegen.tables.packages.plan import get_debian_keyring, get_repository_keyring, list_described_packages
 from pvegen.targets import Target
 
 _DEBIAN_COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
@@ -23,7 +23,7 @@ _DEBIAN_COMPONENTS = ("main", "contrib", "non-free", "non-free-firmware")
 class Repository(NamedTuple):
     """A repository, and its copy in `folder` of the medium. `keyring` is a path on the nodes, or "" for APT's keys.
 
-    `key` is the described key of a [[packages.repository]].
+    `key` is the described key of a [[packages.repository]]. An optional repository is left out if it is unavailable.
     """
 
     folder: str
@@ -32,6 +32,12 @@ class Repository(NamedTuple):
     components: tuple[str, ...]
     keyring: str
     key: bytes = b""
+    is_optional: bool = False
+
+    @property
+    def release(self) -> str:
+        """Debian's name of the release, which is the first part of `folder`."""
+        return self.folder.partition("/")[0]
 
     def format_entries(self, url: str, *options: str) -> str:
         """Returns its lines for a source file."""
@@ -121,10 +127,11 @@ def _select_ceph_repository(
     view: View, target: Target, nodes: Sequence[NodeData], mirrors: Mirrors, proxmox: Repository
 ) -> Repository | None:
     stated, known = view.description.packages, target.packages
-    release = _select_ceph_release(view, target, nodes)
-    if not release and not stated.ceph and "ceph" not in mirrors.vendors:
+    # The ISO enables a Ceph repository on every node. Without Ceph, it only has updates of the client.
+    is_optional = "ceph" not in mirrors.vendors and not _uses_ceph(view, nodes)
+    if is_optional and not any(node.ceph_repositories for node in nodes):
         return None
-    release = release or known["ceph"][0]
+    release = _select_ceph_release(view, target, nodes)
     url = _select_url(
         "ceph", mirrors, stated.ceph.at if stated.ceph else None, f"{proxmox.url.rpartition('/')[0]}/ceph-{release}"
     )
@@ -136,11 +143,19 @@ def _select_ceph_repository(
     if not known["ceph_by_key"]:
         component = "main"
     component = _select_component(mirrors.vendors.get("ceph"), stated.ceph) or component
-    return Repository(f"{known['suite']}/ceph-{release}", url, proxmox.suites, (component,), known["key"])
+    folder = f"{known['suite']}/ceph-{release}"
+    return Repository(folder, url, proxmox.suites, (component,), known["key"], is_optional=is_optional)
+
+
+def _uses_ceph(view: View, nodes: Sequence[NodeData]) -> bool:
+    stated = view.description.packages
+    described = {name for node in view.nodes for name in list_described_packages(view, node)[0]}
+    is_described = stated.ceph or stated.ceph_release or described & {"ceph", "ceph-base", "ceph-mon", "ceph-osd"}
+    return bool(is_described) or any(node.state.get_version("ceph-base") for node in nodes)
 
 
 def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) -> str:
-    """Returns the newest release that a node runs. Without daemons, it returns that of the nodes' clients, or ""."""
+    """Returns the newest release that a node runs. Without daemons, the description precedes the nodes' entries."""
     offered: list[str] = target.packages["ceph"]
     running = max(node.state.get_major_version("ceph-base") for node in nodes)
     if running:
@@ -150,7 +165,9 @@ def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) 
             raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))
         return matching[0]
     enabled = {name for node in nodes for name in node.ceph_repositories}
-    for candidates in (enabled, {view.description.packages.ceph_release}):
+    stated = view.description.packages
+    in_url = re.findall(r"/ceph-([a-z]+)", stated.ceph.at) if stated.ceph else []
+    for candidates in (in_url, [stated.ceph_release], enabled):
         if matching := [name for name in offered if name in candidates]:
             return matching[-1]
-    return offered[0] if enabled else ""
+    return offered[0]

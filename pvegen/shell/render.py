@@ -378,6 +378,8 @@ class Renderer:
         options = ["ask", "plan", "only", "quiet", "text", "receipt", "overwrite", "back"]
         if script.values["manager"] != NO_NETWORK:
             options += ["within", "confirm", "activate"]
+        if script.values["packages_by"] == "dpkg" and any(step.name == "install" for step in script.steps):
+            options.append("medium")
         options += [option for option in _list_extra_options(script) if option != "secret"]
         return [self.messages.format_plain_message(f"usage.option_{option}") for option in options]
 

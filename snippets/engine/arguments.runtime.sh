@@ -5,7 +5,7 @@
 read_call() {
     call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
-    verify_follows=''
+    verify_follows='' medium_dir=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
@@ -34,6 +34,10 @@ read_call() {
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
                 case $value in '' | -* | */) false ;; *) shift ;; esac
                 ;;
+            --medium)
+                case $value in '' | [!/]* | *[!A-Za-z0-9_./:+-]*) wrong_call {{ m("call.medium") }} ;; esac
+                medium_dir=$value && shift
+                ;;
             --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
             plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
             --* | secret)
@@ -42,6 +46,7 @@ read_call() {
                 ;;
             check | apply | verify | rollback | confirm | steps | help) [ -z "$call" ] && call=$1 ;;
             copy-scripts | network-*) [ -z "$call" ] && call=$1 ;; # only other scripts run these
+            lacks-packages) [ -z "$call" ] && is_word install "$step_names" && call=lacks_packages ;; # and this
             *)
                 case $call in
                     '') command -v "call_$1" >/dev/null && call=$1 ;;
@@ -58,6 +63,7 @@ read_call() {
     # The options that a suggested follow-up command must repeat.
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    repeated_options=$repeated_options${medium_dir:+ --medium $medium_dir}
     if [ -n "${is_part_of_ask:-}" ]; then
         repeated_options=" --ask$repeated_options"
     elif [ -n "$plan_from" ]; then
@@ -69,9 +75,9 @@ read_call() {
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
         check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
-        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
-        secret) [ -z "$only$from$overwrite$take_back" ] ;;
-        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
+        rollback) [ "$activate$from$overwrite$take_back$receipt_file$medium_dir" = now ] ;;
+        secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;
+        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet$medium_dir" = now ] ;;
         *) [ "$words" -le 1 ] ;;
     esac || wrong_call {{ m("call.options", call=v("$call")) }}
 }

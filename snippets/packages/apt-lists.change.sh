@@ -109,3 +109,19 @@ update_apt_lists() {
     # Before Debian 11, apt-get exits with 0 if a server is unreachable.
     ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^E:' -e '^W: Failed to fetch'
 }
+
+# read_medium_lists: replaces the temporary sources with $medium_dir, and reads its lists. If that fails, $actual has
+# the errors.
+read_medium_lists() {
+    actual=$(print_own_medium_entries 2>&1) || return 1
+    printf '%s\n' "$actual" | sed "s,=/etc/apt/,=$apt_dir/etc/," >"$apt_dir/medium.list" || return 1
+    printf '%s\n' "Dir::Etc::SourceList \"$apt_dir/medium.list\";" 'Dir::Etc::SourceParts "/dev/null";' \
+        >>"$apt_dir/apt.conf" || return 1
+    # A node may accept unsigned repositories of its own.
+    query_apt -o Acquire::AllowInsecureRepositories=false update
+}
+
+# restore_apt_sources: undoes that.
+restore_apt_sources() {
+    write_apt_options || cannot_write /dev/shm
+}

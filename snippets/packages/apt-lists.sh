@@ -47,8 +47,14 @@ print_apt_advice() {
         future) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
         expired) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
         http) printf '%s\n' "$(print_proxy_advice)$(print_network_advice)$2" ;;
-        *) printf '%s\n' "$(print_network_advice)$2" ;;
+        *) printf '%s\n' "$(print_network_advice)$2$(print_mount_advice "$1")" ;;
     esac
+}
+
+# print_mount_advice ERRORS: prints the way for a described repository whose only copy is mounted on another node.
+print_mount_advice() {
+    printf '%s\n' "$1" 2>/dev/null | grep -q -E -e 'file:/.*(File not found|not have a Release file)' || return 0
+    printf ' %s' {{ m("packages.one_medium_do", node=v("$node")) }}
 }
 
 # print_proxy_advice: names the proxy that APT has used with the temporary lists, if any.
@@ -80,4 +86,16 @@ need_apt_download() {
     else
         need_failed --fault "$apt_fault_id" "$apt_fault_text" "$(print_apt_advice "$actual" "$apt_advice")" '' "$actual"
     fi
+}
+
+# print_own_medium_entries: prints this node's APT entries for $medium_dir, or else why there are none, and fails.
+print_own_medium_entries() {
+    own_release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+    for own_folder in "$own_release/install/$node" "$own_release/nodes/$node" "$own_release"; do
+        list_medium_source_files "$medium_dir" | grep -q -x -F -e "$own_folder/update.list" || continue
+        print_medium_entries "$medium_dir" "$own_folder/update.list" "${medium_dir%/}"
+        return
+    done
+    printf '%s\n' {{ m("packages.no_medium", path=v("$medium_dir")) }}
+    return 1
 }

@@ -9,9 +9,10 @@ awk_unsafe_packages={{ awk("packages/unsafe") }}
 # want_packages "INSTALL..." "REMOVE..." ["SOURCE..."]: ensures that the first packages are installed, and that the
 # others are not. SOURCE is the URI or the file of a described repository.
 want_packages() {
+    find_pending_packages "$1" "$2"
+    if [ "$call" = lacks_packages ]; then return 0; fi
     # shellcheck disable=SC2086 # split into words
     undo_install $1 $2
-    find_pending_packages "$1" "$2"
     if [ "$phase" = want ]; then report_packages "$1" "$2"; fi
     if [ -z "$missing_packages$unwanted_packages" ] || [ "$call" = verify ]; then return 0; fi
     if [ "$phase" = need ] || [ "$call" = apply ]; then
@@ -21,6 +22,7 @@ want_packages() {
         need_safe_package_changes "${3:-}"
     fi
     if [ "$phase" = want ]; then
+        if [ -n "${uses_medium:-}" ]; then note "also: "{{ m("packages.from_medium", date=v("$medium_date")) }}; fi
         if [ -n "${skipped_sources:-}" ]; then note_warning {{ m("packages.skipped", names=v("$skipped_sources")) }}; fi
         differs {{ m("packages.all") }} "$(describe_pending_packages)" "$(format_package_changes)" \
             change_packages "$missing_packages" "$unwanted_packages"
@@ -73,13 +75,25 @@ report_packages() {
 }
 
 # reject_packages --fault ID TEXT ADVICE [FOUND]: reports a failed requirement, or stops apply before APT changes
-# anything.
+# anything. A fault of the medium is held back until the node's repositories have failed too.
 reject_packages() {
+    if [ -n "${is_trying_medium:-}" ]; then
+        medium_fault_id=$2 medium_fault=$3 medium_advice=$4 medium_errors=${5:-}
+        return 0
+    fi
+    if [ "${medium_fault_id:-$2}" != "$2" ]; then
+        report_package_fault "$medium_fault_id" "$medium_fault" "$medium_advice" "$medium_errors"
+    fi
+    report_package_fault "$2" "$3" "$4" "${5:-}"
+}
+
+# report_package_fault ID TEXT ADVICE FOUND: reports one fault for reject_packages.
+report_package_fault() {
     if [ "$phase" = need ]; then
-        need_failed "$1" "$2" "$3" "$4" '' "${5:-}"
+        need_failed --fault "$1" "$2" "$3" '' "$4"
     else
-        note "id: $2"
-        stop "$3" "$4" "${5:-}"
+        note "id: $1"
+        stop "$2" "$3" "$4"
     fi
 }
 
@@ -121,6 +135,8 @@ has_unfinished_dpkg_run() {
 
 # need_safe_package_changes "SOURCE...": sets $package_changes to the simulated changes, which must be safe.
 need_safe_package_changes() {
+    try_medium
+    if [ -n "$uses_medium" ]; then return 0; fi
     package_changes=''
     # A removal needs no repository.
     if [ -z "$missing_packages" ]; then
@@ -128,12 +144,17 @@ need_safe_package_changes() {
     elif ! read_package_lists "$1"; then
         return 0
     fi
+    need_safe_simulation
+}
+
+# need_safe_simulation: does that with the lists that have been read.
+need_safe_simulation() {
     # shellcheck disable=SC2046 # one argument for each package
     if ! simulate_apt install $(print_apt_arguments "$missing_packages" "$unwanted_packages"); then
         reject_impossible_packages
     else
         package_changes=$(printf '%s\n' "$apt_output" | parse_apt_simulation)
-        need_exact_package_names && need_local_package_files && need_no_unsafe_change
+        need_exact_package_names && need_local_package_files && need_suitable_medium && need_no_unsafe_change
     fi
 }
 

@@ -51,7 +51,9 @@ name_source_servers() {
 
 # reject_impossible_packages: reports that APT's simulation has failed with the errors in $actual.
 reject_impossible_packages() {
-    if [ -z "${skipped_sources:-}" ]; then
+    if [ -n "${is_trying_medium:-}" ]; then
+        reject_medium "$actual"
+    elif [ -z "${skipped_sources:-}" ]; then
         reject_packages {{ fault("packages.impossible") }} {{ m("packages.impossible_do") }} "$actual"
     else
         reject_packages {{ fault("packages.not_offered") }} {{ m("packages.not_offered_do", names=v("$skipped_sources")) }} \

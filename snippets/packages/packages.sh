@@ -146,6 +146,7 @@ has_subscription() {
 # it has after this run. ALT's APT cannot download a single file, so it reads the whole repository.
 is_uri_available() {
     if [ "${1%%:*}" = file ]; then
+        actual="$1  File not found" # as APT reports it
         [ -s "${1#file:}" ]
         return
     fi

@@ -96,10 +96,25 @@ need_usable_repositories() {
 # can_read_new_repositories: returns whether APT accepts all future sources, and can read those that change.
 can_read_new_repositories() {
     open_apt_lists
-    # A component that the repository lacks is only a warning (pkgAcqMetaClearSig::QueueIndexes).
-    query_apt --print-uris update && limit_apt_sources "$untested_repositories" && update_apt_lists &&
-        ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^W: Skipping acquire .* component'
+    query_apt --print-uris update && { can_read_repositories_on_medium || can_download_new_lists; }
     set -- "$?"
     close_apt_lists
     return "$1"
+}
+
+# can_download_new_lists: returns whether APT can read the changing repositories at their own addresses.
+can_download_new_lists() {
+    if [ -n "${medium_dir:-}" ]; then restore_apt_sources; fi
+    limit_apt_sources "$untested_repositories" && update_apt_lists || return 1
+    # A component that the repository lacks is only a warning (pkgAcqMetaClearSig::QueueIndexes).
+    ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e '^W: Skipping acquire .* component'
+}
+
+# can_read_repositories_on_medium: returns whether the medium has them, signed with the described keys.
+can_read_repositories_on_medium() {
+    [ -n "${medium_dir:-}" ] && read_medium_lists || return 1
+    medium_words=$(sed 's,signed-by=[^ ]*/,,; s/[.]asc]//' "$apt_dir/medium.list" | tr '\n' ' ')
+    for wanted_word in $untested_repositories $(printf '%s\n' "${lacking_components:-}" | cut -d ' ' -f 4-); do
+        is_word "$wanted_word" "pvegen-components $medium_words" || return 1
+    done
 }

@@ -27,7 +27,7 @@ list_medium_files() {
 
 # list_medium_source_files DIRECTORY: prints the paths of the source files. They are unsigned, so never copy them.
 list_medium_source_files() {
-    list_medium_paths "$1" | grep -x -E -e '[a-z]+(/nodes/[^/]+)?/update[.]list'
+    list_medium_paths "$1" | grep -x -E -e '[a-z]+(/(nodes|install)/[^/]+)?/update[.]list'
 }
 
 # print_medium_entries DIRECTORY SOURCE-FILE ROOT: prints new APT entries for the repositories that the file names, on a
@@ -48,6 +48,7 @@ print_medium_entries() {
             word = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
             name = word "(/" word ")*"
             if (uri !~ ("^file:.*/" release "/" folder "$")) return 0
+            if (uri !~ /\/repository-[^\/]*$/ && index(suite, release) != 1) return 0
             if (components == "") return suite ~ ("^(" name "|[.])?/$")
             return (suite " " components) ~ ("^" name "( " name ")+$")
         }
@@ -67,4 +68,16 @@ print_medium_entries() {
             }
             printf "%s", Entries
         }'
+}
+
+# find_private_folder DIRECTORY APT-OUTPUT: prints the folder that hides a medium from the user _apt, or fails. APT
+# itself only says that a file is not found.
+find_private_folder() {
+    case $2 in *'File not found'*) ;; *) return 1 ;; esac
+    tested_folder=$1
+    while [ -n "$tested_folder" ]; do
+        if find -H "$tested_folder" -prune ! -perm -001 2>/dev/null | grep .; then return 0; fi
+        tested_folder=${tested_folder%/*}
+    done
+    return 1
 }

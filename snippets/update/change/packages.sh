@@ -36,7 +36,7 @@ call_apt() {
 download_packages() {
     say_as progress 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5 | hide_credentials)" '' \
+        fail "$(select_download_errors "$output" | hide_credentials)" '' \
             'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"

@@ -6,18 +6,66 @@ list_medium_faults() {
             join_lines ' ')
         [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
     fi
+    [ -n "$source_dir" ] || return 0
+    describe_older_indexes | sed 's/^/notice /'
+    if [ -n "$(say "$2" | list_changed_packages)" ]; then
+        unsafe_options=$(list_unsafe_options | sort -u | join_lines ', ')
+        [ -z "$unsafe_options" ] || say "notice with these options, APT may accept any package: $unsafe_options"
+    fi
     # Before an upgrade, the node's own repositories are those of the old release.
-    if [ -n "$source_dir" ] && [ "$1" = "$(get_major_version)" ]; then
+    if [ "$1" = "$(get_major_version)" ]; then
         omitted_sources=$(list_omitted_repositories | join_lines ', ')
         [ -z "$omitted_sources" ] || say "notice the medium omits these APT repositories: $omitted_sources"
     fi
 }
 
 advise_new_medium() {
-    report_command="pvegen-bundle FILE update${source_dir:+ $source_dir}"
-    [ -z "${PVEGEN_MARKERS:-}" ] || report_command="pvegen update --report $cluster.report"
+    report_command='pvegen-bundle FILE verify'
+    if [ -n "${PVEGEN_MARKERS:-}" ] && [ -z "${PVEGEN_CONSOLE:-}" ]; then
+        report_command="pvegen update --report $cluster.report"
+    fi
     say "Get a new report with \"$report_command\", and then run: pvegen medium $cluster.report DIR"
 }
+
+# explain_medium_error OUTPUT: prints a space and the cause of APT's errors, if it is a known fault of the medium.
+explain_medium_error() {
+    [ -n "$source_dir" ] || return 0
+    private_folder=$(find_private_folder "$source_dir" "$1")
+    if [ -n "$private_folder" ]; then
+        say " The user _apt cannot enter $private_folder. Run: chmod a+rx $private_folder, or mount with -o umask=022"
+    else
+        describe_older_indexes | sed 's/^the/ The/'
+    fi
+}
+
+# describe_older_indexes: names a repository whose predecessor at the same path had a later date. APT silently keeps
+# that one's lists, as its guard against a rollback (pkgAcqMetaBase::VerifyVendor).
+describe_older_indexes() (
+    list_source_entries | classify_apt_sources '' | cut -f 5,6 | while read -r uri suite_name; do
+        case $suite_name in */) folder=$suite_name ;; *) folder=dists/$suite_name/ ;; esac
+        folder=$(say "/${uri#file:}/$folder" | tr -s /)
+        known_date=$(read_index_date "/var/lib/apt/lists/$(say "$folder" | sed 's/_/%5f/g; s,/,_,g')") || continue
+        offered_date=$(read_index_date "$folder") || continue
+        [ "${offered_date%% *}" -lt "${known_date%% *}" ] || continue
+        printf '%s' "the medium is older than the last one, so APT ignores $folder"
+        say " (${offered_date#* }, not ${known_date#* }). Make it again, from a current mirror"
+        break
+    done
+)
+
+# read_index_date PREFIX: prints the date of PREFIXInRelease or PREFIXRelease in seconds, and then as text.
+read_index_date() {
+    sed -n '/^Date: /{s///p;q;}' "$1InRelease" "$1Release" 2>/dev/null | date -u -f - '+%s %F %R' 2>/dev/null | grep .
+}
+
+# list_unsafe_options: prints "OPTION in FILE" for the options of the medium that may bypass this node's keys.
+list_unsafe_options() (
+    list_source_entries | cut -f 1 | uniq | while read -r path; do
+        normalize_apt_sources "$path" "$path" | path=$path awk '
+{% include 'update/inspect/unsafe-options.awk' %}
+        '
+    done
+)
 
 # list_omitted_repositories: prints "FILE (SUITE COMPONENT...)" for each repository of this node that the medium lacks.
 list_omitted_repositories() {

@@ -83,7 +83,9 @@ get_other_sources() {
 
 # refresh_package_lists: once the packages are downloaded, the rest of the update works without the repositories.
 refresh_package_lists() {
-    refresh_output=$(call_apt get -o APT::Update::Error-Mode=any update 2>&1)
+    # All media have one address, but the enterprise repository has another label than the public one.
+    refresh_output=$(call_apt get ${source_dir:+-o Acquire::AllowReleaseInfoChange::Label=true} \
+        -o APT::Update::Error-Mode=any update 2>&1)
     refresh_status=$?
     say "$refresh_output"
     has_note "downloaded ${source_dir:-system}" && return 0
@@ -101,6 +103,7 @@ describe_apt_error() {
         *) advice=$(print_download_advice "$1") ;;
     esac
 {% if not by_rpm %}
+    advice=$advice$(explain_medium_error "$1")
     # Without a subscription this repository cannot work, whichever error comes first.
     if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
         advice=' It needs a subscription, and this node has no active one. With a key, run "pvesubscription set KEY".'
@@ -108,6 +111,15 @@ describe_apt_error() {
     fi
 {% endif %}
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
+}
+
+# select_download_errors OUTPUT: prints the files that APT could not fetch, with the cause; or else its last lines.
+select_download_errors() {
+    say "$1" | grep -m 5 -e 'Failed to fetch ' || say "$1" | tail -n 5
+    case $1 in
+        *'Failed to fetch file:'*'Hash Sum mismatch'*) say 'The medium is damaged. Make it again.' ;;
+        *) ;;
+    esac
 }
 
 # print_download_advice OUTPUT: prints a space and the advice, if a date or the proxy may have caused APT's errors.

@@ -12,6 +12,7 @@ from types import SimpleNamespace
 import pytest
 from helpers import workstation
 from helpers.account_support import format_table
+from helpers.library_support import run_library
 from helpers.medium_support import (
     DEBIAN_KEYRING,
     PROXMOX_KEYRING,
@@ -26,7 +27,6 @@ from helpers.medium_support import (
 from helpers.messages import has_command_message
 from helpers.update_support import LOCK
 
-from pvegen.describe.load import load_description_text
 from pvegen.main import run
 from pvegen.messages.errors import run_with_error_handling
 from pvegen.openpgp import armor_public_keys
@@ -100,6 +100,15 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
         yield Site(tmp_path, server, capsys)
 
 
+def assert_nodes_write_the_same_entries(medium: Path) -> None:
+    """The shell code knows the folders and keyrings by itself, and copies all other files."""
+    sources = run_library(f"list_medium_source_files '{medium}'")
+    for name in sources:
+        assert run_library(f"print_medium_entries '{medium}' {name} /usb") == (medium / name).read_text().splitlines()
+    files = {str(path.relative_to(medium)) for path in medium.rglob("*") if path.is_file()}
+    assert {*sources, *run_library(f"list_medium_files '{medium}'")} == files
+
+
 def test_a_node_downloads_its_update_from_the_medium_and_refuses_an_incomplete_one(site: Site) -> None:
     own_umask = os.umask(0o077)
     try:
@@ -119,14 +128,6 @@ def test_a_node_downloads_its_update_from_the_medium_and_refuses_an_incomplete_o
         done = node.call("main", action, f"{node.root}/usb")
         assert done.returncode == 78 and ": library tool. " in done.stderr and "pvegen medium" in done.stderr
         assert not (node.root / LOCK).exists()
-
-
-def test_the_printed_lines_keep_the_components_that_a_node_has_enabled(site: Site) -> None:
-    site.make()
-    assert "components =" not in site.output and site.has_printed("apply", cluster="small", mount="/usb")
-    site.node.write("etc/apt/sources.list", "deb http://mirror/debian trixie main contrib\n")
-    site.make()
-    assert '\ncomponents = ["contrib"]\n' in site.output
 
 
 def test_a_node_is_not_up_to_date_for_a_repository_that_the_medium_omits(site: Site) -> None:
@@ -161,7 +162,7 @@ def test_apt_decides_as_on_the_node(site: Site, path: str, text: str, left_out: 
     assert site.node.describe_update().startswith(f"small {len(UPDATES - left_out)} updates")
 
 
-def test_the_medium_has_what_any_node_lacks_and_prints_a_valid_table(site: Site) -> None:
+def test_the_medium_has_what_any_node_lacks(site: Site) -> None:
     publish(site.server.root / "flat", "./", "", "vendor", ["agent 1"], pool=".")
     publish(site.server.root / "ceph-squid", "trixie", "no-subscription", "trixie", ["ceph-base 19.2.3"])
     write_file(site.folder / "vendor.gpg", create_key("vendor")[0])
@@ -170,10 +171,9 @@ def test_the_medium_has_what_any_node_lacks_and_prints_a_valid_table(site: Site)
     other = site.add_node("pve2", [*INSTALLED, "ceph-base 19.2.1"])
     found = site.make(tables=f'{tables}key = "vendor.gpg"\n', pve2=other)
     assert found == UPDATES | {"wanted_1", "needed_1", "agent_1", "proxmox-kernel-6.14_1", "ceph-base_19.2.3"}
-    lines = re.findall(r"(?s)\[packages\].*?\n\n", site.output)[0]
-    assert load_description_text("cluster.toml", workstation.describe_small_cluster(target="pve-9") + lines).view
-    folders = re.findall(r'file:///usb/([^ "]+)', lines)
-    assert len(folders) == 5 and all(list((site.medium / folder).rglob("InRelease")) for folder in folders)
+    sources = {name: (site.medium / name / "update.list").read_text() for name in ("trixie", "trixie/install/pve1")}
+    assert ["repository-vendor" in text for text in sources.values()] == [False, True]
+    assert_nodes_write_the_same_entries(site.medium)
 
 
 def test_only_a_node_with_the_vendors_key_updates_from_its_repository(site: Site) -> None:
@@ -205,6 +205,7 @@ def test_an_upgrade_is_resolved_with_the_packages_and_keys_of_its_first_stage(si
         *("pve-manager_8.4.9", "checker_1", "proxmox-archive-keyring_3.3", "base-files_12.9", "intel-microcode_1"),
         *("pve-manager_9.0.2", "checker_2", "base-files_13.1", "systemd-boot-efi_1"),
     }
+    assert_nodes_write_the_same_entries(site.medium)
     assert node.describe_update().startswith("small-first 4 updates")
     node.install(["pve-manager 8.4.9; Depends: checker", "checker 1", "base-files 12.9"])
     node.add_key(PROXMOX_KEYRING, "trixie")

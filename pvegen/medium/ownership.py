@@ -1,0 +1,63 @@
+"""Finds the files that earlier runs have written to a medium. No others are deleted."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from pathlib import Path
+
+from pvegen.medium import medium_error
+
+SOURCE_FILE = "update.list"
+# Each release's folder has this file. It names the cluster, and then one of our files on each line.
+MARKER = "pvegen-medium"
+PARTIAL = ".partial"
+_SOURCE_PATH = re.compile(r"((nodes|install)/[^/]+/)?update[.]list")
+_REPOSITORY_PATH = re.compile(
+    r"(system|security|proxmox|ceph-[a-z]+|repository-[^/]+)/(.*/)?"
+    r"(InRelease|Release|Release[.]gpg|(Packages|Translation-en|en)([.](xz|gz|bz2|zst))?|[^/]+[.]deb)"
+)
+
+
+def require_own_folders(medium: Path, suites: Collection[str], cluster: str) -> None:
+    """Raises UserError if a release's folder is not this cluster's, or if the nodes would read other source files."""
+    others = list(medium.iterdir())
+    for folder in (medium / suite for suite in suites):
+        paths = list(folder.rglob("*"))
+        has_links = any(path.is_symlink() for path in (folder, *paths))
+        if has_links or (paths and folder / MARKER not in paths):
+            raise medium_error("foreign_folder", path=folder)
+        marker = _read_marker(folder)
+        if marker and marker[0] != cluster:
+            raise medium_error("other_owner", path=folder, owner=marker[0][:64])
+        others += [path for path in folder.glob("[!.]*") if path.name != SOURCE_FILE]
+    for path in others:
+        if path.suffix in (".list", ".sources"):
+            raise medium_error("other_sources", path=path)
+
+
+def list_own_files(release: Path) -> list[Path]:
+    """Returns our files in a release's folder, apart from the marker."""
+    names = {path: str(path.relative_to(release)).removesuffix(PARTIAL) for path in list_files(release)}
+    own = set(_read_marker(release)[1:])
+    if not own:
+        # The marker of 0.12.0 is empty. Its files are the indexes and packages in its signed repositories.
+        signed = tuple(name.partition("/")[0] + "/" for name in names.values() if name.endswith("Release"))
+        own = {name for name in names.values() if name.startswith(signed) and _REPOSITORY_PATH.fullmatch(name)}
+    return [path for path, name in names.items() if name in own or _SOURCE_PATH.fullmatch(name)]
+
+
+def format_marker(release: Path, cluster: str, files: Collection[Path]) -> bytes:
+    """Returns the marker for those of the files that are in this release's folder."""
+    names = sorted(str(path.relative_to(release)) for path in files if release in path.parents)
+    return "\n".join([cluster, *names, ""]).encode()
+
+
+def list_files(folder: Path) -> list[Path]:
+    """Returns all files below the folder."""
+    return [path for path in folder.rglob("*") if not path.is_dir()]
+
+
+def _read_marker(release: Path) -> list[str]:
+    path = release / MARKER
+    return path.read_text("utf-8-sig", errors="replace").strip().splitlines() if path.exists() else []

@@ -1,0 +1,57 @@
+# --- Installing from the medium of --medium. It is tried first, because an air-gapped node would wait for timeouts
+
+# call_lacks_packages: the command lacks-packages, whose status tells all_nodes.sh whether this node needs the medium.
+call_lacks_packages() {
+    phase=need
+    step_install
+    [ -n "${missing_packages:-}" ]
+}
+
+# try_medium: simulates the change with the medium alone. If that is safe, it sets $uses_medium. Otherwise the temporary
+# lists are for the node's repositories again.
+try_medium() {
+    uses_medium='' medium_fault_id=''
+    if [ -z "${medium_dir:-}" ] || [ -z "$missing_packages" ]; then return 0; fi
+    is_trying_medium=yes
+    if read_medium_lists; then need_safe_simulation; else reject_medium "$actual"; fi
+    is_trying_medium=''
+    if [ -n "$medium_fault_id" ]; then
+        restore_apt_sources
+        return 0
+    fi
+    uses_medium=yes
+    medium_date=$(sed -n 's/^Date: //p' "$apt_dir"/lists/*Release | date -u -f - +%F 2>/dev/null | sort | tail -n 1)
+}
+
+# reject_medium ERRORS: reports that APT cannot use the medium.
+reject_medium() {
+    unusable_advice={{ m("packages.not_on_medium_do", cluster=v("$cluster")) }}
+    private_folder=$(find_private_folder "$medium_dir" "$1")
+    if [ -n "$private_folder" ]; then
+        unusable_advice={{ m("packages.private_medium_do", path=v("$private_folder")) }}
+    elif [ "$(classify_apt_errors "$1")" = future ]; then
+        unusable_advice=$(print_apt_advice "$1" '')
+    fi
+    reject_packages {{ fault("packages.medium_unusable") }} "$unusable_advice" "$1"
+}
+
+# need_suitable_medium: requires that the medium on trial has the planned versions in intact files, and returns whether
+# it has. For a local file, APT's download only compares the checksum.
+need_suitable_medium() {
+    if [ -z "${is_trying_medium:-}" ]; then return 0; fi
+    if [ -n "$(list_unplanned_packages)" ]; then
+        reject_packages {{ fault("packages.medium_unplanned") }} {{ m("plan.again_do", again=v("$again")) }} "$(format_package_changes)"
+        return 1
+    fi
+    # shellcheck disable=SC2046 # one argument for each package
+    query_apt -o Debug::NoLocking=true -o "Dir::Cache::archives=$apt_dir/lists" --download-only -y install \
+        $(print_apt_arguments "$missing_packages" "$unwanted_packages") && return 0
+    reject_medium "$(printf '%s\n' "$apt_output" | grep -e '^E:')"
+    return 1
+}
+
+# list_unplanned_packages: prints how $package_changes differ from the plan of --plan. need_plan reports a damaged one.
+list_unplanned_packages() {
+    [ -f "$plan_from" ] && read_plan || return 0
+    compare_with_plan "$(format_change packages install "$(format_package_changes)" change_packages)"
+}
