@@ -35,7 +35,8 @@ list_medium_source_files() {
 # and components are taken, and the keys are the node's. If a name is invalid, it prints only an error, and fails.
 print_medium_entries() {
     # shellcheck disable=SC2016 # awk text
-    read_apt_sources "$2" "$1/$2" | path=$1/$2 root=$3 awk -F '\t' -v release="${2%%/*}" '
+    read_apt_sources "$2" "$1/$2" | path=$1/$2 root=$3 awk -F '\t' -v release="${2%%/*}" \
+        -v line_count="$(grep -a -c -e '^[[:space:]]*[^#[:space:]]' "$1/$2")" '
         function get_keyring(folder) {
             sub(/[.][0-9]+$/, "", folder)
             if (folder ~ /^repository-/) return "/etc/apt/keyrings/pvegen-" folder ".asc"
@@ -62,7 +63,7 @@ print_medium_entries() {
             Entries = Entries (Components == "" ? "" : " " Components) "\n"
         }
         END {
-            if (IsInvalid || Entries == "") {
+            if (IsInvalid || NR == 0 || NR != line_count) {
                 print ENVIRON["path"] " is damaged or was edited. Run \"pvegen medium\" again." | "cat >&2"
                 exit 1
             }

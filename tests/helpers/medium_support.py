@@ -89,6 +89,7 @@ def publish(
     packages: Sequence[str],
     files: Mapping[str, bytes] | None = None,
     pool: str = "pool",
+    heading: str = DATE,
 ) -> None:
     """Writes a suite, or a flat repository without a component. Packages named *-keyring contain `files`.
 
@@ -108,7 +109,7 @@ def publish(
         indexes[f"{name}.xz"] = lzma.compress(index.encode(), preset=0)
     else:
         indexes[f"{name}.gz"] = gzip.compress(index.encode(), mtime=1)
-    release = f"{DATE}\nArchitectures: amd64\n"
+    release = f"{heading}\nArchitectures: amd64\n"
     release += f"Suite: {suite}\nCodename: {suite}\nComponents: {component}\n" if component else ""
     release += "SHA256:\n"
     for path, data in indexes.items():

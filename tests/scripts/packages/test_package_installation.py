@@ -9,7 +9,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from helpers import medium_support, workstation
 from helpers.apt_repository_support import build_script, sign_release
+from helpers.messages import has_script_message
 from lab import packages
 from sandbox import Sandbox
 from sandbox.base import get_base_root
@@ -209,6 +211,26 @@ def test_unreachable_undescribed_sources_are_skipped_and_left_unchanged(node: No
         box.run("cd /media/repo/dists/vendor && mv InRelease.saved InRelease")
         box.run(["rm", *online]).check()
         support.run(box, "rollback", "--only", "repositories").expect(0)
+
+
+def test_a_plan_with_a_medium_is_applied_from_another_path(node: Node, tmp_path: Path) -> None:
+    box, lines = node.box, 'install = ["carried"]'
+    medium_support.publish(tmp_path / "trixie/proxmox", "trixie", "pve-no-subscription", "vendor", ["carried 7"])
+    for name, data in workstation.read_tree(tmp_path).items():
+        box.put(f"/usb/{name}", data)
+    box.put("/usb/trixie/pvegen-medium", "")
+    box.put("/usb/trixie/update.list", "deb file:/usb/trixie/proxmox trixie pve-no-subscription\n")
+    box.put(f"/{medium_support.PROXMOX_KEYRING}", medium_support.create_key("vendor")[0])
+    state = box.tree("/etc/apt", "/var/lib/apt", "/var/lib/dpkg", "/var/cache/apt")
+    node.run(lines, "plan", "/root/plan", "--only", "install", "--medium", "/usb").expect(2)
+    assert has_script_message(box.read("/root/plan"), "packages.from_medium", date="2025-01-01")
+    assert box.tree("/etc/apt", "/var/lib/apt", "/var/lib/dpkg", "/var/cache/apt") == state
+    assert box.run(["sh", support.PLACE, "lacks-packages"]).check().stdout == ""
+
+    options = ("--only", "install", "--plan", "/root/plan", "--medium", "/stick")
+    box.run("mv /usb /stick").check()
+    support.apply(box, *options).expect(0)
+    assert node.is_installed("carried")
 
 
 def test_a_failed_installation_names_the_repair_and_survives_a_rollback(node: Node) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import os
 import re
+import shutil
 from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
@@ -14,6 +15,7 @@ from helpers import workstation
 from helpers.account_support import format_table
 from helpers.library_support import run_library
 from helpers.medium_support import (
+    DATE,
     DEBIAN_KEYRING,
     PROXMOX_KEYRING,
     AptNode,
@@ -122,6 +124,11 @@ def test_a_node_downloads_its_update_from_the_medium_and_refuses_an_incomplete_o
     assert node.describe_update() == "small 4 updates are available, no reboot needed"
     assert node.run(f"source_dir={node.root}/usb; call_apt get -y --download-only dist-upgrade").returncode == 0
 
+    damaged = next(node.root.glob("usb/**/extra_*"))
+    damaged.write_bytes(bytes(damaged.stat().st_size))
+    failed = node.run(f"source_dir={node.root}/usb; download_packages")
+    assert failed.returncode == 1 and damaged.name in failed.stderr and "medium is damaged" in failed.stderr
+
     next(node.root.glob("usb/**/tool_*")).unlink()
     os.truncate(next(node.root.glob("usb/**/library_*")), 100)
     for action in ("guests", "packages"):
@@ -194,16 +201,16 @@ def test_only_a_node_with_the_vendors_key_updates_from_its_repository(site: Site
 
 def test_an_upgrade_is_resolved_with_the_packages_and_keys_of_its_first_stage(site: Site) -> None:
     first = ["pve-manager 8.4.9; Depends: checker", "checker 1", "proxmox-archive-keyring 3.3"]
-    site.publish("bookworm", ["base-files 12.9", "intel-microcode 1"], [], first)
+    site.publish("bookworm", ["base-files 12.9", "intel-microcode 1", "grub-efi-amd64 1"], [], first)
     site.publish("trixie", ["base-files 13.1", "systemd-boot-efi 1"], [], ["pve-manager 9.0.2", "checker 2"])
     node = site.node
-    node.install(["pve-manager 8.0.3", "base-files 12.1", "proxmox-archive-keyring 3.0"])
+    node.install(["pve-manager 8.0.3", "base-files 12.1", "proxmox-archive-keyring 3.0", "grub-efi-amd64 1"])
     (node.root / PROXMOX_KEYRING).unlink()
     node.add_key("etc/apt/trusted.gpg.d/proxmox-release-bookworm.gpg", "bookworm")
     node.add_key("etc/apt/trusted.gpg.d/debian.gpg", "debian")
     assert site.make() == {
         *("pve-manager_8.4.9", "checker_1", "proxmox-archive-keyring_3.3", "base-files_12.9", "intel-microcode_1"),
-        *("pve-manager_9.0.2", "checker_2", "base-files_13.1", "systemd-boot-efi_1"),
+        *("pve-manager_9.0.2", "checker_2", "base-files_13.1", "systemd-boot-efi_1", "grub-efi-amd64_1"),
     }
     assert_nodes_write_the_same_entries(site.medium)
     assert node.describe_update().startswith("small-first 4 updates")
@@ -292,3 +299,44 @@ def test_the_package_data_has_no_credentials(tmp_path: Path) -> None:
     data = node.get_package_data().decode()
     assert "SECRET" not in data and re.findall(r"(?m)^key (\S+)", data) == [f"/{DEBIAN_KEYRING}"]
     assert "\npin Package: a b\n" in data and "\nceph squid\n" in data
+
+
+def test_a_missing_component_is_refused_and_an_unused_ceph_mirror_is_omitted(
+    site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    site.node.write("etc/apt/sources.list", "deb https://mirror/debian/ceph-squid trixie enterprise\n")
+    site.make(tables=format_table("[packages]", install=["ceph"]), status=1)
+    assert site.has_printed("no_indexes")
+    site.make("--proxmox", f"{site.server.url}/pve pve-enterprise", status=1)
+    assert site.has_printed("no_component", name="pve-enterprise", offered="pve-no-subscription")
+    monkeypatch.setattr("tempfile.tempdir", str(site.medium))  # a path with a space
+    assert site.make() == UPDATES
+    assert site.has_printed("without_ceph") and site.has_printed("without_component", name="non-free-firmware")
+    assert not re.search("ceph|firmware", (site.medium / "trixie/update.list").read_text())
+
+
+def test_a_node_with_dkms_gets_the_headers_of_the_kernels_that_may_boot(site: Site) -> None:
+    old, pinned, new = "6.8.9-1-pve", "6.8.12-1-pve", "6.14.8-2-pve"
+    offered = [f"proxmox-headers-{name} 1" for name in (old, pinned, new, "6.14")]
+    offered += [f"proxmox-kernel-6.14 2; Depends: proxmox-kernel-{new}-signed", f"proxmox-kernel-{new}-signed 1"]
+    site.publish("trixie", [], [], offered)
+    site.node.install([*INSTALLED, "dkms 3", *(f"proxmox-kernel-{name} 1" for name in (old, pinned, "6.8", "6.14"))])
+    headers = {name for name in site.make(tables=format_table("[kernel]", pin="6.8")) if "headers" in name}
+    assert headers == {f"proxmox-headers-{name}_1" for name in (pinned, new, "6.14")}
+
+
+def test_a_node_accepts_another_label_and_names_an_older_date_or_an_unsafe_option(site: Site) -> None:
+    node, repository = site.node, site.node.root / "usb/my_pve"
+
+    def describe(heading: str, version: str, option: str = f"signed-by={node.root}/{PROXMOX_KEYRING}") -> str:
+        shutil.rmtree(repository, ignore_errors=True)
+        publish(repository, "trixie", "pve-enterprise", "trixie", [f"pve-manager {version}"], heading=heading)
+        node.write("usb/update.list", f"deb [{option}] file:{repository} trixie pve-enterprise\n")
+        return node.describe_update()
+
+    later = "Date: Thu, 02 Jan 2025 00:00:00 UTC\nLabel: Enterprise"
+    assert "any package: trusted=yes in " in describe(f"{DATE}\nLabel: Public", "9.0.2", "trusted=yes")
+    state = describe(later, "9.0.4")
+    assert state.startswith("small 1 update") and not re.search("older|any package", state)
+    assert "(2025-01-01 00:00, not 2025-01-02 00:00)" in describe(f"{DATE}\nLabel: Enterprise", "9.0.3")
+    assert later in next(node.root.glob("var/lib/apt/lists/*InRelease")).read_text()

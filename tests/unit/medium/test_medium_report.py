@@ -134,6 +134,7 @@ def test_a_described_http_mirror_needs_no_option_and_an_option_overrides_it(tmp_
         ("no_ceph", "pve-9", format_report(pve1=format_data(manager="8.4", ceph="18.2")), ARGUMENTS, 1),
         ("invalid_url", "pve-9", b"", ["--proxmox", "https://user:SECRET@mirror.invalid/pve"], 2),
         ("invalid_url", "pve-9", b"", ["--proxmox", "enterprise"], 2),
+        ("invalid_url", "pve-9", b"", ["--repository", "vendor"], 2),
         ("invalid_mount", "pve-9", b"", ["--mount", "/my usb"], 2),
         ("unknown_repository", "pve-9", b"", ["--repository", "vendor=file:///nonexistent"], 2),
         ("no_apt", "pve-9", b"", [], 1),
@@ -175,3 +176,30 @@ def test_a_report_over_ssh_has_the_data_of_all_nodes(tmp_path: Path, monkeypatch
     with pytest.raises(UserError) as error:
         package_report.fetch_package_report(cluster)
     assert has_command_message(str(error.value), "run", "no_package_data", node="pve2")
+
+
+@pytest.mark.parametrize(
+    "keys", [{"ceph": "no-subscription", "ceph_release": "tentacle"}, {"ceph": "file:///usb/ceph-tentacle"}]
+)
+def test_the_described_ceph_release_precedes_the_installers_entry(tmp_path: Path, keys: dict[str, str]) -> None:
+    assert "ceph-tentacle" in select(
+        tmp_path, format_data("ceph squid"), tables=format_table("[packages]", **keys), **OPTIONS
+    )
+
+
+@pytest.mark.parametrize(("folder", "status", "key"), [("unmounted", 1, "no_folder"), (".", 4, "absent")])
+def test_a_missing_folder_or_node_is_named(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    folder: str,
+    status: int,
+    key: str,
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("shutil.which", lambda _: True)
+    monkeypatch.setattr("pvegen.commands.medium.create_medium", lambda *_: None)
+    Path("cluster.toml").write_text(workstation.describe_small_cluster(target="pve-9", nodes=["pve1", "pve2"]))
+    Path("report").write_bytes(format_report(pve1=format_data()))
+    assert run_with_error_handling(run, ["medium", "report", folder, *ARGUMENTS]) == status
+    assert has_command_message(" ".join("".join(capsys.readouterr()).split()), "medium", key)
