@@ -70,6 +70,8 @@ class MockCluster:
             os.utime(certificate, (1e8, 1e8))
         for place in ("bin", "root", "pve/priv", "pve/ha"):
             (folder / place).mkdir(exist_ok=True)
+        (folder / "member_rsa").touch()
+        (folder / "member_rsa.pub").write_text("ssh-rsa AAAAmember\n")
         names = range(1, nodes + 1)
         (self.pve / "priv" / "authorized_keys").write_text("".join(f"ssh-rsa AAAA{n} root@pve{n}\n" for n in names))
         listed = "".join(
@@ -95,6 +97,7 @@ class MockCluster:
             "/etc/pve": str(self.pve),
             "/etc/corosync/": f"{folder}/corosync/",
             "/etc/*ssh/": f"{folder}/ssh/",
+            "/root/.ssh/*.pub": f"{folder}/*.pub",
             "/root/": f"{folder}/root/",
             "$(id -u)": "0",
             "PATH=": f"PATH={folder}/bin:",

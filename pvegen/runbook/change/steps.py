@@ -87,7 +87,7 @@ def render_change_script(
         for one in all_steps
     ]
     leaving = "empty" in kinds
-    files = [*kinds, "migrate", "replication", "votes", "node_files", "host_keys"] if leaving else [*kinds]
+    files = [*kinds, "migrate", "replication", "votes", "node_files", "root_keys", "host_keys"] if leaving else [*kinds]
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]

@@ -154,3 +154,17 @@ def test_the_metadata_server_of_a_dead_node_is_removed_from_ceph_conf(tmp_path: 
     assert [status for status, _ in results] == [0, 0, 0] and "ceph auth del mds.files-a" in results[-1][1]
     assert (pve.pve / "ceph.conf").read_text().endswith(f"10.0.0.13\n{kept}")
     assert results[-1][1].count("ceph mon remove") == 1
+
+
+def test_no_daemon_is_removed_while_one_of_that_name_is_running(tmp_path: Path) -> None:
+    """They may belong to a member that has been renamed."""
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
+    ceph = add_ceph(pve)
+    ceph.run("mock add mds.pve2").check()
+    ceph.run("mock stop osd.1").check()
+    (pve.pve / "ceph.conf").write_text(f"{CEPH_CONF}[mds.pve2]\n\thost = pve2\n")
+    pve.set_offline("pve2")
+    assert [pve.call("pve1", number)[0] for number in ("4", "5")] == [0, 0]
+    status, output = pve.call("pve1", "6", "anyway")
+    assert status == 78 and "still running: mon.pve2 osd.3 mds.pve2\n" in output
+    assert "pve2" in ceph.run("mon dump").stdout

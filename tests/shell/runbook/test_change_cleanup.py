@@ -58,5 +58,49 @@ def test_only_the_undescribed_host_keys_of_the_node_are_removed(tmp_path: Path) 
     assert status == 0, output
     assert own_file.read_text() == kept and own_file.stat().st_mode & 0o777 == 0o600
     assert system_file.is_symlink() and system_file.read_text() == f"pve3 {KEY}\n"
-    [warning] = [line for line in output.splitlines() if line.startswith("Warning")]
+    [warning] = [line for line in output.splitlines() if line.startswith("Warning: pve")]
     assert "pve5" in warning and "10.0.0.2; do ssh-keygen -R" in warning
+
+
+def read_keys(pve: MockCluster) -> str:
+    return (pve.pve / "priv/authorized_keys").read_text()
+
+
+def test_the_key_of_a_renamed_member_stays_and_the_step_finishes(tmp_path: Path) -> None:
+    pve = remove_dead_node(tmp_path)
+    kept = "ssh-rsa AAAAmember root@pve2\nssh-rsa AAAA20 root@pve2.example.com\n"
+    revoked = 'ssh-rsa AAAA2 root@pve2\nfrom="10.*" ssh-rsa AAAA2 a copy\nssh-rsa AAAAalt root@pve2.example.org\n'
+    write_files(tmp_path, {"pve/priv/authorized_keys": revoked + kept, "without_private_key.pub": revoked})
+    status, output = pve.call("pve1", CLEAN)
+    assert (status, read_keys(pve)) == (0, kept)
+    assert "(root@pve2) stays, because it is in use on: pve1 pve3" in output
+
+
+def test_the_key_stays_until_all_members_can_be_asked(tmp_path: Path) -> None:
+    pve = remove_dead_node(tmp_path, "pve5")
+    working_ssh = (tmp_path / "bin/ssh").read_text()
+    (tmp_path / "bin/ssh").write_text(working_ssh.replace("\n", "\ncase $* in *@10.0.0.4*) exit 255 ;; esac\n", 1))
+    status, output = pve.call("pve1", CLEAN)
+    assert status == 0 and "cannot be asked: pve4 pve5." in output
+    assert "root@pve2" in read_keys(pve)
+
+    (tmp_path / "bin/ssh").write_text(working_ssh)
+    pve.edit_members('"online": 0', '"online": 1')
+    assert pve.call("pve1", CLEAN)[0] == 0
+    assert "root@pve2" not in read_keys(pve)
+
+
+def test_a_dead_member_that_also_leaves_is_not_asked(tmp_path: Path) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3, 4, 5), describe_cluster(1, 3, 4))
+    pve.set_offline("pve2")
+    pve.set_offline("pve5")
+    assert pve.call("pve1", "4", "anyway")[0] == pve.call("pve1", CLEAN)[0] == 0
+    assert "root@pve2" not in read_keys(pve)
+
+
+def test_the_step_says_so_if_no_key_has_the_name_of_the_node(tmp_path: Path) -> None:
+    pve = remove_dead_node(tmp_path)
+    write_files(pve.pve, {"priv/authorized_keys": "ssh-rsa AAAA2 root@attic\n"})
+    status, output = pve.call("pve1", CLEAN)
+    assert (status, read_keys(pve)) == (0, "ssh-rsa AAAA2 root@attic\n")
+    assert "If pve2 once had another name" in output

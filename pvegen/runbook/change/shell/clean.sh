@@ -1,7 +1,7 @@
 # is_done_clean NODE RETURNS ADDRESS: RETURNS is empty unless a machine with this name joins afterwards.
 is_done_clean() {
     ! is_member "$1" || return 0
-    [ ! -e "/etc/pve/nodes/$1" ] && ! grep -q -s -e " root@$1\$" /etc/pve/priv/authorized_keys || return 1
+    [ ! -e "/etc/pve/nodes/$1" ] && ! has_unused_root_key "$1" || return 1
     [ -n "${2:-}" ] || [ -z "$(list_jobs_to "$1")" ]
 }
 list_blockers_clean() {
@@ -85,10 +85,9 @@ do_clean() {
     if has_qdevice && [ -z "$(list_offline_nodes '')" ]; then
         remove_qdevice
     fi
-    keys=/etc/pve/priv/authorized_keys
-    { grep -v -e " root@$1\$" "$keys" >"$keys.new" && run mv "$keys.new" "$keys"; } || rm -f "$keys.new"
+    revoke_root_keys "$1" || return
     forget_host_keys "$1" "${3:-}"
-    run rm -r "/etc/pve/nodes/$1"
+    run rm -rf "/etc/pve/nodes/$1"
     for job in $(list_jobs_to "$1"); do warn_of_overwritten_disks "$job" "$1"; done
 }
 

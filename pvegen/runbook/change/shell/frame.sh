@@ -32,6 +32,7 @@ step() {
     shift 5
     if [ -n "$is_first_pass" ]; then
         [ "$kind" != links ] || ! has_links "$conf" "$@" || last_link_step=$number
+        [ "$kind" != out ] || leaving_nodes="$leaving_nodes $1"
         return
     fi
     update_state "$@"
@@ -207,7 +208,7 @@ explain_quorum_conflicts() {
 
 # --- Main program
 
-asked=${1:-} anyway=${2:-} due='' due_on='' undone='' open='' blockers='' last_link_step=0
+asked=${1:-} anyway=${2:-} due='' due_on='' undone='' open='' blockers='' last_link_step=0 leaving_nodes=''
 host=$(uname -n) host=${host%%.*}
 case $0 in */*) folder=${0%/*} ;; *) folder=. ;; esac
 case $asked-$anyway in leaving-* | *- | *-anyway) ;; *) asked=wrong ;; esac
@@ -228,7 +229,7 @@ if [ "$host" = "$standalone_node" ]; then
 elif [ ! -r "$conf" ] || [ -z "$(read_members)" ]; then
     refuse 'This node is not in a cluster, or pve-cluster is not running. Run the script on another node.'
 fi
-# A first pass finds the last link step that corosync.conf already reflects.
+# A first pass finds the nodes that leave, and the last link step that corosync.conf already reflects.
 is_first_pass=yes
 steps
 is_first_pass=''

@@ -4,10 +4,8 @@ forget_host_keys() {
     domain=$(hostname -d 2>/dev/null)
     old_names="$1${domain:+ $1.$domain}${2:+ $2}"
     for member in $(list_members); do
-        login=''
-        [ "$member" = "$host" ] || login=$(format_ssh_command "$member" "$(get_member_address "$member")")
         # shellcheck disable=SC2086 # split into words
-        if is_up "$member" && print_key_removal | $login sh -s "$member" $old_names; then continue; fi
+        if is_up "$member" && print_key_removal | pipe_to_node "$member" sh -s "$member" $old_names; then continue; fi
         echo "Warning: $member may still trust the host keys of $1. Run there:" \
             "for name in $old_names; do ssh-keygen -R \$name; done"
     done

@@ -89,7 +89,7 @@ do_links() {
     diff -u "$conf" "$conf.new" | sed '1,2d; s/^\(.[[:space:]]*key[[:space:]]*:\).*/\1 (hidden)/'
     cp "$conf" "$backup" || refuse "Cannot write $backup"
     # The rename is atomic. pmxcfs distributes the file to all nodes, and corosync reloads it.
-    run mv "$conf.new" "$conf"
+    run mv "$conf.new" "$conf" || return
     echo "The old file is saved as $backup."
     last_link_step=$number
     wait_for 60 are_connected || echo 'Not all nodes are connected on all links yet. See: corosync-cfgtool -s'

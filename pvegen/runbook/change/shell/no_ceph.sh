@@ -115,6 +115,19 @@ list_ceph_leftovers() {
     read_ceph_conf | awk -v node="$1" '$2 == "host" && $3 == node && sub(/^mds[.]/, "", $1) { print "mds", $1 }'
 }
 
+# list_running_leftovers NODE: prints those of its daemons that Ceph sees running. A renamed member keeps the old name in
+# its monitor and in ceph.conf.
+list_running_leftovers() {
+    list_ceph_leftovers "$1" | while read -r leftover_kind leftover_name; do
+        case $leftover_kind in
+            mon) query_ceph status | sed -n "s|^/quorum_names/[0-9]* $1\$|mon.$1|p" ;;
+            osd) list_osd_map | sed -n "s/^osd $leftover_name up .*/osd.$leftover_name/p" ;;
+            mds) list_mds | sed -n "s/^$leftover_name .*/mds.$leftover_name/p" ;;
+            *) ;;
+        esac </dev/null
+    done | paste -s -d ' ' -
+}
+
 # is_done_no_ceph NODE: succeeds if Ceph has no entries for the node. A dead monitor still counts towards the monitor
 # quorum, and blocks a new one.
 is_done_no_ceph() {
@@ -123,6 +136,12 @@ is_done_no_ceph() {
 list_blockers_no_ceph() {
     if ! ceph_status=$(list_ceph_status); then
         echo 'Ceph does not answer. See: ceph -s'
+        return
+    fi
+    running_daemons=$(list_running_leftovers "$1")
+    if [ -n "$running_daemons" ]; then
+        echo "These Ceph daemons of $1 are still running: $running_daemons"
+        echo "If $1 has just been powered off, wait until Ceph notices. If it is a member's former name, skip this step."
     elif [ -z "$anyway" ] && printf '%s\n' "$ceph_status" | grep -q -e '^check PG_AVAILABILITY '; then
         echo "Some Ceph data is unavailable, and may exist only on $1 (PG_AVAILABILITY). See: ceph health detail"
         echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"

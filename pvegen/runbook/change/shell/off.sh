@@ -24,7 +24,12 @@ explain_quorum_loss() {
     others=$(list_offline_nodes "$1")
     [ -n "$others" ] && has_quorum || return 0
     remaining_votes=$(($(count_votes total) - $(count_votes own)))
-    [ "$remaining_votes" -ge "$(count_votes quorum)" ] || printf '%s\n' \
+    needed_votes=$(count_votes quorum)
+    if [ "$needed_votes" = 0 ]; then
+        echo 'The votes cannot be read. See: pvecm status'
+        return
+    fi
+    [ "$remaining_votes" -ge "$needed_votes" ] || printf '%s\n' \
         "Without $1, the cluster would lose quorum, because these nodes are offline: ${others% }" \
         "Start them first. If they are dead, remove them first, with a description that still has $1."
 }

@@ -98,8 +98,13 @@ control_ha_service() {
 
 # on_node NODE COMMAND...
 on_node() {
+    pipe_to_node "$@" </dev/null
+}
+
+# pipe_to_node NODE COMMAND... <INPUT
+pipe_to_node() {
     login=''
     [ "$1" = "$host" ] || login=$(format_ssh_command "$1" "$(get_member_address "$1")")
     shift
-    $login "$@" </dev/null
+    $login "$@"
 }
