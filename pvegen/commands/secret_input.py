@@ -138,6 +138,9 @@ def _choose_nodes(name: str, nodes: Sequence[Node], are_chosen: bool) -> list[No
     """Returns the nodes on which the secret is set. Raises UserError if none takes it, or if the choice is open."""
     takers = [node for node in nodes if name in list_secret_names(node.script)]
     if not takers:
+        if name.startswith("user/") and name.endswith("@pam"):
+            account = name.removeprefix("user/").removesuffix("@pam")
+            raise run_error("secret_of_root" if account == "root" else "secret_of_pam_user", account=account)
         known = ", ".join(dict.fromkeys(known for node in nodes for known in list_secret_names(node.script)))
         text = "secret_unknown" if known else "secret_none"
         raise run_error(text, name=name, nodes=", ".join(node.name for node in nodes), known=known)

@@ -48,6 +48,11 @@ step_access() {
 {% for user in users if user.secret %}
     want_secret {{ "user/" ~ user.name }}{{ " optional" | sh if user.secret == "optional" }}
 {% endfor %}
+{% if pam_accounts %}
+    note_missing_pam_accounts{% for row in pam_accounts | rows %} \
+        {{ row }}{% endfor %}
+
+{% endif %}
 {% for token in tokens %}
     want_token {{ token.user }} {{ token.name }}{{ " " | sh if token.has }}{{ token.has }}
 {% endfor %}

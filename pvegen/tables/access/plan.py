@@ -60,6 +60,7 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
             }
             for one in description.user
         ],
+        "pam_accounts": _list_undescribed_pam_accounts(view),
         "tokens": [
             {"user": escape_non_ascii(one.user), "name": one.name, "has": _list_pve_options(one, "user")}
             for one in description.token
@@ -81,6 +82,15 @@ def _list_undescribed_groups(view: View) -> list[dict[str, str]]:
     # A realm creates its groups later, so they must not keep the script from creating the realm.
     missing = sorted(name for name in users.keys() - described if not find_creating_realm(description, "group", name))
     return [{"user": escape_non_ascii(users[group]), "group": group} for group in missing]
+
+
+def _list_undescribed_pam_accounts(view: View) -> list[str]:
+    """Return the Linux accounts that must already exist. A disabled user needs none, nor does an API token."""
+    description = view.description
+    exempt = {"root@pam", *(f"{account.name}@pam" for account in description.account)}
+    exempt |= {token.user for token in description.token}
+    names = [user.name for user in description.user if user.enable is not False and user.name not in exempt]
+    return [escape_non_ascii(name.removesuffix("@pam")) for name in names if name.endswith("@pam")]
 
 
 def get_password_requirement(view: View, user: User) -> str:
