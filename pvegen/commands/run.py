@@ -21,11 +21,13 @@ from pvegen.messages import errors
 from pvegen.node_output.built import load_build
 from pvegen.node_output.plans.reports import format_plans_as_text
 from pvegen.node_output.plans.summary import summarize_plans
+from pvegen.node_output.receipts.tasks import would_revert_changes
 from pvegen.node_output.receipts.text_report import RemoteRun
 from pvegen.pull.returns import find_returns_of_build
 from pvegen.remote import nodes, plans, removals, run_message
 from pvegen.remote.absent_nodes import ApplyCommand, advise_applying_others
 from pvegen.remote.advice import Advice, format_options, list_login_options
+from pvegen.remote.clone_advice import advise_git_pull
 from pvegen.remote.manual_commands import list_manual_commands
 from pvegen.remote.outcome import Outcome, add_remaining_access, describe_success, list_failures
 from pvegen.remote.planned_stop import is_stop_in_progress, power_message
@@ -248,6 +250,8 @@ def run_on_nodes(
     is_partial = len(chosen) < len(cluster.nodes)
     if not succeeded:
         lines = list(list_failures(session, names, call, format_options(connection)))
+        if any(map(would_revert_changes, session.parse_receipts().values())):
+            lines = [*advise_git_pull(folder), *lines]
         if call == "plan" and session.plans and set(names) - session.plans.keys() == session.unreachable:
             lines += session.advise_replacement()
             lines += advise_applying_others(cluster.names, session.unreachable, list(session.plans), apply)

@@ -36,7 +36,7 @@ class CloneHistory:
 
     def find_returns(self, node: str, entries: Sequence[RemovedAccess]) -> list[RemovedAccess]:
         """Return the entries whose items were put back after their removal. Without a full history there are none."""
-        described = [one for one in entries if (one.step, one.name) in self._current_items.get(node, ())]
+        described = [entry for entry in entries if self._get_item(node, entry) in self._current_items.get(node, ())]
         try:
             with self._lock:  # the nodes ask in parallel, and need the same commits
                 return [one for one in described if self._is_put_back(node, one)]
@@ -60,8 +60,16 @@ class CloneHistory:
         # Each commit has the words "commit", its ID, and its time.
         return {commit: int(seconds) for commit, seconds in zip(words[1::3], words[2::3], strict=False)}
 
-    def _is_put_back(self, node: str, entry: RemovedAccess) -> bool:
+    def _get_item(self, node: str, entry: RemovedAccess) -> Item:
+        """Return the item of a description that gives this access. On ALT, sudo brings the group wheel with it."""
         item = (entry.step, entry.name)
+        account, _, part = entry.name.partition("/")
+        if (entry.step, part) == ("accounts", "group/wheel") and item not in self._current_items.get(node, ()):
+            return (entry.step, f"{account}/sudo")
+        return item
+
+    def _is_put_back(self, node: str, entry: RemovedAccess) -> bool:
+        item = self._get_item(node, entry)
         if not self._parents:
             return False
         if not self._has_item("HEAD", node, item):

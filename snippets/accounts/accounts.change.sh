@@ -34,3 +34,10 @@ set_account_password() {
 with_account_name() {
     printf '%s:%s\n' "$1" "$password" 2>/dev/null | (shift && "$@")
 }
+
+# record_granted_sudo NAME: records that an apply has described the account with sudo.
+record_granted_sudo() {
+    if ! is_changing || was_granted_sudo "$1"; then return 0; fi
+    mkdir -p "$state_dir/sudo" || cannot_write
+    save "$state_dir/sudo/$1.granted" ''
+}

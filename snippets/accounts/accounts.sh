@@ -128,7 +128,7 @@ want_account_group() {
 # want_account_key NAME FINGERPRINT LINE [OPTIONS]: ensures that the key can log in to the account. OPTIONS are those
 # that LINE starts with.
 want_account_key() {
-    track_return "$1/key/$2" has_account_key "$1" "$2"
+    track_key_return "$1/key/$2" "$3" has_account_key "$1" "$2"
     provide key "$2"
     if [ "$phase" = need ]; then return 0; fi
     if is_regular_account "$1"; then
@@ -170,6 +170,7 @@ expect_account_keys() {
 want_sudo() {
     if is_removed_access "$1/sudo"; then track_return "$1/sudo" test -e "$(get_sudo_file "$1")"; fi
     if [ "$phase" = need ]; then return 0; fi
+    record_granted_sudo "$1"
     set -- "$1" "$2" "$(get_sudo_file "$1")" "$1 ALL=(ALL:ALL) NOPASSWD: ALL"
     if ! has_content "$3" "$4$line_break" "$2"; then
         differs {{ fault("account.lacks_sudo", name=v("$1")) }} "account/$1" {{ m("account.grant_sudo") }} "+$4" \

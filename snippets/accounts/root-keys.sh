@@ -6,7 +6,9 @@
 # starts with. Every node records the key, because every node must revoke it from its own files.
 want_cluster_key() {
     # A node that leaves the missing key to the first node gives nothing back.
-    if is_removed_access "$1" && { [ -n "$makes" ] || has_key root "$1"; }; then track_return "$1" has_key root "$1"; fi
+    if is_removed_access "$1" && { [ -n "$makes" ] || has_key root "$1"; }; then
+        track_key_return "$1" "$2" has_key root "$1"
+    fi
     provide key "$1"
     if [ "$phase" = need ]; then return 0; fi
     thing=root-key/$1

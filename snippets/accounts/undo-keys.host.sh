@@ -40,7 +40,12 @@ undo_root_key() {
         revoke_key_of root "$1"
     fi || return 1
     # Other nodes that only drop their record may run in parallel, and /etc/pve has no lock.
-    if has_described_objects || [ -n "$root_key_files" ]; then record_cluster_removals "root-keys $1"; fi
+    if has_described_objects || [ -n "$root_key_files" ]; then
+        record_cluster_removals "root-keys $1"
+    elif [ "$only" = "$step" ] && ! is_removed_access "$1"; then
+        # This run takes the place of the first node, and the key was deleted manually.
+        record_cluster_removals "root-keys $1"
+    fi
 }
 
 # list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"

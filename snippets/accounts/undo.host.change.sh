@@ -36,3 +36,10 @@ end_lingering() {
 adopt_entry() {
     if is_changing; then record_entry "$@"; fi
 }
+
+# record_revoked_sudo NAME: lists the account's sudo as removed access, if the run is making changes.
+record_revoked_sudo() {
+    if ! is_changing; then return 0; fi
+    record_node_removal "$1/sudo"
+    rm -f "$state_dir/sudo/$1.granted"
+}

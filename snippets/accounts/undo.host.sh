@@ -96,10 +96,11 @@ want_account_closed() {
         closed_access=$(print_account_access "$1")
         differs {{ fault("account.undescribed", name=v("$1")) }} "account/$1" {{ m("account.close") }} \
             "$closed_access" close_account "$1" || return 1
-        # Its entry stays while it has processes, but its access has ended.
-        record_node_removal "$1"
-        if printf '%s\n' "$closed_access" 2>/dev/null | grep -q -x -e -sudo; then record_node_removal "$1/sudo"; fi
+        if printf '%s\n' "$closed_access" 2>/dev/null | grep -q -x -e -sudo; then record_revoked_sudo "$1"; fi
     fi
+    # Its entry stays while it has processes, but its access has ended, here or manually.
+    record_node_removal "$1"
+    if was_granted_sudo "$1"; then record_revoked_sudo "$1"; fi
     require_nothing_left "$1"
 }
 
@@ -190,12 +191,22 @@ revoke_group() {
 
 # revoke_sudo NAME: ensures that the account has no sudo rule of ours. Fails if it has to stay.
 revoke_sudo() {
-    if [ "$phase" != want ] || [ ! -e "$(get_sudo_file "$1")" ]; then return 0; fi
+    if [ "$phase" != want ]; then return 0; fi
+    if [ ! -e "$(get_sudo_file "$1")" ]; then
+        if was_granted_sudo "$1"; then record_revoked_sudo "$1"; fi
+        return 0
+    fi
     if is_login_account "$1"; then spare_revocation "$1" {{ m("account.revoke_sudo") }} || return 1; fi
     note_unrevoked "account/$1"
     differs {{ fault("account.extra_sudo", name=v("$1")) }} "account/$1" {{ m("account.revoke_sudo") }} '' \
         run "account/$1" rm -f "$(get_sudo_file "$1")" || return 1
-    record_node_removal "$1/sudo"
+    record_revoked_sudo "$1"
+}
+
+# was_granted_sudo NAME: returns whether the account was last applied with sudo, even if its rule has been deleted since.
+# The record is not an entry, because scripts up to 0.12.0 revoke sudo for any entry that they do not know.
+was_granted_sudo() {
+    [ -e "$state_dir/sudo/$1.granted" ]
 }
 
 # set_account_field NAME -s|-c VALUE: ensures that the account has this shell or comment. Fails if it cannot have it.

@@ -4,7 +4,7 @@
 
 # want_bundle_signer FINGERPRINT KEY: ensures that pvegen-bundle accepts the key's signatures.
 want_bundle_signer() {
-    track_return "$1" has_bundle_signer "$1"
+    track_key_return "$1" "$2" has_bundle_signer "$1"
     if [ "$phase" != want ]; then return 0; fi
     if has_bundle_signer "$1"; then
         want_entry "bundle-signer/$1" "$1"

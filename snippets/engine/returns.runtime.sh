@@ -32,6 +32,22 @@ track_return() {
     [ -z "$late_returns" ] || stop {{ m("returns.refused", found=v("$late_returns")) }} "$(print_return_advice)"
 }
 
+# track_key_return NAME LINE COMMAND...: works like track_return for an SSH key, and keeps the comment of its LINE.
+track_key_return() {
+    is_removed_access "$1" || return 0
+    tracked_key=$1
+    tracked_comment=$(printf '%s\n' "$2" | awk 'match($0, / AAAA[^ "]+ +/) { print substr($0, RSTART + RLENGTH) }')
+    return_comments="${return_comments:-}$step $tracked_key $tracked_comment$line_break"
+    shift 2
+    track_return "$tracked_key" "$@"
+}
+
+# print_return_comment 'STEP NAME': prints the comment that track_key_return has kept for this item, if any.
+print_return_comment() {
+    printf '%s' "${return_comments:-}" |
+        start="$1 " awk 'index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); exit }'
+}
+
 # list_refused_returns: prints the entries of the returns that nobody has allowed.
 list_refused_returns() {
     if [ -n "$take_back" ] || [ -z "${returned_access:-}" ]; then return 0; fi
@@ -63,18 +79,26 @@ leads_to_changes() {
 
 # print_return_advice: prints the advice. A plan that was made without --take-back does not accept that option.
 print_return_advice() {
-    printf '%s\n' {{ m("returns.refused_do", again=v("$again"), part=v("${repeated_options%% --plan *}")) }}
+    return_options=${repeated_options%% --plan *}
+    if [ -n "${PVEGEN_RUN:-}" ]; then
+        # Only pvegen knows which git command can help, and adds it.
+        printf '%s\n' {{ m("returns.intended_do", again=v("$again"), part=v("$return_options")) }}
+    else
+        printf '%s\n' {{ m("returns.refused_do", again=v("$again"), part=v("$return_options")) }}
+    fi
 }
 
-# name_returns <ENTRIES: prints the items on one line, each with its latest date.
+# name_returns <ENTRIES: prints the items on one line, each with its latest date, and a key with its comment.
 name_returns() {
     sort -k 2,3 -k 1,1nr | awk 'NF && !seen[$2, $3]++' | while read -r return_time return_step return_name; do
+        return_comment=$(print_return_comment "$return_step $return_name")
+        return_date=$(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC')
         case $return_step in
             accounts) return_name=account/$return_name ;;
             root-keys) return_name=root-key/$return_name ;;
             bundle) return_name=bundle-signer/$return_name ;;
         esac
-        printf '%s, ' "$return_name ($(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC'))"
+        printf '%s, ' "$return_name (${return_comment:+$return_comment, }$return_date)"
     done | sed 's/, $//'
 }
 

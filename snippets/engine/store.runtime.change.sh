@@ -7,6 +7,7 @@
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
 #   entries          one line for each change that only its step can undo: STEP KEY DATA
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
+#   sudo/NAME.granted  exists if the account was last applied with sudo
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   journal/         the state before the host step that is running, or that was killed
 #   damage/STEP/     what worked before this step broke something that could not be put back

@@ -5,6 +5,7 @@ function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
     if (!(name in IsDescribed)) {
         if (is_absent(name)) print "gone", get_step(name), name
+        if (IsDisabled[name] && !is_excepted(name)) print "disabled", name
         if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)

@@ -7,6 +7,7 @@
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
 #   gone STEP NAME       such an object no longer exists, and leaves the record
+#   disabled NAME        such a user still exists, but is disabled
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
@@ -65,7 +66,10 @@ function read_entry(line,    field, name, items, count, i) {
     split(line, field, ":")
     name = field[1] "/" field[2]
     Exists[name] = 1
-    if (field[1] == "user") IsEnabled[name] = field[3] !~ /^0?$/ && !has_expired(field[4])
+    if (field[1] == "user") {
+        IsDisabled[name] = field[3] ~ /^0?$/
+        IsEnabled[name] = !IsDisabled[name] && !has_expired(field[4])
+    }
     if (field[1] == "token") {
         IsEnabled[name] = !has_expired(field[3])
         HasOwnPermissions[name] = field[4] !~ /^0?$/

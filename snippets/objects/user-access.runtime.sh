@@ -55,9 +55,11 @@ track_membership_returns() {
 }
 
 # remember_present_access: keeps the items in $access_before_step, if this step of apply can take some away.
+# $applied_before_step gets the objects that earlier runs have applied.
 remember_present_access() {
     if [ "$phase $call $makes" != 'want apply yes' ] || ! is_word "$step" 'access exclusive'; then return 0; fi
     if read_present_access; then access_before_step=$present_access; fi
+    applied_before_step=$(read_described_lines object)
 }
 
 # list_revoked_access EARLIER-ITEMS: prints "access NAME [TIME]" for each formerly described item that the step has
@@ -68,7 +70,7 @@ list_revoked_access() {
         printf '%s\n' '= before' "$1" '= after' "$present_access" '= recorded'
         read_described_lines object
         printf '%s\n' '= described' "${described_objects:-}" "${described:-}" '= disabled' "${disabled_users:-}"
-        printf '%s\n' '= listed' "${removed_access:-}"
+        printf '%s\n' '= listed' "${removed_access:-}" '= applied' "${applied_before_step:-}"
     } | awk -v step="$step" -v is_repeated="${is_repeated_script:-}" '
         $1 == "=" { set = $2; next }
         { for (i = 1; i <= NF; i++) has[set, $i] }
@@ -80,9 +82,19 @@ list_revoked_access() {
             for (user in disabled) {
                 name = user "/enabled"
                 if (!(("after", user) in has) || ("after", name) in has) continue
-                # A script that was applied before only corrects drift. A new user has had no access to lose.
+                # A script that was applied before only corrects drift.
                 if (("listed", name) in has && (is_repeated || !is_removed(name))) continue
-                print "access", name (("before", user) in has ? "" : " 0")
+                # A new user has had no access to lose, unlike one who was deleted manually.
+                is_new = !(("before", user) in has) && !(("applied", user) in has)
+                print "access", name (is_new ? " 0" : "")
             }
         }' | sort
+}
+
+# select_unlisted_disabled_users <VERDICTS: prints "access user/NAME/enabled" for each verdict "disabled" of
+# judge_dropped_objects that the cluster's list lacks. The others keep their dates.
+select_unlisted_disabled_users() {
+    { read_removed_access /etc/pve/pvegen-removals && cat; } | awk '
+        $1 ~ /^[0-9]+$/ { item = $3; is_listed[item] = 1 }
+        $1 == "disabled" { item = $2 "/enabled"; if (!(item in is_listed)) print "access", item }'
 }

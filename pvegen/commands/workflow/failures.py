@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from pathlib import Path
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
 from pvegen.messages import errors
 from pvegen.node_output.receipts import tasks
+from pvegen.remote.clone_advice import advise_git_pull
 from pvegen.remote.outcome import Outcome
 from pvegen.remote.session import Session
 
@@ -23,7 +25,8 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
         advice = deployment.advice.convert(workflow_message("next_upgrade"))
     elif any(map(tasks.would_revert_changes, receipts)):
         stale = deployment.get_attribution(session.statuses).explain_stale_clone()
-        advice = "\n".join([workflow_message("next_take_back"), *stale])
+        pull_advice = stale or advise_git_pull(Path(deployment.request.file).parent)
+        advice = "\n".join([*pull_advice, workflow_message("next_take_back")])
     else:
         advice = workflow_message("next_repeat")
     text = workflow_message(state, nodes=", ".join(failed), skipped=", ".join(skipped))

@@ -83,6 +83,7 @@ UNWRAPPED_MESSAGES = {
     "quorum.repair_do",
     "quorum.start_do",
     "quorum.stopped_do",
+    "returns.intended_do",
     "returns.refused_do",
     "ssh.login_from",
     "switch.answer",

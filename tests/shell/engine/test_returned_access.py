@@ -195,6 +195,85 @@ def test_a_closed_account_is_listed_although_it_still_has_processes(tmp_path: Pa
     assert node.list_dates().keys() == {"anna", "account/anna/sudo"}
 
 
+@pytest.mark.parametrize(
+    "removal",
+    [
+        "revoke_sudo anna",
+        "print_account_access() { echo -login; }; undo_account_entry anna created",
+        "print_account_access() { :; }; undo_account_entry anna created",
+        "is_regular_account() { false; }; undo_account_entry anna created",
+    ],
+    ids=["account stays", "account is closed", "account was closed manually", "account was deleted manually"],
+)
+def test_sudo_that_was_revoked_manually_is_listed_once_it_leaves_the_description(tmp_path: Path, removal: str) -> None:
+    node = TextNode(tmp_path)
+    setup = "phase=want step=accounts; expect() { :; }; require_nothing_left() { false; }"
+    setup += "; track_closed_account() { :; }"
+    node.run(f"{setup}; call=check; want_sudo anna 440; call=apply; {removal}")
+    node.run(f"{setup}; want_sudo anna 440; call=check; {removal}")
+    assert "account/anna/sudo" not in node.list_dates()
+    node.run(f"{setup}; {STICK}; {removal}; PVEGEN_TIME={TIME + 60}; {removal}")
+    assert node.list_dates()["account/anna/sudo"] == TIME
+
+
+def test_an_account_that_was_closed_manually_is_listed_although_it_still_has_processes(tmp_path: Path) -> None:
+    node = TextNode(tmp_path)
+    mocks = "print_account_access() { :; }; require_nothing_left() { false; }"
+    node.run(f"{mocks}; phase=want step=accounts; want_account_closed anna")
+    assert node.list_dates().keys() == {"anna"}
+
+
+def test_each_item_that_was_revoked_manually_is_listed_once_it_leaves_the_description(tmp_path: Path) -> None:
+    node = TextNode(tmp_path)
+    node.apply(KINDS)
+    node.run("phase=want; record_granted_sudo anna")
+    node.set_present(())
+    node.apply((), "described_objects=''; record_described_objects")
+    assert node.list_dates().keys() == KINDS.keys()
+
+
+@pytest.mark.parametrize(("only", "is_listed"), [("", False), ("root-keys", True)])
+def test_another_node_lists_a_manually_deleted_root_key_in_place_of_the_first(
+    tmp_path: Path, only: str, is_listed: bool
+) -> None:
+    node = TextNode(tmp_path)
+    node.run(f"node=pve2 phase=want step=root-keys only={only}; undo_root_key SHA256:root found")
+    assert (node.pve / "pvegen-removals").exists() == is_listed
+
+
+def test_a_manually_deleted_user_who_is_then_described_as_disabled_is_not_new(tmp_path: Path) -> None:
+    node = TextNode(tmp_path)
+    (node.pve / "pvegen-described").write_text("object user/dora@pam\n")
+    (node.pve / "user.cfg").write_text("")
+    node.apply((), STICK)
+    assert node.list_dates() == {DORA: TIME}
+
+
+@pytest.mark.parametrize(
+    ("described", "dates"), [("", {DORA: TIME}), ("user/dora@pam", {}), ("except user/dora@pam", {})]
+)
+def test_a_manually_disabled_user_is_listed_while_the_removal_waits(
+    tmp_path: Path, described: str, dates: dict[str, int]
+) -> None:
+    node = TextNode(tmp_path)
+    (node.pve / "pvegen-described").write_text("object user/anna@pam\nobject user/dora@pam\n")
+    for seconds in (TIME, TIME + 60):
+        node.run(f"described_objects='{described}' PVEGEN_TIME={seconds}; record_described_objects")
+    assert node.list_dates() == dates
+
+
+def test_a_refusal_shows_the_comment_of_each_kind_of_key(node: TextNode) -> None:
+    keys = [item for item in KINDS if "SHA256" in item]
+    line = """ 'command="echo AAAA" ssh-ed25519 AAAAC3Nz Carl %s $(id) laptop';"""
+    output = node.run(format_requirements(keys).replace(" line;", line))
+    assert [key for key in keys if f"{key} (Carl %s $(id) laptop, {DATE})" in output] == keys
+
+
+def test_the_script_leaves_the_git_command_to_the_workstation(node: TextNode) -> None:
+    output = node.judge([CARL], "PVEGEN_RUN=yes")
+    assert "sh pve1.sh apply --take-back" in output and "git pull" not in output
+
+
 def test_an_item_that_0_11_has_listed_has_the_time_of_its_list(tmp_path: Path) -> None:
     node = TextNode(tmp_path)
     path = node.pve / "pvegen-removals"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 from unittest.mock import Mock
@@ -10,13 +11,17 @@ import pytest
 from helpers.account_support import declare_account, make_key
 from helpers.account_support import format_table as table
 from helpers.pull_support import HEAD_3, TARGETS
-from helpers.scripted_ssh_support import succeed
+from helpers.scripted_ssh_support import ScriptResult, report_failure, succeed
 from helpers.scripted_workflow_support import Site, make_cached_view
 
 from pvegen.commands import run
+from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.application import Application, Approval
 from pvegen.main import run as run_pvegen
+from pvegen.node_output.receipts.tasks import RETURNED_ACCESS
 from pvegen.pull.returns import CloneHistory
+from pvegen.remote import run_message
+from pvegen.remote.clone_advice import advise_git_pull
 from pvegen.remote.nodes import Cluster
 from pvegen.remote.removed_access import RemovedAccess
 from pvegen.support.git import run_git
@@ -100,7 +105,7 @@ def test_each_kind_of_item_is_excused_on_its_own() -> None:
     ]
     names = {
         "access": ["user/dora@pam/enabled", "user/dora@pam/group/dev", "token/dora@pam!ci", "acl//:@dev:PVEAdmin"],
-        "accounts": ["carl", "carl/sudo", "carl/group/adm", f"carl/key/{fingerprint}"],
+        "accounts": ["carl", "carl/sudo", "carl/group/adm", "carl/group/wheel", f"carl/key/{fingerprint}"],
         "root-keys": [fingerprint],
         "bundle": [fingerprint],
     }
@@ -143,3 +148,25 @@ def test_no_return_is_excused_if_git_fails(monkeypatch: pytest.MonkeyPatch, erro
     commit(*HISTORIES["rehired"][0])
     monkeypatch.setattr(subprocess, "run", Mock(side_effect=error))
     assert find_returns(CARL, REMOVAL) == []
+
+
+def test_a_refusal_advises_git_pull_first_if_there_is_a_remote(site: Site) -> None:
+    assert advise_git_pull(Path()) == []
+    commit((CARL, BEFORE))
+    assert advise_git_pull(Path()) == []
+    git("remote", "add", "origin", "../origin")
+    site.set_results("plan", ScriptResult(78, report_failure(RETURNED_ACCESS)))
+    outcome = Application(site.deploy(CARL), Approval(yes=True)).run()
+    assert outcome.text.endswith(f"{run_message('pull_clone')}\n{workflow_message('next_take_back')}")
+
+
+@pytest.mark.usefixtures("site")
+def test_the_advice_for_a_shallow_clone_excuses_an_intended_return(monkeypatch: pytest.MonkeyPatch) -> None:
+    commit(("", BEFORE), (CARL, AFTER))
+    subprocess.run(["git", "clone", "--depth=1", Path.cwd().as_uri(), "shallow"], check=True)
+    monkeypatch.chdir("shallow")
+    assert find_returns(CARL, REMOVAL) == []
+    [advice] = advise_git_pull(Path())
+    for command in re.findall("`(.*?)`", advice):
+        subprocess.run(command.split(), check=True)
+    assert find_returns(CARL, REMOVAL) == [REMOVAL]
