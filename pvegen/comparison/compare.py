@@ -242,7 +242,7 @@ def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
     # Of the described objects, only the exceptions can change without any other step.
     exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
     repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": "", "time_role": ""}
-    return values | repeating | {"described_objects": exceptions}
+    return values | repeating | {"described_objects": exceptions, "pam_accounts": []}
 
 
 def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
