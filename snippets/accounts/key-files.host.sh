@@ -72,6 +72,15 @@ lacks_key() {
     case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
 }
 
+# print_without_key FINGERPRINT|all TEXT: prints a key file without the lines that have this key, or any key.
+print_without_key() {
+    parsed_keys=$(printf '%s\n' "$2" | read_authorized_keys) || return 1
+    key_deletions=$(printf '%s' "$parsed_keys" | awk -v key="$1" '
+        { fingerprint = $1; line_number = $2 }
+        key == "all" || fingerprint == key { print line_number "d" }') || return 1
+    printf '%s\n' "$2" | sed -e "$key_deletions"
+}
+
 # name_key OWNER FINGERPRINT [PATH]: prints the name of a key in the output and in plans. It includes a PATH other than
 # that of the main file.
 name_key() {

@@ -31,7 +31,8 @@ undo_root_key() {
     if [ -n "$root_key_files" ]; then
         case $(judge_root_key "$1" "$(list_node_keys)") in
             node) return 0 ;;
-            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+            other) ;;
+            *) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
         esac
     fi
     if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then

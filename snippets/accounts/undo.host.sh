@@ -203,7 +203,7 @@ revoke_sudo() {
     record_revoked_sudo "$1"
 }
 
-# was_granted_sudo NAME: returns whether the account was last applied with sudo, even if its rule has been deleted since.
+# was_granted_sudo NAME: returns whether the account was last applied with sudo, even if its rule is gone.
 # The record is not an entry, because scripts up to 0.12.0 revoke sudo for any entry that they do not know.
 was_granted_sudo() {
     [ -e "$state_dir/sudo/$1.granted" ]

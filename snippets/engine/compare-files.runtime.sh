@@ -126,12 +126,22 @@ sum_of() {
 
 # is_first PATH: returns whether PATH is as it was before our first change.
 is_first() {
-    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
+    present_checksum=$(sum_of "$1")
+    # A file that cannot be read must not pass for a missing one.
+    if [ -z "$present_checksum" ] && [ -f "$1" ]; then return 1; fi
+    [ "$present_checksum" = "$(sum_of "$state_dir/first$1")" ]
 }
 
 # print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
 print_path_pattern() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
+}
+
+# is_path_in_store PATH: returns whether any step has recorded PATH. Stops the run if that cannot be read.
+is_path_in_store() {
+    stored_path_pattern=$(print_path_pattern "$1") || stop_for_records
+    grep -q -e "$stored_path_pattern" "$state_dir/paths"
+    case $? in 0) ;; 1) return 1 ;; *) stop_for_records ;; esac
 }
 
 # is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for

@@ -28,7 +28,8 @@ print_foreign_text() {
 # lines, all are kept. Fails if both have changed the same line.
 merge_texts() {
     # diff3 exits with 1 if it has marked a conflict.
-    { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
+    { awk 1 "$3" || echo '>>>>>>> failed'; } |
+        { diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
         # Someone has already restored the original lines.
         /^<<<<<<< last$/ { part = "ours"; next }
         /^<<<<<<< theirs$/ { part = "theirs"; next }

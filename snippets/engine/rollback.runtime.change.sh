@@ -17,7 +17,8 @@ roll_back() {
     subtest_end
     tidy
     find_recorded_steps
-    if [ -z "$recorded_steps$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    remaining_records=$(sed '/^#/d' "$state_dir/paths" "$state_dir/units") || stop_for_records
+    if [ -z "$recorded_steps$remaining_records" ]; then remove_store; fi
     finish_rollback
 }
 

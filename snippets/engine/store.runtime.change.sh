@@ -57,7 +57,7 @@ keep_original() {
     guard_path "$1"
 {% endif %}
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
-    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+    if ! is_path_in_store "$1"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
         # PATH may once have been a directory with files of ours.

@@ -41,7 +41,8 @@ list_guest_references() {
         Key == "vmstatestorage" { print "used", "storage/" $0, "guest/" GuestId }
         Key ~ /^virtiofs[0-9]+$/ { print "used", "mapping/directory.cfg/" get_source($0), "guest/" GuestId }' ||
         return 1
-    printf '%s\n' "$guest_texts" | parse_guest_disks | awk '
+    referenced_disks=$(printf '%s\n' "$guest_texts" | parse_guest_disks) || return 1
+    printf '%s\n' "$referenced_disks" | awk '
         function print_use(name) { print "used", name, "guest/" $3 }
         $6 ~ /^mapping=/ { print_use("mapping/" ($5 ~ /^usb/ ? "usb" : "pci") ".cfg/" substr($6, 9)) }
         $6 ~ /^\// { print "used-path", "guest/" $3, substr($0, index($0, " /") + 1) }

@@ -44,8 +44,8 @@ want_exclusive_root_keys() {
         known_node_keys=${known_node_keys:-$(list_node_keys)}
         case $(judge_root_key "$other_key" "$known_node_keys") in
             node) ;;
-            unsure) spare_possible_node_key "$other_key" ;;
-            *) for_each_line remove_undescribed_root_key "$(list_files_with_key root "$other_key")" ;;
+            other) for_each_line remove_undescribed_root_key "$(list_files_with_key root "$other_key")" ;;
+            *) spare_possible_node_key "$other_key" ;;
         esac
     done
 }
