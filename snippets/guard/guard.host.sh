@@ -128,9 +128,14 @@ have_journal_trees_changed() {
         [ "$(cat "$state_dir/journal/checksum")" != "$(print_inputs_checksum restorable)" ]
 }
 
-# list_files_below <PATHS: prints the files and links at and below these paths.
+# list_files_below <PATHS: prints the files and links at and below these paths. Fails if the list is incomplete.
 list_files_below() {
-    while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+    listing_status=0
+    while read -r tree; do
+        if ! is_there "$tree"; then continue; fi
+        find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null || listing_status=1
+    done
+    return "$listing_status"
 }
 
 # is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.
