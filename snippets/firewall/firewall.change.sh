@@ -50,7 +50,10 @@ install_firewall_files() {
         run_output={{ m("firewall.edited") }}
         return 1
     fi
-    for staged_file in $(list_changed_firewall_files); do
+    staged_files=$(list_changed_firewall_files)
+    # A node must have its option "nftables" before the firewall is enabled, or bridge filtering stays on.
+    if [ "$new_enable" = 1 ]; then staged_files=$(printf '%s\n' "$staged_files" | sort -r); fi
+    for staged_file in $staged_files; do
         staged_path=/etc/pve/$(get_firewall_path "$staged_file")
         mv -f "$firewall_trial/new.$(echo "$staged_file" | tr / .)" "$staged_path" || return 1
     done
@@ -97,6 +100,7 @@ prepare_firewall_login_test() {
 
 # wait_for_firewall_confirmation: asks for a new login, and waits for it. "confirm" accepts no earlier login.
 wait_for_firewall_confirmation() {
+    run_output={{ m("firewall.not_written") }}
     date +%s.%N >"$firewall_trial/ready" || return 1
     if is_run_from_workstation; then
         announce {{ m("firewall.trying_remote") }}

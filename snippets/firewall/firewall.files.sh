@@ -35,7 +35,9 @@ merge_firewall() {
     firewall_checksum=$(print_firewall_checksum)
     vital_ports="22 8006 $(print_login_connection | cut -d ' ' -f 4)"
     if [ -s /etc/pve/ceph.conf ]; then vital_ports="$vital_ports 3300 6789 6800"; fi
-    firewall_records=$(print_firewall_input |
+    # The lines of an unread file would be missing from its new text.
+    firewall_input=$(print_firewall_input) || stop {{ m("firewall.unreadable") }}
+    firewall_records=$(printf '%s\n' "$firewall_input" |
         awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
             "$awk_addresses$awk_firewall_model$awk_checksum$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
@@ -56,8 +58,8 @@ print_firewall_input() {
         print_corosync_addresses
         ;;
     esac
-    print_firewall_files present
-    print_other_firewall_files
+    print_firewall_files present || return 1
+    print_other_firewall_files || return 1
     print_described_record | sed -n 's/^firewall[^ ]* /@recorded &/p'
     # Until apply has extended an older record, the objects of the last script count as applied.
     if [ -z "$(read_described_lines version)" ]; then
@@ -81,7 +83,7 @@ print_other_firewall_files() {
         esac
         set -- "$@" "$other_file"
     done
-    grep -h -s -e '' "$@" | sed 's/^/?/'
+    awk '{ print "?" $0 }' "$@"
 }
 
 # list_managed_firewall_files: prints the files that this script merges, on one line. It must run in a subshell.
@@ -100,7 +102,7 @@ print_firewall_files() {
         if [ "$1" = merged ]; then
             list_firewall_records "text $printed_file" | sed 's/^/>/'
         else
-            awk '{ print ">" $0 }' "$(existing "/etc/pve/$(get_firewall_path "$printed_file")")"
+            awk '{ print ">" $0 }' "$(existing "/etc/pve/$(get_firewall_path "$printed_file")")" || return 1
         fi
     done
 }

@@ -111,7 +111,10 @@ probe_new_rules() {
 # restore_previous_files: moves them back, and ends the trial once none is left. An empty file stands for no file.
 restore_previous_files() {
     rm -f "$trial"/new.*
-    for old in "$trial"/old.node.* "$trial/old.cluster"; do
+    set -- "$trial"/old.node.* "$trial/old.cluster"
+    # The firewall is disabled before a node loses its option "nftables", which would turn on bridge filtering.
+    if [ ! -e "$trial/was-enabled" ]; then set -- "$trial/old.cluster" "$trial"/old.node.*; fi
+    for old in "$@"; do
         path=/etc/pve/nodes/${old##*/old.node.}/host.fw
         if [ "$old" = "$trial/old.cluster" ]; then path=/etc/pve/firewall/cluster.fw; fi
         if mv -f "$old" "$path" 2>/dev/null && [ ! -s "$path" ]; then rm -f "$path"; fi

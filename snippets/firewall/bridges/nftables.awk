@@ -51,8 +51,8 @@ function read_nft_rule(rule, text,    words, count, position, word, kind, is_neg
         Rule[rule, "action"] = get_nft_action(word)
         if (Rule[rule, "action"] != "") break
 
-        # A concatenation, a mask or a lookup of a route gives the same words another meaning.
-        kind = text ~ / [.&|\/!] |fib / ? "unknown" : get_nft_condition_kind(word)
+        # A concatenation, a mask, a map or a route lookup gives the same words another meaning.
+        kind = text ~ / [.&|\/!] |map |fib / ? "unknown" : get_nft_condition_kind(word)
         if (kind != "unknown") {
             is_negated = words[position + 1] == "!="
             position += 1 + is_negated

@@ -46,6 +46,12 @@ ip6tables() { :; }
         pytest.param("5) touch $folder/written", ["revert 115"], "old", id="never ready"),
         pytest.param("5) touch $folder/written ;; 10) touch $folder/ready", ["revert 75"], "old", id="unconfirmed"),
         pytest.param("5) mv $folder/pending $folder/kept", [], "new", id="confirmed"),
+        pytest.param(
+            "5) mv etc/pve/firewall away ;; 185) mv away etc/pve/firewall",
+            ["revert 180"],
+            "old",
+            id="restore fails at first",
+        ),
         pytest.param("5) mv etc/pve away ;; 200) mv away etc/pve", ["revert 200"], "old", id="pmxcfs stops"),
         pytest.param(
             "5) quorum= ;; 9) quorum=yes", ["iptables -I 5", "revert 9", "iptables -D 36"], "old", id="quorum lost"
@@ -59,6 +65,32 @@ def test_only_a_confirmed_change_stays(events: str, actions: list[str], rules: s
     assert (done.stdout.splitlines(), done.stderr) == (actions, "")
     assert (tmp_path / "etc/pve/firewall/cluster.fw").read_text() == f"{rules}\n"
     assert not guard.exists()
+
+
+@pytest.mark.parametrize(
+    ("was_enabled", "before", "after", "reports"),
+    [
+        (True, 0, 0, "before 2 loaded 31"),
+        (True, 0, 1, "before 2"),
+        (True, 1, 1, "before 26 loaded 58"),
+        (True, 1, 2, "before 26"),
+        (False, 2, 2, "before 2"),
+    ],
+)
+def test_new_rules_are_accepted_if_they_settle_no_worse_than_the_old(
+    was_enabled: bool, before: int, after: int, reports: str, tmp_path: Path
+) -> None:
+    events = """30) touch $folder/written ;; 7?) rm $folder/pending ;; *)
+        for report in before loaded; do
+            if [ -e $folder/$report.pve1 ] && [ ! -e $report ]; then echo $report $clock | tee $report; fi
+        done"""
+    probe = f"""uname() {{ echo pve1.example.com; }}
+        sh() {{ if [ -e $folder/written ]; then return {after}; else return {before}; fi; }}
+        {"touch $folder/was-enabled" if was_enabled else ""}
+    """
+    guard = tmp_path / "guard.sh"
+    guard.write_text(SETUP.replace("EVENTS", events) + probe + re.sub(r"/(etc|proc)/", r"\1/", PROGRAM))
+    assert subprocess.check_output(["sh", guard], cwd=tmp_path, text=True).split() == reports.split()
 
 
 def test_a_script_prints_the_program_unchanged() -> None:
