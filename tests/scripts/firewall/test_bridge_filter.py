@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
+from helpers.messages import has_script_message
 from helpers.runtime_support import read_chapters
 from nodes.node import read_unpacked_programs
 from sandbox import Sandbox
 
 from scripts.firewall_support import DOCKER_RULES, set_bridge_filtering
+from scripts.join_support import list_join_calls, restore_pair
 
 pytestmark = pytest.mark.sandbox
 
@@ -98,3 +100,16 @@ def test_exactly_the_rule_sets_that_block_a_connection_cut_off_the_guests(box: S
         for version, address in addresses.items():
             is_open = version not in cut_versions
             assert can_connect(box, address, 30 if is_open else 0.3) == is_open, (name, version)
+
+
+def test_a_join_to_an_enabled_firewall_is_refused_before_any_change() -> None:
+    with restore_pair("alt-p11") as nodes:
+        joiner = nodes["pve2"]
+        joiner.put("/usr/sbin/iptables-save", "#!/bin/sh\necho '*filter'; echo ':FORWARD DROP [0:0]'\n", 0o755)
+        set_bridge_filtering(joiner, 0)
+        nodes["pve1"].run("pvesh set /cluster/firewall/options --enable 1").check()
+        assert has_script_message(nodes.apply("pve2").expect(78).stdout, "bridges.cut_by_join")
+        assert list_join_calls(joiner) == []
+
+        nodes["pve1"].run("pvesh set /cluster/firewall/options --enable 0").check()
+        nodes.apply("pve2").expect(0)
