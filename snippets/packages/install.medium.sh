@@ -32,7 +32,8 @@ reject_medium() {
     elif [ "$(classify_apt_errors "$1")" = future ]; then
         unusable_advice=$(print_apt_advice "$1" '')
     fi
-    reject_packages {{ fault("packages.medium_unusable") }} "$unusable_advice" "$1"
+    unfetched_files=$(printf '%s\n' "$1" | grep -e '^E: Failed to fetch' | sed -n 1,2p)
+    reject_packages {{ fault("packages.medium_unusable") }} "$unusable_advice" "${unfetched_files:-$1}"
 }
 
 # need_suitable_medium: requires that the medium on trial has the planned versions in intact files, and returns whether

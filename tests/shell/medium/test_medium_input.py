@@ -95,3 +95,16 @@ def test_an_update_names_a_mount_point_that_apt_cannot_enter(shell: ShellRunner)
 def test_a_node_without_a_package_database_prints_no_package_data(shell: ShellRunner) -> None:
     result = shell.run("print_package_data")
     assert (result.status, result.stdout) == (1, "")
+
+
+def test_no_folder_is_blamed_if_all_are_open() -> None:
+    assert run_library("find_private_folder /usr/share 'File not found' || echo none") == ["none"]
+
+
+def test_only_the_workstation_is_advised_to_fetch_the_report_over_ssh(shell: ShellRunner) -> None:
+    for caller, command in (
+        ("", "pvegen-bundle FILE verify"),
+        ("PVEGEN_MARKERS=yes", "pvegen update --report small.report"),
+        ("PVEGEN_MARKERS=yes PVEGEN_CONSOLE=pve1", "pvegen-bundle FILE verify"),
+    ):
+        assert command in shell.run(f"{caller}\nadvise_new_medium").stdout
