@@ -11,7 +11,7 @@ call_admit() {
     if [ -n "$shut_out" ]; then stop {{ m("admit.forbidden", found=v("$shut_out")) }} {{ m("admit.forbidden_do") }}; fi
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
-    cat >"$admission_ends" <<END || cannot_write "$admission_ends"
+    cat >"$admission_ends" <<END || stop_without_close_script
 sed -i '/^# pvegen admit\$/,/^# END pvegen admit\$/d' $admission
 rm -f $admission_unit
 systemctl daemon-reload
@@ -32,6 +32,12 @@ END
     run sshd systemctl restart "$sshd_unit" || stop {{ m("unit.run_failed", command=v("systemctl restart $sshd_unit")) }}
     say {{ m("admit.opened", minutes=v("$open_minutes"), again=v("$again")) }}
     if [ -z "$(list_root_login_blockers password)" ]; then say {{ m("admit.anyway") }}; fi
+}
+
+# stop_without_close_script: stops admit. An incomplete script would never delete itself, and "close" would keep failing.
+stop_without_close_script() {
+    rm -f "$admission_ends"
+    cannot_write "$admission_ends"
 }
 
 # call_close: ends the password login that admit allowed.

@@ -20,6 +20,7 @@ MOCKS = {
             print "stats.knet.node" id ".link" substr($1, 5, 1) ".connected (u8) = 1" }' $box/pve/corosync.conf""",
     "ping": """for last do :; done; grep -q -x -e "$last" $box/answers""",
     "ip": ":",
+    "id": "echo 0",
     "hostname": "echo example.org",
     "ssh-keyscan": """grep -s "^$3 " $box/keys""",
     "poweroff": """sed -i "/$(cat $box/host)\\"/s/online\\": 1/online\\": 0/" $box/pve/.members""",
@@ -99,7 +100,6 @@ class MockCluster:
             "/etc/*ssh/": f"{folder}/ssh/",
             "/root/.ssh/*.pub": f"{folder}/*.pub",
             "/root/": f"{folder}/root/",
-            "$(id -u)": "0",
             "PATH=": f"PATH={folder}/bin:",
         }
         for old, new in moved.items():

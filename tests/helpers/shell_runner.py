@@ -37,7 +37,7 @@ NODE_FOLDERS = ("/etc/pve", "/root", "/run/pvegen", "/var/lib/pvegen/small", "/v
 OWN_PART = """
 node=pve1 node_address=10.0.0.1 cluster=small target=pve-9 other_nodes='pve2=10.0.0.2 pve3=10.0.0.3'
 step_names=test unit_names='' member_undoes_files='' member_undoes_units=''
-ssh_dir=/etc/ssh sshd_config=/etc/ssh/sshd_config copy=/root/pve1.sh digest=0
+ssh_dir=/etc/ssh sshd_unit=ssh sshd_config=/etc/ssh/sshd_config copy=/root/pve1.sh digest=0
 """
 # The state of a node script in a step of `apply`, after all requirements have been met.
 DURING_APPLY = """
