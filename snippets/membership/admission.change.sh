@@ -34,7 +34,7 @@ END
     if [ -z "$(list_root_login_blockers password)" ]; then say {{ m("admit.anyway") }}; fi
 }
 
-# stop_without_close_script: stops admit. An incomplete script would never delete itself, and "close" would keep failing.
+# stop_without_close_script: stops admit. An incomplete script never deletes itself, so "close" would keep failing.
 stop_without_close_script() {
     rm -f "$admission_ends"
     cannot_write "$admission_ends"

@@ -47,7 +47,7 @@ find_refused_port() {
 }
 
 # is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
-# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all do that.
 is_closed_by_sshd() {
     case $1 in
         *'Connection closed by '* | *'Connection reset by '*) return 0 ;;

@@ -23,7 +23,8 @@ warn_of_unknown_quorum_options() {
     for quorum_option in $quorum_options; do
         case $quorum_option in
             provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
-            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            last_man_standing | last_man_standing_window | leaving_timeout) ;;
+            auto_tie_breaker | auto_tie_breaker_node) ;;
             *) note_warning {{ m("quorum.unknown_option", option=v("$quorum_option")) }} ;;
         esac
     done

@@ -5,9 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from helpers import workstation
 from helpers.membership_support import MEMBER, assert_node_outcomes
 from helpers.outcome_tables import Outcome, failing, failing_for, printing, succeeding
-from helpers.shell_runner import ShellRunner
+from helpers.shell_runner import DURING_APPLY, OWN_PART, ShellRunner
 
 pytestmark = pytest.mark.not_quick
 
@@ -139,6 +140,8 @@ def test_the_kept_policy_is_the_one_from_before_pvecm(shell: ShellRunner) -> Non
     assert_node_outcomes(shell, 'want_root_login "$policy"', table, setup=setup)
 
 
-def test_a_file_that_sshd_cannot_load_is_not_accepted(shell: ShellRunner) -> None:
-    shell.write("/root/sshd_config", "NoSuchOption yes\n")
-    assert shell.run("sshd_accepts /root/sshd_config >/dev/null").status == 1
+def test_a_configuration_that_sshd_rejects_is_refused(tmp_path: Path) -> None:
+    runtime = workstation.get_renderer().get_runtime("ifupdown2").text.replace("/usr/sbin/sshd", "sshd")
+    shell = ShellRunner(tmp_path, OWN_PART + runtime + DURING_APPLY)
+    table = {succeeding("sshd"): Outcome(), failing("sshd"): Outcome(78, "", "ssh.fine_failed")}
+    assert_node_outcomes(shell, "need_valid_sshd_config", table, setup="phase=need")

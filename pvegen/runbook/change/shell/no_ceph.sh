@@ -115,8 +115,8 @@ list_ceph_leftovers() {
     read_ceph_conf | awk -v node="$1" '$2 == "host" && $3 == node && sub(/^mds[.]/, "", $1) { print "mds", $1 }'
 }
 
-# list_running_leftovers NODE: prints those of its daemons that Ceph sees running. A renamed member keeps the old name in
-# its monitor and in ceph.conf.
+# list_running_leftovers NODE: prints those of its daemons that Ceph sees running. A renamed member keeps the old name
+# in its monitor and in ceph.conf.
 list_running_leftovers() {
     list_ceph_leftovers "$1" | while read -r leftover_kind leftover_name; do
         case $leftover_kind in
@@ -141,7 +141,7 @@ list_blockers_no_ceph() {
     running_daemons=$(list_running_leftovers "$1")
     if [ -n "$running_daemons" ]; then
         echo "These Ceph daemons of $1 are still running: $running_daemons"
-        echo "If $1 has just been powered off, wait until Ceph notices. If it is a member's former name, skip this step."
+        echo "If $1 was just powered off, wait until Ceph notices. If it is a member's former name, skip this step."
     elif [ -z "$anyway" ] && printf '%s\n' "$ceph_status" | grep -q -e '^check PG_AVAILABILITY '; then
         echo "Some Ceph data is unavailable, and may exist only on $1 (PG_AVAILABILITY). See: ceph health detail"
         echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"
