@@ -7,7 +7,7 @@ pass_on_name_servers() {
         # openresolv does not rewrite an edited /etc/resolv.conf if the interface's record is unchanged.
         /sbin/resolvconf -u
     else
-        install -m 644 "$2" /etc/resolv.conf
+        install -m 644 "$2" /etc/resolv.conf || cannot_write /etc/resolv.conf
     fi
     save_resolver last
 }

@@ -37,9 +37,10 @@ try_new_network() {
 # nothing and needs no confirmation.
 passes_test() {
     lacked=$(print_test_failures)
+    network_test_status=$?
     printf '%s' "$lacked" >"$switch/missing"
     if [ -e "$switch/confirmed" ]; then return 0; fi
-    [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
+    [ "$network_test_status" = 0 ] && [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
 }
 
 # revert_network: restores the old network: its files, what they bring up, and then the rest of the old running state.
@@ -61,7 +62,7 @@ revert_network() {
 # old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
-    if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
+    restore_resolver "$switch/resolv.conf" || echo /etc/resolv.conf >>"$switch/not-back"
     for misplaced_path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' {{ m("switch.file_not_back", path=v("$misplaced_path"), folder=v("$state_dir/old-network")) }} >>"$switch/not-back"

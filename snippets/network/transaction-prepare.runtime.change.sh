@@ -32,6 +32,8 @@ save_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     print_restorable_state >"$switch/before" || cannot_write "$switch"
+    # A revert deletes the described interfaces that this file does not list.
+    grep -q -e '^ip link set ' "$switch/before" || stop {{ m("switch.no_state") }} {{ m("switch.no_state_do") }}
     print_firewall_rules >"$switch/filters" || cannot_write "$switch"
     print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # A rollback restores the state from before our first network change.

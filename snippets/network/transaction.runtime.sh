@@ -149,9 +149,15 @@ print_test_seconds() {
 }
 
 # print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+# Fails if the test itself does.
 print_test_failures() {
     # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
-    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
+    missing_state=$(grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" |
+        filter_missing settings) || return 1
+    if [ -n "$missing_state" ]; then
+        printf '%s\n' "$missing_state"
+        return 0
+    fi
     while read -r asked asked_on; do
         if ! answers "$asked" "$asked_on"; then printf '%s\n' {{ m("switch.answer", address=v("$asked")) }} && break; fi
     done <"$switch/must-answer"

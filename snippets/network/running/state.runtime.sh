@@ -71,7 +71,7 @@ are_route_sources_ready() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(list_missing_network_state)
+    actual=$(list_missing_network_state) || return 1
     [ -z "$actual" ]
 }
 
