@@ -7,9 +7,10 @@ import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
-from helpers.scripted_ssh_support import DENIED, raises_message
+from helpers.scripted_ssh_support import DENIED, Clock, raises_message
 
 from pvegen.remote import run_message, ssh
 from pvegen.remote.shell import wrap_for_login_shell
@@ -186,3 +187,20 @@ def test_a_dry_run_prints_commands_that_a_shell_can_read(capsys: pytest.CaptureF
 
 def test_only_the_account_root_needs_no_sudo() -> None:
     assert list(filter(is_root_destination, ("root@a", "ssh://root@a", "groot@a", "a"))) == ["root@a", "ssh://root@a"]
+
+
+def test_no_command_starts_after_a_login_has_timed_out(client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = Clock(monkeypatch, ssh)
+    hanging = SimpleNamespace(wait_for_exit=clock.sleep, is_open=lambda: False)
+    monkeypatch.setattr(ssh, "SharedConnection", Mock(return_value=hanging))
+    with pytest.raises(subprocess.TimeoutExpired):
+        Ssh("root@node").run("reboot", timeout=1)
+    assert client.commands == []
+
+
+def test_a_command_has_its_own_login_if_no_socket_can_be_created(
+    client: Client, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(ssh, "SharedConnection", Mock(side_effect=PermissionError))
+    assert Ssh("root@node").run("true").status == 0
+    assert client.list_sockets() == ["none"]
