@@ -31,6 +31,8 @@ _START = "import sys; sys.path.insert(0, sys.argv[1]); del sys.argv[:2]; from pv
 
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
 _MESSAGE = re.compile(r"\b[mt]\(\"([\w.-]+)\"")
+# These values still exist, although no built-in step reads them directly.
+_KEPT_VALUES = {"{port}", "{needs.group}", "{needs.package}", "{needs.path}", "{needs.pool}", "{needs.tool}"}
 
 
 def run_legacy_version(arguments: Sequence[str]) -> int:
@@ -116,7 +118,7 @@ def find_names_removed_since_legacy_version() -> frozenset[str]:
     paths = {path: path for path in layout.list_shell_files("runtime", "host", "chapter", "library")}
     paths |= {f"messages/{path}": path for path in layout.list_files("messages.toml")} | layout.map_overridable_names()
     current = {name: read_builtin_file(path).decode() for name, path in paths.items()}
-    return _collect_snippet_names(released) - _collect_snippet_names(current)
+    return _collect_snippet_names(released) - _collect_snippet_names(current) - _KEPT_VALUES
 
 
 def _collect_snippet_names(texts: Mapping[str, str]) -> frozenset[str]:

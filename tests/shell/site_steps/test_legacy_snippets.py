@@ -50,6 +50,7 @@ def test_the_bundled_legacy_version_is_unchanged() -> None:
         ("steps/names.sh", "{% macro show(names) %}{{ names }}{% endmacro %}", False),
         ("steps/names.sh", "{% set site = {'rules': 1} %}{{ site.rules }}", False),
         ("steps/names.sh", "{% if unknown[0].name.startswith('a') %}{% endif %}", False),
+        ("steps/storage.sh", "{% for need in needs %}{{ need.tool }}{% endfor %}", False),
         ("steps/storage.sh", "{% for renamed in storages %}{{ renamed.has }}{% endfor %}", True),
         ("steps/gone.sh", "step_gone() {\n    :\n}\n", True),
         ("messages/en.toml", '"gone.now" = "x"\n', True),
