@@ -208,7 +208,10 @@ want_osd_running() {
     if [ "$call" != check ] || [ -n "$is_planning" ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
     if ! works systemctl is-active "ceph-osd@$osd_id"; then
         # Ceph may not have answered yet when the requirements were tested.
-        if [ "$call" = apply ] && is_osd_of_other_node; then
+        if [ "$call" = apply ] && ! read_ceph_daemons; then
+            failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
+            return 0
+        elif [ "$call" = apply ] && is_osd_of_other_node; then
             stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
         fi
         differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \

@@ -9,6 +9,8 @@ want_cephfs() {
         conditionally plan_cephfs
     elif ! can_use_ceph; then
         return 0
+    elif has_ceph_monitor && ! read_file_systems; then
+        failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     elif has_cephfs; then
         same "$thing"
     elif ! are_cephfs_pools_unused; then

@@ -85,7 +85,10 @@ $thin_row
 END
             ;;
         124:*) thin_health={{ m("disks.no_state", program="lvs") }} ;;
-        *) return 1 ;;
+        *)
+            thin_health={{ m("disks.no_state", program="lvs") }}
+            return 1
+            ;;
     esac
 }
 

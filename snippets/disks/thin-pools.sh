@@ -28,7 +28,9 @@ has_described_thin_pool() {
 # need_own_thin_pool: requires that no other node has created the pool. Two nodes that activate one thin pool on a
 # shared disk destroy it. LVM records the host name in each new volume (lv_set_creation in lv_manip.c).
 need_own_thin_pool() {
-    thin_owner=$(lvs --noheadings -o lv_host "$pool_name/$pool_name" 2>/dev/null | find_other_node)
+    thin_creator=$(lvs --noheadings -o lv_host "$pool_name/$pool_name" 2>/dev/null) ||
+        need_failed {{ fault("disks.unknown_owner", pool=v("$pool_id")) }} {{ m("disks.unknown_owner_do", name=v("$pool_name")) }}
+    thin_owner=$(printf '%s\n' "$thin_creator" | find_other_node)
     if [ -n "$thin_owner" ]; then
         need_failed {{ fault("disks.other_node", pool=v("$pool_id"), node=v("$thin_owner")) }} {{ m("disks.other_node_do", node=v("$thin_owner")) }}
     fi
