@@ -1,10 +1,13 @@
 # --- Files: comparing their content, showing the difference and testing whether they can be replaced
 
 # want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
-# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# protects its final newlines; without it, generating the content has failed. An "edited" file also contains lines
 # that we do not manage.
 want_content() {
-    if [ -z "$2" ]; then stop {{ m("file.unmade", path=v("$1")) }} {{ m("file.unmade_do") }}; fi
+    case $2 in
+        *x) ;;
+        *) stop {{ m("file.unmade", path=v("$1")) }} {{ m("file.unmade_do") }} ;;
+    esac
     set -- "$1" "${2%x}" "${3:-}" "${4:-}"
     # check changes nothing, so a file that matched in the first phase still matches.
     case $call-$phase-${matching_files:-} in

@@ -180,6 +180,10 @@ UNDOS = {
     "no member": Case(f"{UNDO_PART} anna/group/staff added"),
     "own group": Case(f"{OWN_LOGIN}; {UNDO_PART} anna/group/adm added", 1, "login.account"),
     "own sudo": Case(f"{OWN_LOGIN}; finish_account_undo anna", 1, "login.account", given=ADMINISTRATOR),
+    "sudo was revoked manually": Case(
+        "revoke_sudo anna; cat $state_dir/removals", given={f"{STORE}/sudo/anna.granted": ""}, prints="anna/sudo"
+    ),
+    "sudo was never granted": Case("revoke_sudo anna", store={"removals": None}),
     "sudo stays": Case("call=rollback; revoke_sudo anna", 1, "run.hand_failed", given=ADMINISTRATOR, fails="rm *-anna"),
     "rollback keeps what it found": Case(
         ROLL_BACK, given={ENTRIES: "accounts anna found\naccounts anna/key/KEY found\n"}, store={"entries": ""}

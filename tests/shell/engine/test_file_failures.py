@@ -55,6 +55,9 @@ REQUIREMENTS = {
     "hard link with overwrite": Case(f"ln {FILE} /run/link; overwrite=yes; {NEED}"),
     "mount point": Case(f"read_mount_table() {{ mount_table='tmpfs {FILE} tmpfs'; }}; {NEED}", 0, "file.mounted"),
     "open directory": Case(f"others_write() {{ echo /etc; }}; {NEED}", 0, "file.open_place"),
+    "in a user's directory": Case(f"step=files; others_write() {{ [ $2 != /etc ] || echo $2; }}; {NEED}"),
+    "only for described files": Case(f"others_write() {{ [ $2 != /etc ] || echo $2; }}; {NEED}", 0, "file.open_place"),
+    "rewritten by the web interface": Case(f"is_rewritten_source_file() {{ :; }}; {NEED}", given=EDITED),
     "immutable": Case(f"lsattr() {{ echo ---i--- {FILE}; }}; {NEED}", 0, "file.protected"),
     "read-only": Case(f"is_writable_directory() {{ false; }}; {NEED}", 0, "file.read_only"),
     "block without its end": Case(
@@ -78,6 +81,11 @@ CHANGES = {
     "write again": Case(WANT, given=WRITTEN, changes={FILE: "new\n"}, store={FIRST: "old\n"}),
     "a described edit": Case(WANT, given={**WRITTEN, FILE: "new\n"}, store={f"written{FILE}": "new\n"}),
     **{f"{command} fails": Case(WANT, 1, "file.failed", fails=command) for command in WRITING_COMMANDS},
+    "partial content": Case(f"want_content {FILE} part", 1, "file.unmade"),
+    "staged": Case(f'stage=yes; stage_file() {{ echo "staged $1"; }}; {WANT}', prints=f"staged {FILE}"),
+    "staged directory": Case(
+        "stage=yes; path_differs new '' '' make_directory /etc/new; echo $staged_directories", prints="^new"
+    ),
     "no content": Case(WANT, 1, "file.unmade", fails="cat "),
     "unreadable list": Case(
         WANT, 1, "undo.unreadable", given=WRITTEN, fails="grep -q -e */paths", store={FIRST: "old\n"}
@@ -117,6 +125,15 @@ STORES = {
     "files of another run": Case("tidy", given={f"{STORE}/save.new": ""}, store={"save.new": ""}),
     "renamed cluster": Case(OTHER_STORE, 0, "store.renamed", given={ENTRIES: "accounts anna found\n"}),
     "other store without records": Case(OTHER_STORE),
+    "a starting unit": Case(
+        "unit_active=activating unit_state=busy; keep_unit cron tell; keep_unit cron tell",
+        store={"units": "cron enabled active test tell\n"},
+    ),
+    "an idle unit": Case(
+        "unit_active=inactive; keep_unit cron start", store={"units": "cron enabled inactive test start\n"}
+    ),
+    "the first entry stays": Case("record_entry a 1; record_entry a 2", store={"entries": "test a 1\n"}),
+    "a secret before a join": Case("step_names=join only=access secret=user/anna; is_about_to_join"),
     "own store": Case("need_own_store", given={ENTRIES: "accounts anna found\n"}),
 }
 

@@ -96,6 +96,20 @@ UNDOS = {
         )
         for command in ("awk */entries", "mv")
     },
+    "no records in the requirements": Case(
+        f"phase=need; want_path_record {FILE}; want_entry b b; undo_entries systemctl",
+        given={ENTRIES: "test a 1\n"},
+        prints=r"\A\Z",
+    ),
+    "a package's file": Case("undo_packaged_file() { :; }; undo_paths", given=WRITTEN, store=KEPT),
+    "a described file is not merged": Case(
+        f"call=rollback step=files; report_edited_path {FILE} -", 0, "rollback.left", given=WRITTEN
+    ),
+    "killed before the reload": Case(
+        "undo_paths", given={**WITH_SERVICE, **RESTORED, f"{STORE}/pending/cron": ""}, store={"pending/cron": "test\n"}
+    ),
+    "another file's secret": Case("secret=file/other; reload_changed_services", given=PENDING),
+    "a stopped unit needs no secret": Case("units_without_secret=cron unit_active=inactive; postpone_reload cron", 1),
     "reload after a kill": Case("reload_changed_services", given=PENDING, calls=RELOAD, store={"pending/cron": None}),
     "another step's reload": Case("step=other; reload_changed_services", given=PENDING),
     "no reload in the requirements": Case("phase=need; reload_changed_services", given=PENDING),
@@ -166,6 +180,17 @@ ROLLBACKS = {
     ),
     "sshd rejects the original": Case(f"{REJECTING_SSHD}; {ROLL_BACK}", 1, "file.rejected", given=WRITTEN, store=KEPT),
     "immutable": Case(f"lsattr() {{ echo ---i--- {FILE}; }}; {ROLL_BACK}", 1, "file.protected", given=WRITTEN),
+    "a directory in use": Case(
+        ROLL_BACK, 0, "rollback.not_empty", given={PATHS: format_paths(), FILE: None, f"{FILE}/notes": ""}
+    ),
+    "only our block": Case(
+        ROLL_BACK, given={**CREATED, FILE: BLOCK, f"{STORE}/written{FILE}": BLOCK}, changes={FILE: None}
+    ),
+    "pvecm's edit": Case(
+        f"sshd_config={FILE}; sshd_accepts() {{ :; }}; {ROLL_BACK}",
+        given={**WRITTEN, FILE: "ours\nPermitRootLogin yes\n"},
+        changes=RESTORED,
+    ),
     "conflict": Case(ROLL_BACK, 1, "rollback.left", given=EDITED, store=KEPT),
     "now a link": Case(ROLL_BACK, 1, "rollback.left", given={**WRITTEN, FILE: "-> other", "/etc/other": "ours\n"}),
     "no copy of the last write": Case(

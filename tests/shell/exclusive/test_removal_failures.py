@@ -55,6 +55,17 @@ CASES = {
     "unreadable in the requirements": Case("phase=need; want_exclusive", 0, "exclusive.unreadable", fails=READERS[0]),
     "requirements without /etc/pve": Case("phase=need; want_exclusive", given={"/etc/pve/local": None}),
     "in use": Case("want_exclusive", 0, "exclusive.in_use", given=IN_USE, prints="# blocked: storage/old"),
+    "irreplaceable key": Case(
+        "want_exclusive", 0, "exclusive.irreplaceable", given={"/etc/pve/priv/storage/old.enc": ""}
+    ),
+    "nothing was deleted": Case("exclusive_kinds=''; want_no_deleted_objects", 0, "exclusive.same"),
+    "already leaving": Case(
+        "removals='object leaving replication.cfg/100-0'; for_each_removal report_removal", 0, "exclusive.leaving"
+    ),
+    "a revocation": Case(
+        "call=check removals='object remove user/anna@pve'; for_each_removal report_removal",
+        prints="# revocation: pve1",
+    ),
     "no plan": Case("plan_from=''; want_exclusive", 0, "exclusive.needs_plan", prints="TODO by plan"),
     "check": Case("call=check; want_exclusive", prints="storage/old # TODO remove"),
     "verify": Case("call=verify; want_exclusive", 0, "exclusive.undescribed"),
