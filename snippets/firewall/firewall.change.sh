@@ -52,7 +52,7 @@ install_firewall_files() {
     fi
     staged_files=$(list_changed_firewall_files)
     # A node must have its option "nftables" before the firewall is enabled, or bridge filtering stays on.
-    if [ "$new_enable" = 1 ]; then staged_files=$(printf '%s\n' "$staged_files" | sort -r); fi
+    if [ "$enabled" != 1 ]; then staged_files=$(printf '%s\n' "$staged_files" | sort -r); fi
     for staged_file in $staged_files; do
         staged_path=/etc/pve/$(get_firewall_path "$staged_file")
         mv -f "$firewall_trial/new.$(echo "$staged_file" | tr / .)" "$staged_path" || return 1
