@@ -2,6 +2,7 @@
 
 A probe is a redirection that creates a file. It starts no process and keeps `$?`. It works in dash, in detached units,
 and in functions that a test has cut out of a script. Commands within quotes or here-documents get no probe.
+It closes the file descriptor 4 for its command, so scripts must not use that one.
 """
 
 from __future__ import annotations
@@ -28,6 +29,8 @@ _COMMAND_START = re.compile(
     re.VERBOSE | re.MULTILINE,
 )
 _KEYWORDS = {"if", "then", "elif", "else", "fi", "for", "while", "until", "do", "done", "case", "esac", "in"}
+# The linker and the scripts' help search for these lines.
+_LANDMARKS = ('main "$@"', "set -u")
 _FUNCTION_BOUNDARY = re.compile(r"^(?:(\w+) ?\(\)|[})]$)", re.MULTILINE)
 _REFUSAL = re.compile(
     r"(stop|stop_script|failed|need_failed|fail(_\w+)?|refuse\w*|leave_access|end_call)[ ;\n]|wrong=(?!'')"
@@ -69,7 +72,7 @@ def find_commands(file: str, source: str) -> list[Command]:
             function = boundaries.pop(0)[1] or ""
         # The linker finds the top-level assignments by the start of their lines.
         is_global_assignment = match["word"].endswith("=") and not match[0]
-        if match["word"] in _KEYWORDS or is_global_assignment or source.startswith('main "$@"', offset):
+        if match["word"] in _KEYWORDS or is_global_assignment or source.startswith(_LANDMARKS, offset):
             continue
         line = source.count("\n", 0, offset) + 1
         place = f"{file} {function} {lines[line - 1].strip()}"
@@ -82,7 +85,7 @@ def find_commands(file: str, source: str) -> list[Command]:
 def insert_probes(source: str, hit_files: Mapping[Command, Path]) -> str:
     """Returns the source with a probe before each of these commands, which creates the command's file."""
     for command in sorted(hit_files, key=lambda command: -command.offset):
-        source = f"{source[: command.offset]}6>>{hit_files[command]} 6>&- {source[command.offset :]}"
+        source = f"{source[: command.offset]}4>>{hit_files[command]} 4>&- {source[command.offset :]}"
     return source
 
 

@@ -77,7 +77,7 @@ def test_only_the_copy_is_marked_and_the_next_run_resets_it(tmp_path: Path) -> N
 
     checkout.update_copy(project, copy)
     checkout.mark_commands(copy, find_commands("a.sh", "exit 1\n"), Path("hits"))
-    assert (copy / "a.sh").read_text() == "6>>hits/0 6>&- exit 1\n"
+    assert (copy / "a.sh").read_text() == "4>>hits/0 4>&- exit 1\n"
     assert (project / "a.sh").read_text() == "exit 1\n"
 
     assert checkout.update_copy(project, copy) == ["a.sh"]
