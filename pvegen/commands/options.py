@@ -80,7 +80,7 @@ def _run_old_version_if_snippets_need_it(
 ) -> Path | None:
     """Hands the whole command over to pvegen 0.2.0 if the custom snippets work only with that version."""
     if folder is not None and not context.resilient_parsing:
-        from pvegen.shell import legacy
+        from pvegen.compat.shell import legacy
 
         if names := legacy.find_legacy_snippets(str(folder)):
             errors.print_error(catalogue.format_message("build", "released", path=folder, files=", ".join(names)))

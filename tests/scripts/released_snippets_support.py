@@ -7,7 +7,7 @@ from pathlib import Path
 from helpers.formats import set_format
 from sandbox import Sandbox
 
-from pvegen.shell.legacy import run_legacy_version
+from pvegen.compat.shell.legacy import run_legacy_version
 
 from . import support
 

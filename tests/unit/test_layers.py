@@ -21,8 +21,14 @@ EXCEPTIONS = [
     for imported in patterns
 ]
 MODULES = find_modules(Path(pvegen.__file__).parent)
+ROOT_PACKAGES = {"pvegen", "pvegen.compat"}
 
 Import = tuple[str, str]
+
+
+def shorten_name(module: str) -> str:
+    """Returns a module's name as layers.toml writes it."""
+    return module.removeprefix("pvegen.").removeprefix("compat.")
 
 
 def needs_exception(importer: str, imported: str) -> bool:
@@ -37,7 +43,7 @@ def is_allowed_by(names: Import, patterns: Import) -> bool:
 
 
 def test_every_package_has_a_layer() -> None:
-    assert {name.split(".")[1] for name in MODULES if "." in name} == LAYERS.keys()
+    assert {shorten_name(name).partition(".")[0] for name in MODULES.keys() - ROOT_PACKAGES} == LAYERS.keys()
 
 
 def test_every_exception_has_a_reason() -> None:
@@ -47,9 +53,9 @@ def test_every_exception_has_a_reason() -> None:
 @pytest.mark.not_quick
 def test_exactly_the_listed_imports_break_the_layers() -> None:
     imports = [
-        (name.removeprefix("pvegen."), imported.removeprefix("pvegen."))
+        (shorten_name(name), shorten_name(imported))
         for name, path in MODULES.items()
-        for imported in find_direct_imports(path, MODULES) - {"pvegen"}
+        for imported in find_direct_imports(path, MODULES) - ROOT_PACKAGES
     ]
     found = [names for names in imports if needs_exception(*names)]
     assert [names for names in found if not any(is_allowed_by(names, one) for one in EXCEPTIONS)] == []

@@ -14,10 +14,10 @@ from history import RELEASES, export_release
 from scripts.acme_support import ACCOUNT, BY_HTTP, EXAMPLE_CA
 
 from pvegen.build import build_clusters
+from pvegen.compat.shell.legacy import find_legacy_snippets
 from pvegen.describe.derivation.views import View
 from pvegen.shell import layout
 from pvegen.shell.documented_functions import find_shell_command_names, load_documented_functions
-from pvegen.shell.legacy import find_legacy_snippets
 from pvegen.shell.site import find_unused_snippets
 from pvegen.shell.snippets import Messages, read_builtin_file
 

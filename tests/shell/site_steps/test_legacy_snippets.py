@@ -10,9 +10,10 @@ from pathlib import Path
 import pytest
 from helpers import workstation
 
+from pvegen.compat.shell import legacy
+from pvegen.compat.shell.legacy import RELEASED, find_legacy_snippets
 from pvegen.messages.errors import EXIT_FAILURE
-from pvegen.shell import layout, legacy
-from pvegen.shell.legacy import RELEASED, find_legacy_snippets
+from pvegen.shell import layout
 
 LOCAL = (workstation.ROOT / "examples/local.toml").read_text("utf-8").replace("format = 3", "format = 1")
 OWN = "own_helper() {\n    :\n}\n"

@@ -1,0 +1,1 @@
+"""Custom snippets that were written for earlier releases."""
