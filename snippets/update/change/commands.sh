@@ -86,7 +86,7 @@ run_reboot() {
     boot_problem=$(describe_boot_problem "$(get_next_kernel)")
     [ -z "$boot_problem" ] ||
         fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
-    if has_ha && would_lose_quorum; then
+    if has_ha && may_lose_quorum; then
         suspend_ha || fail 'Could not stop the HA services.' '' \
             "To start them again and cancel the update: $(format_command back)"
     fi
@@ -98,7 +98,10 @@ run_reboot() {
 
 # set_noout: a flag that the administrator has set is not noted, and so is kept.
 set_noout() {
-    if has_ceph && ! has_noout_flag; then
+    has_ceph || return 0
+    # Without an answer, it is unknown whether the flag is the administrator's.
+    osd_map=$(list_osd_map) || return 1
+    if ! say "$osd_map" | select_value flags | grep -q -w noout; then
         add_notes changed noout
         run call_ceph osd set noout
     fi

@@ -4,7 +4,7 @@ install_packages() {
     export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none NEEDRESTART_MODE=l
     # An upgrade can be cancelled until all its packages are downloaded.
     call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
-    [ ! -d "$staged_sources" ] || true >"$upgrade_started"
+    [ ! -d "$staged_sources" ] || true >"$upgrade_started" || exit 1
     dpkg --force-confdef --force-confold --configure -a
     call_apt get -y --fix-broken install || exit 1
     may_install_updates || exit 0
@@ -24,7 +24,7 @@ stage_sources() {
             media=$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')
             print_with_next_ceph "$file" | disable_apt_sources "$file" "$media" |
                 sed "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                    >"$staged_sources/${file##*/}"
+                    >"$staged_sources/${file##*/}" || return 1
         fi
     done
 }
@@ -39,10 +39,11 @@ print_with_next_ceph() {
 # activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.
 activate_staged_sources() {
     for file in "$staged_sources"/*; do
+        [ -e "$file" ] || continue
         old=$(find /etc/apt/sources.list /etc/apt/sources.list.d -name "${file##*/}" 2>/dev/null)
         if [ -n "$old" ]; then
-            cp -p "$old" "$old.save"
-            mv "$file" "$old"
+            { cp -p "$old" "$old.save" && mv "$file" "$old"; } ||
+                fail "Cannot replace $old. Fix the error above, and run this command again."
         fi
     done
     rm -r "$staged_sources"

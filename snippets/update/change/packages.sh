@@ -97,7 +97,10 @@ try_next_release() {
     # After a refusal they would hide the updates of the current release.
     trap 'holds_update_lock || rm -rf "$staged_sources"' EXIT
     trap 'exit 1' HUP INT TERM
-    stage_sources
+    if ! stage_sources; then
+        rm -rf "$staged_sources"
+        refuse "cannot write the APT sources of $suite to $staged_sources. Fix the error above."
+    fi
     read_package_state
     [ "$kind" = upgrade ] || refuse "this node cannot be upgraded to Proxmox VE $oldest_major: ${state#* }"
     say "$here: ${state#* }."

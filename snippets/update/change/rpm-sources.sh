@@ -1,6 +1,6 @@
 # stage_sources: writes the repositories of the next branch, for the simulation and the installation.
 stage_sources() {
-    list_next_repositories >"$staged_sources/sources.list"
+    list_next_repositories >"$staged_sources/sources.list" || return 1
     say "$branch_priority" >"$staged_sources/.rpmmacros"
 }
 

@@ -8,7 +8,7 @@ install_packages() {
     # An upgrade can be cancelled until all its packages are downloaded.
     call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
     if [ -d "$staged_sources" ]; then
-        true >"$upgrade_started"
+        true >"$upgrade_started" || exit 1
         prefer_new_branch || exit 1
     fi
     if ! rpm -q rpm >/dev/null; then

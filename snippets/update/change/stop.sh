@@ -103,14 +103,16 @@ stop_this_node() {
 # set_noout_of_node: the global flag would also keep Ceph from repairing the failures of other nodes.
 set_noout_of_node() {
     has_ceph || return 0
-    unflagged_osds=$(list_host_osds "$here" | grep -v -x -F -e "$(list_noout_osds)") || return 0
+    own_osds=$(list_host_osds "$here" | grep .) || return 0
+    flagged_osds=$(list_noout_osds) || fail_to_stop 'Could not read the noout flags. See: ceph -s'
+    unflagged_osds=$(say "$own_osds" | grep -v -x -F -e "$flagged_osds") || return 0
     add_notes osd "$unflagged_osds"
     # shellcheck disable=SC2086 # one argument for each OSD
     run call_ceph osd set-group noout $unflagged_osds || fail_to_stop 'Could not set the noout flag. See: ceph -s'
 }
 
 prevent_fencing() {
-    if would_lose_quorum && { has_ha || ! are_watchdogs_released; }; then
+    if may_lose_quorum && { has_ha || ! are_watchdogs_released; }; then
         suspend_ha || fail_to_stop 'Could not stop the HA services.'
         wait_for_watchdogs
     elif is_ha_active && ! is_in_maintenance; then
@@ -154,7 +156,7 @@ shut_down_cluster() {
     exec >>"$stop_log" 2>&1
     if is_quorate; then
         shut_down_all_guests
-        set_noout_of_cluster
+        set_noout || say 'Warning: could not set the noout flag. Ceph may move data if some nodes return late.'
     fi
     if is_clustered && ! is_ha_disarmed; then
         stop_ha_services || fail_to_stop 'Could not stop the HA services.'
@@ -183,14 +185,6 @@ shut_down_all_guests() {
     add_notes '' "$(say "$cluster_guests" | filter_guests was_started_normally)"
     shut_down_in_order "$cluster_guests" || fail_to_stop 'No node was powered off.'
     print_marker 'done' guests
-}
-
-set_noout_of_cluster() {
-    has_ceph || return 0
-    # Without an answer, it is unknown whether the flag is the administrator's.
-    if ! list_osd_map >/dev/null || ! set_noout; then
-        say 'Warning: could not set the noout flag. Ceph may move data if some nodes return late.'
-    fi
 }
 
 # unmount_cephfs: that would hang once the monitors are off. pvestatd would mount it again.

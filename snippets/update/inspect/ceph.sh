@@ -71,18 +71,21 @@ require_ceph_can_spare_node() {
 # require_ceph_ok_to_stop: asks Ceph about each daemon of this node. A degraded Ceph can pass.
 require_ceph_ok_to_stop() {
     has_ceph && [ -n "$(list_other_nodes)" ] || return 0
-    # The command fails for a node that has never had an OSD.
-    osds=$(list_host_osds "$here")
+    # The status is 2 (ENOENT) for a node that has never had an OSD.
+    osds=$(list_host_osds "$here") || [ $? -eq 2 ] || refuse_unless_ceph_is_down
+    monitors=$(list_ceph_monitors) || refuse_unless_ceph_is_down
+    daemons=$(list_ceph_daemons) || refuse_unless_ceph_is_down
+
     # shellcheck disable=SC2086 # one argument for each OSD
     if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
         refuse_for_ceph 'some Ceph data would be unavailable without this node' \
             'Check size and min_size: ceph osd pool ls detail'
     fi
-    if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
+    if say "$monitors" | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
         ! call_ceph mon ok-to-stop "$here" >/dev/null 2>&1; then
         refuse_for_ceph 'the Ceph monitors would lose their quorum without this node' 'Add monitors: pveceph mon create'
     fi
-    metadata_servers=$(list_ceph_daemons | select_value "mds $here")
+    metadata_servers=$(say "$daemons" | select_value "mds $here")
     # The node that was updated before this one needs some seconds to provide its standby again.
     if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
         refuse_for_ceph 'CephFS needs this node: no other node has a standby metadata server' \
@@ -90,12 +93,15 @@ require_ceph_ok_to_stop() {
     fi
 }
 
+# refuse_unless_ceph_is_down: a failed query must not skip a check. If Ceph is down, a stop cannot make it worse.
+refuse_unless_ceph_is_down() {
+    if list_ceph_status >/dev/null; then
+        refuse 'Ceph did not list the daemons of this node. Run this command again, or see: ceph -s'
+    fi
+}
+
 # can_stop_metadata_servers: returns whether other servers can take over from $metadata_servers.
 can_stop_metadata_servers() {
     # shellcheck disable=SC2086 # one argument for each server
     call_ceph mds ok-to-stop $metadata_servers >/dev/null 2>&1
-}
-
-has_noout_flag() {
-    list_osd_map | select_value flags | grep -q -w noout
 }

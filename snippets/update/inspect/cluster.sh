@@ -39,6 +39,11 @@ would_lose_quorum() {
         END { exit !(votes["total"] - votes["own"] < votes["quorum"]) }'
 }
 
+# may_lose_quorum: the same, but also if corosync does not report the votes.
+may_lose_quorum() {
+    would_lose_quorum || { [ -n "$(list_other_nodes)" ] && [ -z "$(get_votes own)" ]; }
+}
+
 # has_booted: whether systemd has started all services, including the guests that start at boot.
 has_booted() {
     case $(systemctl is-system-running) in initializing | starting) false ;; *) true ;; esac

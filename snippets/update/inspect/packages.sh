@@ -64,7 +64,9 @@ may_install_updates() {
     if is_evacuated || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }; then
         return 0
     fi
-    holds_update_lock && ! needs_evacuation "$(call_apt get -s dist-upgrade | list_changed_packages)"
+    holds_update_lock || return 1
+    simulation=$(call_apt get -s dist-upgrade) || return 1
+    ! needs_evacuation "$(say "$simulation" | list_changed_packages)"
 }
 
 # list_changed_packages: reads APT's simulation, and prints the packages that it installs or removes.

@@ -5,14 +5,20 @@ branch_priority="%_priority_distbranch $suite" priority_file=/etc/rpm/macros.d/p
 
 # list_next_repositories: prints the node's repositories for the next branch, without those on a medium.
 list_next_repositories() {
-    apt-repo list | sed -e '/file:/d; /cdrom:/d' -e "s/\\<$previous_suite\\>/$suite/g"
+    own_repositories=$(apt-repo list) || return 1
+    say "$own_repositories" | sed -e '/^$/d; /file:/d; /cdrom:/d' -e "s/\\<$previous_suite\\>/$suite/g"
 }
 
 # list_final_repositories: prints the repositories that the node must have after the upgrade.
 list_final_repositories() {
     if [ -e "$staged_sources/sources.list" ] && ! has_disabled_staged_sources; then
         cat "$staged_sources/sources.list"
-    elif ! list_next_repositories | grep .; then
+        return
+    fi
+    next_repositories=$(list_next_repositories) || return 1
+    if [ -n "$next_repositories" ]; then
+        say "$next_repositories"
+    else
         # The "back" of an earlier version has removed all of them.
         [ ! -e "$staged_sources/sources.list" ] || sed 's/^#//' "$staged_sources/sources.list"
     fi
