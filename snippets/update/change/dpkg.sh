@@ -39,9 +39,9 @@ print_with_next_ceph() {
 # activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.
 activate_staged_sources() {
     for file in "$staged_sources"/*; do
-        [ -e "$file" ] || continue
-        old=$(find /etc/apt/sources.list /etc/apt/sources.list.d -name "${file##*/}" 2>/dev/null)
-        if [ -n "$old" ]; then
+        old=/etc/apt/sources.list.d/${file##*/}
+        if [ "${file##*/}" = sources.list ] && [ ! -f "$old" ]; then old=/etc/apt/sources.list; fi
+        if [ -f "$old" ]; then
             { cp -p "$old" "$old.save" && mv "$file" "$old"; } ||
                 fail "Cannot replace $old. Fix the error above, and run this command again."
         fi

@@ -49,7 +49,7 @@ list_dkms_modules() {
 list_kernel_modules() (
     module_dir=/lib/modules/$1
     {
-        find "$module_dir/" -xtype f
+        find "$module_dir/"
         cat "$module_dir/modules.builtin"
     } 2>/dev/null | extract_module_names | tr - _
 )

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from helpers.update_support import LOCK, build_script
-from sandbox.harness import Sandbox
+from sandbox import Sandbox
+
+pytestmark = pytest.mark.sandbox
 
 RUNNING, NEWEST = "6.8.12-9-pve", "6.99.1-1-pve"
 PROGRAMS = {
@@ -22,7 +25,7 @@ PROGRAMS = {
 def test_the_advised_pin_makes_the_reboot_unnecessary(tmp_path: Path) -> None:
     programs = {f"/usr/sbin/{name}": (f"#!/bin/sh\n{code}\n".encode(), 0o755) for name, code in PROGRAMS.items()}
     with Sandbox("pve-8:iso-lvm", "pve1", files=programs) as node:
-        node.put("/root/update.sh", build_script(tmp_path, target="pve-8", nodes=1))
+        node.put("/root/update.sh", build_script(tmp_path, target="pve-8", nodes=["pve1"]))
         node.put(f"/lib/modules/{RUNNING}/updates/dkms/fast-nic.ko", "module")
         for release in (RUNNING, NEWEST):
             node.put(f"/boot/vmlinuz-{release}", "kernel")

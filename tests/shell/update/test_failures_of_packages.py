@@ -139,6 +139,7 @@ def test_staged_sources_stay_until_they_have_replaced_the_old_ones(tmp_path: Pat
     node = create_node(tmp_path)
     for path, text in BOTH_KEPT.items():
         node.write(path, text)
+    node.write("/etc/apt/sources.list.d/backup/sources.list")
     case.check(node, "finish_staged_sources", ': >"$upgrade_started"')
 
 

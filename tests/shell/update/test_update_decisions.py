@@ -119,7 +119,7 @@ def test_an_upgrade_without_staged_files_replaces_none(tmp_path: Path) -> None:
     Case("old branch", DONE),
     Case("both branches", FAILED, state="export branches='p10 p11'"),
     Case("interrupted change", DONE, state='export branches=p11; mkdir -p "$staged_sources"; : >"$final_repositories"'),
-    Case("not upgraded by this script", FAILED, state='rm "$priority_file"'),
+    Case("not upgraded by this script", FAILED, state=': >"$priority_file"'),
     Case("during the update", FAILED, state=note("evacuated")),
 )
 def test_alt_repositories_are_stale_only_after_an_upgrade(tmp_path: Path, case: Case) -> None:
