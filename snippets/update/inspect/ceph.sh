@@ -75,7 +75,6 @@ require_ceph_ok_to_stop() {
     osds=$(list_host_osds "$here") || [ $? -eq 2 ] || refuse_unless_ceph_is_down
     monitors=$(list_ceph_monitors) || refuse_unless_ceph_is_down
     daemons=$(list_ceph_daemons) || refuse_unless_ceph_is_down
-
     # shellcheck disable=SC2086 # one argument for each OSD
     if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
         refuse_for_ceph 'some Ceph data would be unavailable without this node' \

@@ -7,7 +7,6 @@ list_dkms_warnings() (
     release=$1
     missing_modules=$(list_missing_dkms_modules "$release" | join_lines ', ')
     [ -n "$missing_modules" ] || return 0
-
     say "Warning: the next kernel, $release, lacks these loaded DKMS modules: $missing_modules"
     {
         say "Their devices may not work after the boot. If one is a NIC, $here may be unreachable."
@@ -21,7 +20,6 @@ list_missing_dkms_modules() (
     release=$1
     needed_modules=$(list_loaded_dkms_modules)
     [ -n "$release" ] && [ -n "$needed_modules" ] || return 0
-
     present_modules=$(list_kernel_modules "$release" | grep -x -F -e "$needed_modules")
     list_missing_words "$needed_modules" "$present_modules"
 )
@@ -30,7 +28,6 @@ list_missing_dkms_modules() (
 list_loaded_dkms_modules() (
     dkms_modules=$(list_dkms_modules | tr - _ | sort -u)
     [ -n "$dkms_modules" ] || return 0
-
     loaded_modules=$(lsmod) || loaded_modules=$dkms_modules
     say "$loaded_modules" | cut -d ' ' -f 1 | grep -x -F -e "$dkms_modules" | sort
 )
@@ -98,7 +95,6 @@ list_header_packages() (
 advise_keeping_kernel() (
     release=$(uname -r)
     [ -e "/boot/vmlinuz-$release" ] && [ -z "$(list_missing_dkms_modules "$release")" ] || return 0
-
     say 'To keep the running kernel instead:'
 {% if by_rpm %}
     say "  installkernel $release"
