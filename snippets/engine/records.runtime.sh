@@ -39,11 +39,6 @@ run_steps() {
     done
 }
 
-# is_changing: returns whether the run is making changes now.
-is_changing() {
-    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
-}
-
 # stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
 stop_for_records() {
     stop {{ m("undo.unreadable", state=v("$state_dir")) }} {{ m("undo.unreadable_do", state=v("$state_dir")) }}

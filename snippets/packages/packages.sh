@@ -98,11 +98,6 @@ want_sources() {
     want_content "$1" "$2" '' "${3:-}"
 }
 
-# is_testing_changes: returns whether the run is testing the requirements of changes, which verify does not make.
-is_testing_changes() {
-    [ "$phase" = need ] && [ "$call" != verify ]
-}
-
 # need_accepted_sources: requires that APT accepts all its sources after the changes. This needs no network.
 need_accepted_sources() {
     if ! is_testing_changes || [ -z "${changing_sources:-}" ]; then return 0; fi
