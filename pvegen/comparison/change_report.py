@@ -34,10 +34,10 @@ from pvegen import __version__
 from pvegen.comparison.baseline import Baseline, CodeChanges
 from pvegen.comparison.compare import Change, Comparison, Effect
 from pvegen.comparison.dropped_report import format_dropped_objects_as_markdown, format_dropped_objects_as_text
-from pvegen.comparison.risks import get_rank, load_risks
 from pvegen.document.toml import to_plain_value
 from pvegen.messages import catalogue
 from pvegen.messages.markdown import escape_markdown, escape_outside_code, format_code_block
+from pvegen.script.risks import Risk, get_colour, get_rank
 from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.diff_rules import PermissionChange
 from pvegen.tables.dropped_object import DroppedObject
@@ -98,7 +98,7 @@ def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     lines = _format_header(report)
     for risk, places in _group_changes_by_risk(report.compared.changes).items():
         heading = _format_risk_heading(risk)
-        lines += ["", f"\x1b[{_COLOUR_CODES[load_risks()[risk].colour]}m{heading}\x1b[0m" if colour else heading]
+        lines += ["", f"\x1b[{_COLOUR_CODES[get_colour(risk)]}m{heading}\x1b[0m" if colour else heading]
         for place, titles in places.items():
             lines += [f"  {place}", *(f"    {title}" for title in titles)] if place else [f"  {one}" for one in titles]
     for heading, hunks in _list_text_changes(report.compared.changes):
@@ -145,7 +145,7 @@ def format_diff_json(report: DiffReport) -> str:
         "pvegen": __version__,
         "old": report.old,
         "new": report.after,
-        "risk": max((change.risk for change in compared.changes), key=get_rank, default="none"),
+        "risk": max((change.risk for change in compared.changes), key=get_rank, default=Risk.NONE),
         "changes": [_convert_change_to_json(change) for change in compared.changes],
         "run": compared.run,
         "added": compared.added,
@@ -246,21 +246,21 @@ def _format_code_changes(code: CodeChanges) -> list[str]:
     return lines
 
 
-def _group_changes_by_risk(changes: Sequence[Change]) -> dict[str, dict[str, list[str]]]:
+def _group_changes_by_risk(changes: Sequence[Change]) -> dict[Risk, dict[str, list[str]]]:
     """Returns {risk: {affected nodes and steps: titles of the changes}}, with the highest risk first.
 
     A change is listed under each of its risks, but under "harmless" only if it has no other.
     """
-    groups: dict[str, dict[str, list[str]]] = {}
+    groups: dict[Risk, dict[str, list[str]]] = {}
     for change in changes:
-        for risk in {effect.risk for effect in change.effects} - {"harmless"} or {change.risk}:
+        for risk in {effect.risk for effect in change.effects} - {Risk.HARMLESS} or {change.risk}:
             place = _format_place([effect for effect in change.effects if effect.risk == risk])
             groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change))
     return dict(sorted(groups.items(), key=lambda group: (-get_rank(group[0]), group[0])))
 
 
-def _format_risk_heading(risk: str) -> str:
-    return _format("no_effect") if risk == "none" else _format("heading", risk=_format(f"risk_{risk}"))
+def _format_risk_heading(risk: Risk) -> str:
+    return _format("no_effect") if risk == Risk.NONE else _format("heading", risk=_format(f"risk_{risk}"))
 
 
 def _format_change_title(change: Change) -> str:

@@ -18,7 +18,6 @@ from pvegen.comparison.main_bridge import correct_network_steps
 from pvegen.comparison.names import name_path
 from pvegen.comparison.removals import correct_removal_steps
 from pvegen.comparison.renames import find_renamed_nodes
-from pvegen.comparison.risks import get_rank, load_risks
 from pvegen.comparison.rules import assess_edit
 from pvegen.comparison.surviving_keys import SurvivingKey, find_surviving_keys
 from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
@@ -27,6 +26,7 @@ from pvegen.compose import Script, Step, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
+from pvegen.script.risks import UPDATE_RISKS, Risk, get_rank
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.diff_rules import PermissionChange
@@ -41,7 +41,7 @@ class Effect(NamedTuple):
     """
 
     step: str
-    risk: str
+    risk: Risk
     nodes: list[str]
 
 
@@ -65,9 +65,9 @@ class Change(NamedTuple):
     lines: Sequence[str] = ()
 
     @property
-    def risk(self) -> str:
+    def risk(self) -> Risk:
         """The highest risk among the change's effects."""
-        return max((effect.risk for effect in self.effects), key=get_rank, default="none")
+        return max((effect.risk for effect in self.effects), key=get_rank, default=Risk.NONE)
 
 
 class Comparison(NamedTuple):
@@ -121,9 +121,9 @@ def compare_clusters(
     for one in named:
         origin = vary.rename_node(origin, one.number, one.new)
         basis, earlier = _plan_scripts_or_fall_back(origin, old_target, after), basis
-        steps = [ChangedStep(one.new, "host", "renamed"), *_find_changed_steps(earlier, basis)]
+        steps = [ChangedStep(one.new, "host", Risk.RENAMED), *_find_changed_steps(earlier, basis)]
         explained |= {(step.node, step.step) for step in steps}
-        reported = [step for step in steps if step.risk == "renamed" or step.node not in same | {one.new}]
+        reported = [step for step in steps if step.risk == Risk.RENAMED or step.node not in same | {one.new}]
         changes.append(
             Change("renamed", f"node[{one.old}]", one.old, one.new, _group_changes_by_step_and_risk(reported))
         )
@@ -142,7 +142,7 @@ def compare_clusters(
         refined = find_diff_rules(path).refine_risk(edit)
         steps = [step._replace(risk=refined.get(step.risk, step.risk)) for step in steps]
         explained |= {(step.node, step.step) for step in steps}
-        reported = [step for step in steps if step.node not in same or load_risks()[step.risk].is_of_update]
+        reported = [step for step in steps if step.node not in same or step.risk in UPDATE_RISKS]
         was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
         name = name_path(change.shown.path, change.shown.description)
         changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name, lines))
@@ -150,11 +150,11 @@ def compare_clusters(
         changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
     # A setting that is merely no longer described needs no run.
     effects = [(node, effect) for change in changes for effect in change.effects for node in effect.nodes]
-    acting = {(node, effect.step) for node, effect in effects if effect.risk != "left"}
+    acting = {(node, effect.step) for node, effect in effects if effect.risk != Risk.LEFT_UNCHANGED}
     left_alone = {(node, effect.step) for node, effect in effects} - acting
     changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
     run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
-    fates: dict[str, str] = {one.name: one.fate for one in dropped}
+    fates = {one.name: one.fate for one in dropped}
     finders = [rules.find_permission_changes for rules in list_diff_rules() if rules.find_permission_changes]
     added = [node for node in after if node not in before]
     if added:
@@ -214,7 +214,7 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
     # The host code is worth a mention only if no step explains it, as with an empty host table.
     explained = {"has_host_code": True} if old.steps != new.steps else {}
     if old.values | explained != new.values | explained:
-        yield ChangedStep(new.node, "", "harmless")
+        yield ChangedStep(new.node, "", Risk.HARMLESS)
     before, after = _index_steps_by_name(old), _index_steps_by_name(new)
     for name in [*after, *(name for name in before if name not in after)]:
         was, now = before.get(name), after.get(name)
@@ -223,14 +223,14 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
             of_cluster = get_step_metadata(name).of_cluster
             makes_ceph = now is not None and new.node in (now.values.get("maker"), now.values.get("ceph_maker"))
             only_looks = of_cluster and new.values["member"] != "" and not makes_ceph
-            of_tables = risk in ("shared", "guests")
+            of_tables = risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS)
             if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
-                risk = "left"
+                risk = Risk.LEFT_UNCHANGED
             if get_step_metadata(name).stays_if_omitted and now is None:
-                risk = "left"
-            if get_step_metadata(name).undone_if_omitted and risk == "left":
+                risk = Risk.LEFT_UNCHANGED
+            if get_step_metadata(name).undone_if_omitted and risk == Risk.LEFT_UNCHANGED:
                 risk = get_step_metadata(name).risk
-            yield ChangedStep(new.node, name, "harmless" if only_looks else risk)
+            yield ChangedStep(new.node, name, Risk.HARMLESS if only_looks else risk)
 
 
 def _index_steps_by_name(script: Script) -> dict[str, Step]:
@@ -245,14 +245,14 @@ def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
     return values | repeating | {"described_objects": exceptions, "pam_accounts": []}
 
 
-def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> str:
+def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> Risk:
     """Returns the risk level of a script step whose settings changed.
 
     It is "harmless" if the step only verifies these settings and does not apply them.
     """
     differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
     facts = get_step_metadata(step)
-    return "harmless" if differing <= facts.looks_at else facts.risk
+    return Risk.HARMLESS if differing <= facts.looks_at else facts.risk
 
 
 def _is_subset_of_old_values(now: Any, was: Any, key: str = "") -> bool:
@@ -270,7 +270,7 @@ def _is_subset_of_old_values(now: Any, was: Any, key: str = "") -> bool:
 
 def _group_changes_by_step_and_risk(steps: list[ChangedStep]) -> list[Effect]:
     """Groups changed steps by step and risk, and sorts the groups with the highest risk first."""
-    found: dict[tuple[str, str], list[str]] = {}
+    found: dict[tuple[str, Risk], list[str]] = {}
     for step in steps:
         found.setdefault((step.step, step.risk), []).append(step.node)
     effects = [Effect(step, risk, nodes) for (step, risk), nodes in found.items()]

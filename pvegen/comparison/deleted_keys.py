@@ -19,7 +19,8 @@ from pvegen.pve.deleted_keys import is_unset_if_deleted, load_deleted_keys
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.pve.storage import PORTS, get_content_types
 from pvegen.pve.versions import target_lacks_feature
-from pvegen.tables.dropped_object import DroppedObject, Fate
+from pvegen.tables.dropped_object import DroppedObject
+from pvegen.tables.fates import Fate
 from pvegen.targets import get_builtin_targets
 
 OPTION = "option"
@@ -30,7 +31,7 @@ _LISTS_OF_OBJECTS = ("user.groups", "firewall.management", "firewall.allow")
 # A key of a backup job does not keep its value if the job has one of these keys instead.
 _REPLACING_KEYS = {"guests": ("pool",), "pool": ("guests",), "exclude": ("guests", "pool"), "days": ("schedule",)}
 # In format 3, a backup job without these keys runs for all guests, or on every day.
-_JOB_FATES: dict[str, Fate] = {"guests": "widened", "pool": "widened", "days": "unset"}
+_JOB_FATES: dict[str, Fate] = {"guests": Fate.WIDENED, "pool": Fate.WIDENED, "days": Fate.UNSET}
 
 
 def list_deleted_keys(old: View, new: View) -> Iterator[DroppedObject]:
@@ -52,19 +53,19 @@ def find_kept_key(view: View, path: Path) -> DroppedObject | None:
     if path[-1] not in table.KEYS or not _is_reported(description, path, getattr(table, str(path[-1])), description):
         return None
     found = judge_deleted_key(description, path, view)
-    return found if found and found.fate == "keeps-value" else None
+    return found if found and found.fate == Fate.KEEPS_VALUE else None
 
 
 def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject | None:
     """Return what happens to the setting of a deleted key, or None if the key's default simply applies."""
     table_name, table, key = format_table_name(path[:-1]), _get_table(old, path[:-1]), str(path[-1])
-    fate: Fate | None = "unset" if is_unset_if_deleted(table_name, key) else None
+    fate: Fate | None = Fate.UNSET if is_unset_if_deleted(table_name, key) else None
     if table_name == "backup":
         fate = _JOB_FATES.get(key, fate)
     if fate is None:
         return _describe_kept_key(old, path) if table.KEYS[key].is_unmanaged_if_omitted else None
     name = name_path(path, old)
-    found = DroppedObject(OPTION, name, name, "keeps-value", ())
+    found = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
     # No script changes a job in vzdump.cron.
     if table_name == "backup" and not _has_named_jobs(new):
         return found
@@ -108,7 +109,7 @@ def _describe_kept_key(old: Description, path: Path) -> DroppedObject:
     if (table_name, key) == ("storage", "port"):
         value = PORTS[table.type]
     name = name_path(path, old)
-    found = DroppedObject(OPTION, name, name, "keeps-value", ())
+    found = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
     if value is None and table_name != "datacenter" and table_name not in load_removal_kinds():
         return found
     if value is None:

@@ -21,6 +21,7 @@ from pvegen.pve.storage import INSTALLER_STORAGES
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.dropped_object import MEMBER, DroppedObject
+from pvegen.tables.fates import Fate
 from pvegen.targets import get_builtin_targets
 
 _INSTALLER_STORAGES = [f"storage/{name}" for name in INSTALLER_STORAGES]
@@ -52,7 +53,7 @@ def _undo_in_format_3(one: DroppedObject, new: View) -> DroppedObject:
     if not one.exclusive_tables or one.name in _INSTALLER_STORAGES:
         return one
     if new.undoes_deletions:
-        return one._replace(fate="removed", exclusive_tables=())
+        return one._replace(fate=Fate.REMOVED, exclusive_tables=())
     return one._replace(needs_format_3=True)
 
 
@@ -88,7 +89,7 @@ def _list_dropped_memberships(
 ) -> Iterator[DroppedObject]:
     """Yield the groups that remaining users no longer list, unless any apply takes them out."""
     old_groups = {user.name: user.groups or () for user in old.user}
-    removed = {one.name for one in dropped if one.fate == "removed"}
+    removed = {one.name for one in dropped if one.fate == Fate.REMOVED}
     for user in (user for user in new.user if user.groups is None or "group" in new.exclusive.tables):
         kept = user.groups or ()
         for name in (name for name in old_groups.get(user.name, ()) if name not in kept):
@@ -101,21 +102,23 @@ def _decide_membership_fate(one: ClusterObject, description: Description, remove
     kinds, tables = load_removal_kinds(), description.exclusive.tables
     group_name, _, user_name = one.id.partition(":")
     user, group = ClusterObject(kinds["user"], user_name), ClusterObject(kinds["group"], group_name)
-    found = DroppedObject(MEMBER, one.id, one.name, "stays", ())
+    found = DroppedObject(MEMBER, one.id, one.name, Fate.STAYS, ())
     if any(is_excepted(other, description) for other in (one, user, group)):
-        return found._replace(fate="excepted")
+        return found._replace(fate=Fate.EXCEPTED)
     if group.name not in removed and (user.is_built_in or is_from_directory(group, description)):
         return found
-    return found._replace(fate="removed") if "group" in tables else found._replace(exclusive_tables=(*tables, "group"))
+    return (
+        found._replace(fate=Fate.REMOVED) if "group" in tables else found._replace(exclusive_tables=(*tables, "group"))
+    )
 
 
 def _decide_fate(one: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:
-    found = DroppedObject(one.kind.name, one.id, one.name, "stays", one.removal_command)
+    found = DroppedObject(one.kind.name, one.id, one.name, Fate.STAYS, one.removal_command)
     if is_excepted(one, description):
-        return found._replace(fate="excepted")
+        return found._replace(fate=Fate.EXCEPTED)
     undescribed = [other for other in (one, *_list_owners(one)) if other.name not in described]
     if any(is_removed_if_undescribed(other, description) for other in undescribed):
-        return found._replace(fate="removed")
+        return found._replace(fate=Fate.REMOVED)
     if one.kind.name == "backup" and _lacks_feature(new, NAMED_JOBS_SINCE):
         return found._replace(command=())
     if is_protected(one, description):

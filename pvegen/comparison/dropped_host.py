@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.tables.dropped_object import DroppedObject, Fate
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.entries import list_node_entries, list_node_items
-
-# The fates of host entries that reports name.
-_REPORTED: dict[str, Fate] = {"undone": "undone", "installed": "installed", "not-undone": "not-undone"}
+from pvegen.tables.fates import HOST_ENTRY_FATES, Fate
 
 
 def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
@@ -26,13 +24,13 @@ def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
                 dropped[key] = one._replace(nodes=nodes if node.name in nodes else (*nodes, node.name))
     if new.has_host_code:
         return list(dropped.values())
-    return [one._replace(fate="no-host-code") if one.fate == "undone" else one for one in dropped.values()]
+    return [one._replace(fate=Fate.NO_HOST_CODE) if one.fate == Fate.UNDONE else one for one in dropped.values()]
 
 
 def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
     """Yield all entries of a node, as they would be reported if they were dropped."""
     for deletion in (deletion for table in view.tables for deletion in table.OUTLINE.deletions):
-        if fate := _REPORTED.get(deletion.fate):
+        if fate := HOST_ENTRY_FATES.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):
                 name = f"{deletion.key}[{label}]" if label else deletion.key
                 yield DroppedObject(deletion.key, identifier, name, fate, ())

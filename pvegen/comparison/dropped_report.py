@@ -12,6 +12,7 @@ from pvegen.messages.markdown import format_code_span
 from pvegen.pve.firewall import FIREWALL_RULE
 from pvegen.pve.removal import load_removal_kinds
 from pvegen.tables.dropped_object import FIREWALL, MEMBER, OPEN_PORT, DroppedObject
+from pvegen.tables.fates import Fate
 
 _format = partial(catalogue.format_message, "dropped")
 _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port", MEMBER: "membership"}
@@ -43,20 +44,20 @@ def format_dropped_objects_as_markdown(dropped: Sequence[DroppedObject]) -> str:
 
 def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -> Iterator[tuple[int, str]]:
     """Yields (level of indentation, line). `quote` formats a name or a command."""
-    for fate in ("undone", "no-host-code", "installed", "not-undone"):
+    for fate in (Fate.UNDONE, Fate.NO_HOST_CODE, Fate.INSTALLED, Fate.NOT_UNDONE):
         if entries := [one for one in dropped if one.fate == fate]:
             yield 0, _format(fate.replace("-", "_"))
             yield from ((1, _format("on_nodes", name=quote(one.name), nodes=", ".join(one.nodes))) for one in entries)
-    for fate in ("removed", "excepted", "unset", "widened"):
+    for fate in (Fate.REMOVED, Fate.EXCEPTED, Fate.UNSET, Fate.WIDENED):
         if names := [one.name for one in dropped if one.fate == fate]:
             yield 0, _format(fate.replace("-", "_"))
             yield from ((1, quote(name)) for name in names)
-        if fate == "removed" and any((one.kind, one.fate) == ("sync", fate) for one in dropped):
+        if fate == Fate.REMOVED and any((one.kind, one.fate) == ("sync", fate) for one in dropped):
             yield 0, _format("after_sync")
-    if options := [one for one in dropped if one.fate == "keeps-value"]:
+    if options := [one for one in dropped if one.fate == Fate.KEEPS_VALUE]:
         yield 0, _format("keeps_value")
         yield from ((1, _explain_kept_option(one, quote)) for one in options)
-    if staying := [one for one in dropped if one.fate == "stays"]:
+    if staying := [one for one in dropped if one.fate == Fate.STAYS]:
         yield 0, _format("stays")
         yield from _explain_staying_objects(staying, quote)
 

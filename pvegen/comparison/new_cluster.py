@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from pvegen.comparison.bare import omit_tables
 from pvegen.comparison.compare import Change, Comparison, Effect, compare_clusters
-from pvegen.comparison.risks import get_rank
 from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
+from pvegen.script.risks import Risk, get_rank
 from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
 from pvegen.targets import Target
 
 # Maps the usual risks of a bare node's steps to those of their first run. The others only concern services.
-_FIRST_RUN_RISKS = {"joining": "joins", "link": "link", "login": "login", "name_lookups": "name_lookups"}
+_FIRST_RUN_RISKS = {
+    Risk.ONLY_BEFORE_JOIN: Risk.JOINS,
+    Risk.LINK_DROPS: Risk.LINK_DROPS,
+    Risk.ROOT_LOGIN: Risk.ROOT_LOGIN,
+    Risk.NAME_LOOKUPS: Risk.NAME_LOOKUPS,
+}
 
 
 def assess_new_cluster(view: View, target: Target, renderer: Renderer) -> Comparison:
@@ -26,7 +31,7 @@ def assess_new_cluster(view: View, target: Target, renderer: Renderer) -> Compar
 
 
 def _assess_bare_node(script: Script) -> Change:
-    effects = [Effect("host", "harmless", [script.node])]
+    effects = [Effect("host", Risk.HARMLESS, [script.node])]
     for step in script.steps:
         risk = _FIRST_RUN_RISKS.get(get_step_metadata(step.name).risk)
         if risk:

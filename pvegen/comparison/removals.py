@@ -14,8 +14,10 @@ from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.describe.model.description import Description
 from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind, list_kinds_for_pattern
+from pvegen.script.risks import Risk
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit
+from pvegen.tables.fates import Fate
 
 _STEP = "exclusive"
 
@@ -31,18 +33,18 @@ def correct_removal_steps(
     dropped = _list_objects_dropped_by(edit, edited, all_dropped)
     fates = {one.fate for one in dropped}
     if dropped and _only_drops(edit):
-        steps = [step._replace(risk="left") if _makes_changes(step, edit) else step for step in steps]
+        steps = [step._replace(risk=Risk.LEFT_UNCHANGED) if _makes_changes(step, edit) else step for step in steps]
     # This step's other changes only tell it what is described.
-    steps = [step._replace(risk="harmless") if step.step == _STEP else step for step in steps]
-    if "removed" in fates or _widens_exclusive(edit) or _moves_to_format_3(edit):
+    steps = [step._replace(risk=Risk.HARMLESS) if step.step == _STEP else step for step in steps]
+    if Fate.REMOVED in fates or _widens_exclusive(edit) or _moves_to_format_3(edit):
         steps = [step for step in steps if (step.node, step.step) != (first, _STEP)]
-        if fates <= {"removed"}:
-            steps = [step._replace(risk="harmless") if step.risk == "left" else step for step in steps]
-        steps.append(ChangedStep(first, _STEP, "removes"))
+        if fates <= {Fate.REMOVED}:
+            steps = [step._replace(risk=Risk.HARMLESS) if step.risk == Risk.LEFT_UNCHANGED else step for step in steps]
+        steps.append(ChangedStep(first, _STEP, Risk.REMOVES))
     if edit.path[0] == "exclusive":
         steps = _correct_host_steps(edit, steps)
     if any(_loses_last_token(one, edit.new.description) for one in dropped):
-        steps.append(ChangedStep(first, "access", "password"))
+        steps.append(ChangedStep(first, "access", Risk.NEEDS_PASSWORD))
     return steps
 
 
@@ -69,7 +71,7 @@ def _only_drops(edit: Edit) -> bool:
 
 def _makes_changes(step: ChangedStep, edit: Edit) -> bool:
     """Returns whether the step has the risk of creating or changing the edited objects."""
-    return step.risk in (("firewall",) if "firewall" in edit.path else ("shared", "guests"))
+    return step.risk in ((Risk.FIREWALL,) if "firewall" in edit.path else (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
 
 
 def _moves_to_format_3(edit: Edit) -> bool:
@@ -98,11 +100,11 @@ def _correct_host_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedSte
     new = edit.new.description
     nodes = [node.name for node in new.node]
     for table, name, removers in (("account", "accounts", nodes), ("ssh.root_keys", "root-keys", nodes[:1])):
-        steps = [step._replace(risk="harmless") if step.step == name else step for step in steps]
+        steps = [step._replace(risk=Risk.HARMLESS) if step.step == name else step for step in steps]
         is_unprotected = any(can_match_host_kind(pattern, HOST_KINDS[table]) for pattern in patterns)
         if table in tables or (table in new.exclusive.tables and is_unprotected):
             steps = [step for step in steps if step.step != name or step.node not in removers]
-            steps += [ChangedStep(node, name, "removes") for node in removers]
+            steps += [ChangedStep(node, name, Risk.REMOVES) for node in removers]
     return steps
 
 

@@ -10,6 +10,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pvegen.script import Step
+from pvegen.script.risks import Risk
 from pvegen.script.site_steps import STEP_PREFIX
 from pvegen.shell import layout
 from pvegen.shell.snippets import make_cache_key, read_builtin_file
@@ -21,26 +22,13 @@ BATCH_TARGETS = ("pve-9",)
 MIN_BATCH_OBJECTS = 5
 
 
-class Risk(NamedTuple):
-    """The rank of a risk, which is greater for a higher one, and its colour on a terminal.
-
-    Red is for a change that fails, erases data or may need console access. A risk with `is_of_update` lies in
-    update.sh, so it also applies to a node whose own script is unchanged.
-    """
-
-    rank: int
-    colour: str = "yellow"
-    is_of_update: bool = False
-
-
 class StepMetadata(NamedTuple):
     """The metadata of one step of a node script.
 
     - `name`: the name to use with --only.
     - `snippet`: the name of its template file.
     - `does`: a short summary.
-    - `risk`: the risk level of changing the step on a running node, one of `review.risks.load_risks`.
-    - `risks`: the risk levels that only this step has, as (name, risk).
+    - `risk`: the risk level of changing the step on a running node.
     - `stays_if_omitted`: whether its settings stay on the node when the description no longer has the step.
     - `undone_if_omitted`: whether the next apply undoes what the description no longer has, as its table declares.
     - `looks_at`: values that the step only checks, so that changing them is harmless.
@@ -54,11 +42,10 @@ class StepMetadata(NamedTuple):
     name: str
     snippet: str
     does: str
-    risk: str
+    risk: Risk
     looks_at: frozenset[str] = frozenset()
     of_cluster: bool = False
     member_undoes: tuple[str, ...] = ()
-    risks: tuple[tuple[str, Risk], ...] = ()
     stays_if_omitted: bool = False
     undone_if_omitted: bool = False
     object_lists: tuple[str, ...] = ()
@@ -94,11 +81,10 @@ def load_step_metadata() -> dict[str, StepMetadata]:
             name,
             snippet,
             facts["does"],
-            facts["risk"],
+            Risk(facts["risk"]),
             frozenset(facts.get("looks_at", [])),
             facts.get("of_cluster", False),
             tuple(facts.get("member_undoes", [])),
-            tuple((risk, Risk(**values)) for risk, values in facts.get("risks", {}).items()),
             facts.get("stays_if_omitted", False),
             name in undo_steps and not facts.get("stays_if_omitted", False),
             tuple(facts.get("object_lists", [])),

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
+from pvegen.script.risks import Risk
+from pvegen.tables.fates import Fate, PermissionFate
 
 if TYPE_CHECKING:  # a build without tables does not load this
     from pvegen.tables.edit import Edit
@@ -23,12 +25,9 @@ class Grant(NamedTuple):
 
 
 class PermissionChange(NamedTuple):
-    """A grant that only one of two descriptions has.
+    """A grant that only one of two descriptions has."""
 
-    `fate` is "gets", "loses", or "keeps" if it is no longer described but no script takes it away.
-    """
-
-    fate: str
+    fate: PermissionFate
     grant: Grant
 
 
@@ -67,8 +66,8 @@ class DiffRules(NamedTuple):
     name_entry: Mapping[type[Table], Callable[[Any], str]] = {}
     split_entries: Mapping[type[Table], Callable[[Sequence[Any], Sequence[Any]], tuple[Parts, Parts]]] = {}
     format_lines: Callable[[Path, Any], list[str]] | None = None
-    refine_risk: Callable[[Edit], Mapping[str, str]] = lambda _: {}
+    refine_risk: Callable[[Edit], Mapping[Risk, Risk]] = lambda _: {}
     only_drops: Callable[[Edit], bool | None] | None = None
-    find_permission_changes: Callable[[Description, Description, dict[str, str]], list[PermissionChange]] | None = None
+    find_permission_changes: Callable[[Description, Description, dict[str, Fate]], list[PermissionChange]] | None = None
     list_key_uses: Callable[[Description, str], list[KeyUse]] = lambda *_: []
-    data_risks: tuple[str, ...] = ()
+    data_risks: tuple[Risk, ...] = ()

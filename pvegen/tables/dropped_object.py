@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from typing import NamedTuple
+
+from pvegen.tables.fates import Fate
 
 MANAGEMENT = "management"
 """The kind of an entry in the firewall's management IP set."""
@@ -13,29 +15,12 @@ FIREWALL = "firewall"
 MEMBER = "member"
 """The kind of a user's membership in a group. It belongs to the table `group`."""
 
-Fate = Literal[
-    "removed",
-    "stays",
-    "excepted",
-    "undone",
-    "no-host-code",
-    "installed",
-    "not-undone",
-    "keeps-value",
-    "unset",
-    "widened",
-]
-
 
 class DroppedObject(NamedTuple):
     """An object that only the old description has.
 
     - `kind`: a name from removal.toml, a constant above, "firewall.TABLE", "option", or the key of a host table.
     - `name`: its name in plans.
-    - `fate`: "removed" by the next plan; "stays" until it is removed manually; or "excepted", which stays on purpose.
-      A host entry is "undone" by the next apply, stays "installed", or is a site's step, which is "not-undone".
-      It is "no-host-code" if the new scripts lack the code to undo it.
-      An option "keeps-value" or is "unset". A backup job without its selection is "widened" to all guests.
     - `command`: removes it; empty if only the node knows the command.
     - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
     - `nodes`: the nodes that lose a host entry.

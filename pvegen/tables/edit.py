@@ -9,6 +9,7 @@ from pvegen.describe.model.declarations import Key, Table
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.script import Script
+from pvegen.script.risks import Risk
 from pvegen.targets import Target
 
 
@@ -17,7 +18,7 @@ class ChangedStep(NamedTuple):
 
     node: str
     step: str
-    risk: str
+    risk: Risk
 
 
 class Side(NamedTuple):
@@ -47,7 +48,7 @@ class Edit(NamedTuple):
     all_steps: list[ChangedStep]
     old: Side
     new: Side
-    get_rank: Callable[[str], int]
+    get_rank: Callable[[Risk], int]
 
     def list_keys(self) -> list[Key]:
         """Returns the declaration of the edited key, followed by those of the tables around it."""
@@ -58,6 +59,6 @@ class Edit(NamedTuple):
             table = keys[0].kind  # type: ignore[assignment]  # a key with subkeys is a table
         return keys
 
-    def set_risk(self, risk: str, applies: Callable[[ChangedStep], bool] = lambda _: True) -> list[ChangedStep]:
+    def set_risk(self, risk: Risk, applies: Callable[[ChangedStep], bool] = lambda _: True) -> list[ChangedStep]:
         """Returns the changed steps, of which the selected ones have this risk."""
         return [step._replace(risk=risk) if applies(step) else step for step in self.steps]

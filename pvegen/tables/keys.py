@@ -7,6 +7,7 @@ from typing import ClassVar, Literal, NamedTuple
 
 from pvegen.describe.model.declarations import Table
 from pvegen.document.source import Path
+from pvegen.tables.fates import DeclaredFate
 
 Stage = Literal["apt", "packages", "joined", "host", "cluster", "last"]
 """Where steps go in a script. Within a stage, they follow the order of the tables.
@@ -16,17 +17,6 @@ Stage = Literal["apt", "packages", "joined", "host", "cluster", "last"]
 - "host": the system below Proxmox VE.
 - "cluster": cluster-wide settings, on which the scripts of all nodes must agree.
 - "last": whatever relies on those.
-"""
-
-Fate = Literal["undone", "installed", "not-undone", "exclusive", "ends", "stays"]
-"""The effect on a node of deleting an entry from the description.
-
-- "undone": the next apply restores the earlier state. `build` and `diff` list the entry, as they do for the next two.
-- "installed": a package stays installed.
-- "not-undone": the effect of a site's step stays.
-- "exclusive": a plan removes a cluster-wide object. Before format 3, [exclusive] must list its table.
-- "ends": the feature removes itself when it finds a newer script without it.
-- "stays": the setting stays, and is no longer checked.
 """
 
 
@@ -40,7 +30,7 @@ class Deletion(NamedTuple):
     """
 
     key: str
-    fate: Fate
+    fate: DeclaredFate
     name_item: Callable[[str], tuple[str, str]] | None = None
     example: str = ""
 

@@ -10,9 +10,11 @@ from pvegen.comparison.deleted_keys import is_replaced, judge_deleted_key
 from pvegen.comparison.rules import cluster, nodes, time_servers
 from pvegen.describe.derivation.views import derive_cluster_settings
 from pvegen.pve.immutable import is_immutable_setting
+from pvegen.script.risks import Risk
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.edit import ChangedStep, Edit
+from pvegen.tables.fates import Fate
 from pvegen.tables.keys import owns_path
 
 _CORE_RULES = {"cluster": cluster.assess, "node": nodes.assess, "time": time_servers.assess}
@@ -33,10 +35,10 @@ def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
     if edit.kind != "changed":
         return edit.steps
     if is_immutable_setting(edit.old.description, edit.path):
-        return edit.set_risk("remade", lambda step: step.risk in ("shared", "guests"))
+        return edit.set_risk(Risk.IMMUTABLE, lambda step: step.risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
     if edit.now == key.default and (steps := _assess_deleted_key(edit)) is not None:
         return steps
-    return edit.set_risk(key.risk, lambda step: step.risk != "harmless") if key.risk else edit.steps
+    return edit.set_risk(key.risk, lambda step: step.risk != Risk.HARMLESS) if key.risk else edit.steps
 
 
 def _assess_deleted_key(edit: Edit) -> list[ChangedStep] | None:
@@ -44,7 +46,11 @@ def _assess_deleted_key(edit: Edit) -> list[ChangedStep] | None:
     deleted = judge_deleted_key(old, edit.path, derive_cluster_settings(new))
     if deleted is None:
         return None
-    if deleted.fate == "keeps-value":
-        return edit.set_risk("left")
-    risk = "widens" if deleted.fate == "widened" and not is_replaced(old, edit.path, new) else "shared"
-    return edit.set_risk(risk, lambda step: step.risk != "harmless")
+    if deleted.fate == Fate.KEEPS_VALUE:
+        return edit.set_risk(Risk.LEFT_UNCHANGED)
+    risk = (
+        Risk.WIDENS_BACKUP
+        if deleted.fate == Fate.WIDENED and not is_replaced(old, edit.path, new)
+        else Risk.CLUSTER_WIDE
+    )
+    return edit.set_risk(risk, lambda step: step.risk != Risk.HARMLESS)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.targets import Target
 
@@ -10,11 +11,11 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for the cluster's name, its target and corosync's token coefficient."""
     match edit.path[-1]:
         case "target" if _is_upgrade_path(edit.old.target, edit.new.target):
-            return edit.set_risk("upgraded")
+            return edit.set_risk(Risk.NEEDS_UPGRADE)
         case "name" | "target":
-            return edit.set_risk("refused")
+            return edit.set_risk(Risk.REFUSED)
         case "token_coefficient" if edit.now is not None:
-            return edit.set_risk("compared", lambda step: step.step == "create")
+            return edit.set_risk(Risk.ONLY_COMPARED, lambda step: step.step == "create")
     return None
 
 

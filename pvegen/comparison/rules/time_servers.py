@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.derivation.time_servers import list_serving_nodes
 from pvegen.describe.derivation.views import derive_cluster_settings
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
 
@@ -14,4 +15,4 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     serving = {node.name for node in list_serving_nodes(derive_cluster_settings(edit.old.description))}
     if not serving:
         return None
-    return edit.set_risk("left", lambda step: step.step == "time" and step.node not in serving)
+    return edit.set_risk(Risk.LEFT_UNCHANGED, lambda step: step.step == "time" and step.node not in serving)

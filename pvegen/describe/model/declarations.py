@@ -7,6 +7,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from pvegen.describe.model.kinds import Kind, ListOf, MapOf
 from pvegen.describe.model.spelling import spell_key
+from pvegen.script.risks import Risk
 
 REQUIRED: Any = object()
 UNMANAGED = "the current setting is left unchanged"
@@ -33,7 +34,7 @@ class Key(NamedTuple):
     derived: str = ""
     many: bool = False
     is_unmanaged_if_omitted: bool = False
-    risk: str = ""
+    risk: Risk | None = None
 
     def parse_example(self) -> Any:
         """Returns the example as a TOML value."""
@@ -108,7 +109,7 @@ def declare_toml_key(
     default: Any = REQUIRED,
     derived: str = "",
     unmanaged: bool = False,
-    risk: str = "",
+    risk: Risk | None = None,
 ) -> Any:
     """Declare a TOML key of the cluster description that holds a value.
 

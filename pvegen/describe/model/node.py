@@ -19,6 +19,7 @@ from pvegen.describe.model.network import (
     Route,
     Vlan,
 )
+from pvegen.script.risks import Risk
 from pvegen.support.ip_types import IPInterface
 from pvegen.tables.accounts.model import NodeSsh
 from pvegen.tables.acme.model import AcmeDomain, NodeAcme
@@ -224,7 +225,7 @@ class Node(Table):
         '"8GiB"',
         default=None,
         unmanaged=True,
-        risk="zfs_tuning",
+        risk=Risk.ZFS_TUNING,
     )
     sysctl: kinds.FrozenMap | None = declare_sysctl_key(
         "Sysctl settings of this node. They add to those in `[sysctl]`, and win in a conflict."

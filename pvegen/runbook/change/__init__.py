@@ -23,6 +23,7 @@ from pvegen.runbook.content import list_node_tasks
 from pvegen.runbook.renderer import PageRenderer
 from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
+from pvegen.tables.fates import Fate
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "CHANGE.md", "change.html"
@@ -70,11 +71,11 @@ def render_change_runbook(
         "describes_qdevice": any(view.description.qdevice.address is not None for view in (old, new)),
         "run": run,
         "pool_risks": pool_risks,
-        "planned_removals": [one.name for one in dropped if one.fate == "removed"],
+        "planned_removals": [one.name for one in dropped if one.fate == Fate.REMOVED],
         "manual_removals": [
             (one.name, shlex.join(one.command))
             for one in dropped
-            if one.fate == "stays" and one.command and not has_removal_step(one)
+            if one.fate == Fate.STAYS and one.command and not has_removal_step(one)
         ],
         "first": new.nodes[0].name,
         "network_steps": network_steps,

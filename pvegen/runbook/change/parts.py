@@ -16,6 +16,7 @@ from pvegen.pve.removal import load_removal_kinds
 from pvegen.runbook.change.addresses import AddressChange, list_unused_addresses, plan_address_changes
 from pvegen.tables.certificate.plan import format_install_command
 from pvegen.tables.dropped_object import DroppedObject
+from pvegen.tables.fates import Fate
 from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
 
 
@@ -214,7 +215,7 @@ def _list_removed_objects(old: View, new: View) -> Iterator[RemovedObject]:
 
 def has_removal_step(dropped: DroppedObject) -> bool:
     """Return whether `change.sh` has a step that removes a dropped object."""
-    return dropped.fate == "stays" and dropped.kind in _KINDS_WITH_STEP and bool(dropped.command)
+    return dropped.fate == Fate.STAYS and dropped.kind in _KINDS_WITH_STEP and bool(dropped.command)
 
 
 # The kinds of objects that `change.sh` removes.

@@ -22,11 +22,11 @@ from pvegen.comparison import variants as vary
 from pvegen.comparison.baseline import Baseline
 from pvegen.comparison.change_report import DiffReport, format_diff_markdown, format_diff_text
 from pvegen.comparison.compare import Change, Comparison, Effect
-from pvegen.comparison.risks import load_risks
 from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.declarations import Table
 from pvegen.describe.model.description import Description
 from pvegen.messages import catalogue
+from pvegen.script.risks import Risk
 from pvegen.shell.steps import load_step_metadata
 from pvegen.tables.access.model import Realm
 from pvegen.tables.access.permissions import list_holders
@@ -234,7 +234,7 @@ def test_every_key_of_the_format_is_reported_with_its_risk(rich: View, tmp_path:
 
 def test_every_risk_has_a_message_and_every_step_has_metadata() -> None:
     words = catalogue.load_catalogue().get_message_section("review")
-    assert {f"risk_{risk}" for risk in load_risks()} - words.keys() == {"risk_none"}
+    assert {f"risk_{risk}" for risk in Risk} - words.keys() == {"risk_none"}
     steps = {
         step.name
         for path in workstation.EXAMPLES
@@ -609,7 +609,7 @@ def test_markdown_output_is_escaped_and_colour_is_optional(rich: View) -> None:
     assert "\x1b[1;31m" in format_diff_text(one, colour=True) and "\x1b" not in format_diff_text(one, colour=False)
 
 
-@pytest.mark.parametrize("risk", [*load_risks()][1:])
+@pytest.mark.parametrize("risk", [*Risk][1:])
 def test_every_risk_has_a_terminal_colour(risk: str) -> None:
     change = Change("changed", "cluster.domain", "a", "b", [Effect("names", risk, ["pve1"])])
     report = DiffReport(Baseline("old", None), "new", Comparison([change], [], [], []))

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from helpers import workstation
 
-from pvegen.comparison.risks import load_risks
+from pvegen.script.risks import Risk
 from pvegen.shell import layout
 from pvegen.shell.steps import StepMetadata
 
@@ -45,7 +45,7 @@ def test_every_step_has_complete_and_valid_metadata() -> None:
     assert STEPS.keys() == {layout.get_stem(path) for path in layout.list_shell_files("step")}
     for name, facts in STEPS.items():
         assert {"title", "why", "does", "risk"} <= facts.keys() <= {*StepMetadata._fields, "step", "title", "why"}, name
-        assert facts["risk"] in load_risks(), name
+        assert facts["risk"] in list(Risk), name
         assert facts.get("member_undoes", []) in ([], ["files"], ["files", "units"]), name
 
 

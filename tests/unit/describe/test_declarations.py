@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from pvegen.comparison import variants
-from pvegen.comparison.risks import load_risks
 from pvegen.describe.model.lookup import list_tables
-from pvegen.shell.steps import load_step_metadata
+from pvegen.script.risks import Risk
 
 KEYS = {f"{header} {name}": key for header, table, _ in list_tables() for name, key in table.KEYS.items()}
 
@@ -22,10 +21,4 @@ def test_trace_finds_another_value_for_every_key_from_its_example() -> None:
 
 
 def test_every_declared_risk_exists() -> None:
-    assert {key.risk for key in KEYS.values()} - {""} <= load_risks().keys()
-
-
-def test_each_risk_is_declared_once_and_has_its_own_rank() -> None:
-    declared = [risk for step in load_step_metadata().values() for risk in step.risks]
-    assert len(dict(declared)) == len(declared) and set(declared) <= set(load_risks().items())
-    assert len({risk.rank for risk in load_risks().values()}) == len(load_risks())
+    assert {key.risk for key in KEYS.values()} - {None} <= set(Risk)
