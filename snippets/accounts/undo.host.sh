@@ -79,12 +79,13 @@ spare_revocation() {
 # is_regular_account NAME: returns whether the account is local, and no system account.
 is_regular_account() {
     ask_once read_regular_accounts
-    is_word "$1" "$regular_accounts"
+    case $line_break$regular_accounts in *"$line_break$1 "*) ;; *) return 1 ;; esac
 }
 
-# read_regular_accounts: sets $regular_accounts to their names.
+# read_regular_accounts: sets $regular_accounts to the records of list_regular_accounts. A failure stops the run,
+# because every account would seem to be deleted.
 read_regular_accounts() {
-    regular_accounts=$(list_regular_accounts | awk '{ printf "%s ", $1 }')
+    regular_accounts=$(list_regular_accounts) || stop {{ m("account.unreadable") }} {{ m("account.unreadable_do") }}
 }
 
 # want_account_closed NAME: ensures that the account has expired, and has no keys, sudo or processes. Fails otherwise.
@@ -116,11 +117,20 @@ require_nothing_left() {
             {{ m("account.processes_do", name=v("$1"), pids=v("$left_ids")) }}
         return 1
     fi
-    is_changing || return 0
-    set -- "$1" "$(list_own_key_files "$1" | while read -r closed_file; do
-        if [ -n "$(list_keys_of "$1" "$closed_file")" ]; then printf '%s\n' "$closed_file"; fi
-    done | head -n 1)"
-    [ -z "$2" ] || leave_key_file "account/$1" "$1" "$2"
+    left_key_file=$(list_uncleared_key_files "$1" | head -n 1)
+    [ -z "$left_key_file" ] || leave_key_file "account/$1" "$1" "$left_key_file"
+}
+
+# list_uncleared_key_files NAME: prints the account's own key files that cannot be read, or that still have keys after
+# close_account. check and verify report readable keys as a difference instead.
+list_uncleared_key_files() {
+    list_own_key_files "$1" | while read -r closed_file; do
+        if ! left_keys=$(list_keys_of "$1" "$closed_file"); then
+            printf '%s\n' "$closed_file"
+        elif [ -n "$left_keys" ] && is_changing; then
+            printf '%s\n' "$closed_file"
+        fi
+    done
 }
 
 # list_account_processes NAME: prints "PID PROGRAM [session-N]" for the account's processes, and for those that it has
@@ -168,21 +178,33 @@ print_account_access() {
     list_own_key_files "$1" | while read -r own_key_file; do print_key_removals "$1" all "$own_key_file"; done
 }
 
-# list_sudo_groups NAME: prints the account's groups that grant sudo on Debian or ALT.
+# list_sudo_groups NAME: prints the groups that grant sudo on Debian or ALT, unless the account is known to lack them.
 list_sudo_groups() {
     for sudo_group in sudo wheel; do
-        if is_in_group "$1" "$sudo_group"; then echo "$sudo_group"; fi
+        lacks_group "$1" "$sudo_group" || echo "$sudo_group"
     done
 }
 
-# is_in_group NAME GROUP: returns whether the group lists the account as a member.
+# is_in_group NAME GROUP: returns whether the group lists the account as a member. The status is 2 if that is unknown.
 is_in_group() {
-    case $(getent group "$2"), in *:*:*:"$1",* | *:*:*:*,"$1",*) ;; *) return 1 ;; esac
+    if group_record=$(getent group "$2"); then
+        case $group_record, in *:*:*:"$1",* | *:*:*:*,"$1",*) return 0 ;; esac
+    # getent exits with 2 for a missing group, but also if it cannot read the file.
+    elif [ "$?" != 2 ] || ! works cat /etc/group; then
+        return 2
+    fi
+    return 1
+}
+
+# lacks_group NAME GROUP: returns whether the account is known not to be a member.
+lacks_group() {
+    is_in_group "$1" "$2"
+    [ "$?" = 1 ]
 }
 
 # revoke_group NAME GROUP: ensures that the account is not in the group. Fails if it has to stay.
 revoke_group() {
-    is_in_group "$1" "$2" || return 0
+    if lacks_group "$1" "$2"; then return 0; fi
     if is_login_account "$1"; then spare_revocation "$1" {{ m("account.leave_group", group=v("$2")) }} || return 1; fi
     note_unrevoked "account/$1"
     differs {{ fault("account.extra_group", name=v("$1"), group=v("$2")) }} "account/$1" {{ m("account.leave_group", group=v("$2")) }} '' \

@@ -115,6 +115,7 @@ UNDO_PART = "kept_accounts=anna; undo_account_entry"
 ROLL_BACK = "call=rollback; undo_accounts"
 WAS_EXPIRED: Files = {ENTRIES: "accounts anna expired\n"}
 FOUND_WITH_GROUP = "accounts anna found\naccounts anna/group/adm added\n"
+GROUP_LOOKUP_FAILS = 'getent() { [ "$1" != group ] && command getent "$@"; }'
 
 UNDOS = {
     "close": Case(
@@ -167,6 +168,46 @@ UNDOS = {
     "processes": Case(f"list_account_processes() {{ echo 7 tmux; }}; {CLOSE}", 1, "account.processes", given=CLOSED),
     "processes before closing": Case("list_account_processes() { echo 7 tmux; }; require_nothing_left anna"),
     "deleted account": Case(CLOSE, given={"/etc/passwd": "", SUDO_FILE: RULE}, changes={SUDO_FILE: None}),
+    **{
+        f"unreadable accounts: {program}": Case(
+            "undo_accounts",
+            1,
+            "account.unreadable",
+            given=RECORDED,
+            fails=program,
+            store={"entries": "accounts anna created\n"},
+        )
+        for program in ("cat */etc/passwd", "sed */etc/login.defs", "awk *UID_MIN*")
+    },
+    "no login.defs": Case("is_regular_account anna", given={"/etc/login.defs": None}),
+    **{
+        f"unreadable keys of an expired account in {call}": Case(
+            f"call={call}; undo_accounts",
+            0,
+            "key.file",
+            given={**RECORDED, **EXPIRED},
+            fails="awk 1 *authorized_keys",
+            prints="# access: account/anna",
+            store={"entries": "accounts anna created\n"},
+        )
+        for call in ("check", "apply", "verify")
+    },
+    "deleted group": Case(f"{UNDO_PART} anna/group/gone added"),
+    "group lookup fails": Case(
+        f"{GROUP_LOOKUP_FAILS}; {UNDO_PART} anna/group/adm added", calls=["gpasswd -d anna adm"]
+    ),
+    "unreadable groups": Case(
+        "undo_accounts anna",
+        1,
+        "run.hand_failed",
+        given={ENTRIES: FOUND_WITH_GROUP, "/etc/group": None},
+        fails="gpasswd",
+        calls=["gpasswd -d anna adm"],
+        store={"entries": FOUND_WITH_GROUP},
+    ),
+    "lookup of the sudo groups fails": Case(
+        f"{GROUP_LOOKUP_FAILS}; call=verify; {CLOSE}", 0, "account.undescribed", given=CLOSED
+    ),
     "part of a deleted account": Case("undo_account_entry anna/-c Ann", given={"/etc/passwd": "", SUDO_FILE: RULE}),
     "group before closing": Case("undo_account_entry anna/group/adm found", calls=["gpasswd -d anna adm"]),
     "comment before closing": Case("undo_account_entry anna/-c Ann", calls=["usermod -c Ann anna"]),
