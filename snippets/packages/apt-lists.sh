@@ -47,14 +47,14 @@ print_apt_advice() {
         future) printf '%s\n' {{ m("packages.future_do", time=v("$node_time")) }} ;;
         expired) printf '%s\n' {{ m("packages.expired_do", time=v("$node_time")) }} ;;
         http) printf '%s\n' "$(print_proxy_advice)$(print_network_advice)$2" ;;
-        *) printf '%s\n' "$(print_network_advice)$2$(print_mount_advice "$1")" ;;
+        *) printf '%s\n' "$(print_network_advice)$(print_mount_advice "$1")$2" ;;
     esac
 }
 
 # print_mount_advice ERRORS: prints the way for a described repository whose only copy is mounted on another node.
 print_mount_advice() {
     printf '%s\n' "$1" 2>/dev/null | grep -q -E -e 'file:/.*(File not found|not have a Release file)' || return 0
-    printf ' %s' {{ m("packages.one_medium_do", node=v("$node")) }}
+    printf '%s ' {{ m("packages.one_medium_do", node=v("$node")) }}
 }
 
 # print_proxy_advice: names the proxy that APT has used with the temporary lists, if any.

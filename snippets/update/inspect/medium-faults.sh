@@ -61,7 +61,7 @@ read_index_date() {
 # list_unsafe_options: prints "OPTION in FILE" for the options of the medium that may bypass this node's keys.
 list_unsafe_options() (
     list_source_entries | cut -f 1 | uniq | while read -r path; do
-        tr -d '\r' <"$path" | normalize_apt_sources "$path" | path=$path awk '
+        tr -d '\r' <"$path" | normalize_apt_sources "${path##*/}" | path=$path awk '
 {% include 'update/inspect/unsafe-options.awk' %}
         '
     done
