@@ -51,9 +51,10 @@ describe_older_build() {
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
-# step may fail while a node is missing.
+# step may fail while a member is offline, or while the first node has another build.
 has_unforeseen_failure() {
-    if [ "$selected_nodes" != "$described_nodes" ] || [ -n "$undescribed_members" ]; then return 1; fi
+    if [ -n "$(list_member_nodes offline)" ]; then return 1; fi
+    if with_results receipt "$selected_nodes" grep -q -x -E -e 'id build[.](other|unrecorded)'; then return 1; fi
     awk '
         $1 == "call" { call = $2 }
         $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }

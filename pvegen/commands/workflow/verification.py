@@ -149,7 +149,12 @@ def _describe_incomplete_cluster(
 
 
 def _has_unforeseen_failure(verified: list[Receipt], applied: list[Receipt]) -> bool:
-    """Return whether verify has failed in a step in which apply has left no task on any node."""
+    """Return whether verify has failed in a step in which apply has left no task on any node.
+
+    Any step may fail while the first node has another build. The caller has ruled out offline members.
+    """
+    if any(map(tasks.is_of_other_build, verified)):
+        return False
     waiting = {step for receipt in applied for step, state in receipt.steps.items() if state == "waits"}
     return any(state == "failed" and step not in waiting for one in verified for step, state in one.steps.items())
 
