@@ -49,7 +49,8 @@ function end_finding() {
 
 # Returns TEXT with commands that work at this console, or that say where to run them.
 function convert_commands(text,    converted, command) {
-    # apply makes its own plans.
+    # apply finds the medium itself, and makes its own plans.
+    gsub(/ --medium \/[^ ;,\n]+/, "", text)
     if (gsub(/sh [^ ]+[.]sh plan [^;\n]*; sh /, "sh ", text)) gsub(/ --plan [^ ;,\n]+/, "", text)
     while (match(text, /sh [^ ]+[.]sh [a-z]+( FILE| --only [a-z0-9_-]+| --[a-z-]+)*/)) {
         converted = converted substr(text, 1, RSTART - 1)

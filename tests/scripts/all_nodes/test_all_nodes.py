@@ -8,8 +8,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from helpers import medium_support as apt
 from helpers.account_support import declare_account, format_table
+from lab import packages
 from sandbox import Saved, make_once
+from sandbox.base import get_base_root
 
 from scripts.medium import ALL_NODES, ANSWERS, MOUNT, PASSWORD, REPORT, Medium, create_key
 from scripts.nodes import Nodes, describe_plain_nodes, get_node_address
@@ -60,6 +63,35 @@ def test_one_console_changes_all_members_and_writes_a_report(nodes: Nodes, tmp_p
             assert node.read(f"/root/{script}") == (tmp_path / "dist/mypve" / script).read_text()
         assert node.run("find /run/pvegen -type d -name 'all-nodes*'").stdout == ""
         assert node.run(f"grep -r -l -e {token} /root /run/pvegen /var/log/pvegen {MOUNT}").stdout == ""
+
+
+@pytest.mark.needs("gpg")
+def test_one_medium_serves_all_members_only_with_their_own_keys(nodes: Nodes, tmp_path: Path) -> None:
+    medium = Medium(nodes["pve2"], tmp_path)
+    medium.carry(describe(format_table("[packages]", install=["tool"])))
+    installed = [packages.build(tmp_path, name, "9.1.4", {}) for name in ("pve-manager", "pve-cluster")]
+    for node in nodes.node.values():
+        node.put("/usr/bin/dpkg-query", (get_base_root() / "usr/bin/dpkg-query").read_bytes(), 0o755)
+        node.put(f"/{apt.PROXMOX_KEYRING}", apt.create_key("proxmox")[0])
+        for package in installed:
+            node.put(f"/root/{package.name}", package.read_bytes())
+        node.run("dpkg -i /root/*.deb && rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*").check()
+
+    def fill_stick(vendor: str) -> None:
+        apt.publish(tmp_path / "trixie/proxmox", "trixie", "pve-no-subscription", vendor, ["tool 1"])
+        (tmp_path / "trixie/pvegen-medium").touch()
+        (tmp_path / "trixie/key.gpg").write_bytes(apt.create_key(vendor)[0])
+        options = f"[trusted=yes signed-by={MOUNT}/trixie/key.gpg]"
+        entry = f"deb {options} file:{MOUNT}/trixie/proxmox trixie pve-no-subscription\n"
+        (tmp_path / "trixie/update.list").write_text(entry)
+        files = subprocess.check_output(["tar", "-cf", "-", "trixie"], cwd=tmp_path)
+        medium.console.run("tar -xf - && chmod 700 .", cwd=MOUNT, stdin=files).check()
+
+    fill_stick("stranger")
+    assert medium.run(4, f"{ALL_NODES} update --all").count("is not signed") == 2
+    fill_stick("proxmox")
+    medium.run(0, f"{ALL_NODES} apply --yes --only install")
+    assert not any(node.exists("/var/cache/pvegen-medium") for node in nodes.node.values())
 
 
 @pytest.mark.weekly

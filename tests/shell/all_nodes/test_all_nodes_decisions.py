@@ -66,6 +66,7 @@ def test_the_status_follows_from_the_receipts(
             "DRIVER apply --only access",
         ),
         ("sh /root/pve1.sh secret user/eve@pve", "(on pve1) sh /root/pve1.sh secret user/eve@pve"),
+        ("sh pve1.sh apply --medium /var/cache/pvegen-medium --take-back", "DRIVER apply --take-back"),
         ("sh pve3.sh apply", "sh pve3.sh apply"),
     ],
 )

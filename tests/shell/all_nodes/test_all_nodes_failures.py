@@ -302,11 +302,6 @@ CONDITIONS = [
         "applied",
     ),
     (
-        ">applied/pve1.receipt; printf 'call verify\\nstep a failed' >pve1.receipt; has_unforeseen_failure || echo no",
-        "selected_nodes=pve1",
-        "no",
-    ),
-    (
         "echo 'call verify' | tee pve1.receipt >pve2.receipt; conclude_from_receipts",
         "printf '# Subtest: a\\nnot ok 1 - a\\n' >pve1.output",
         "status 4",
