@@ -71,7 +71,8 @@ def format_control(package: str) -> str:
 
 def _build_package(control: str, files: Mapping[str, bytes]) -> bytes:
     """The field Postinst has a line of shell code that the installation runs."""
-    scripts = {"./postinst": f"#!/bin/sh\n{code}\n".encode() for code in re.findall("(?m)^Postinst: (.*)", control)}
+    code = re.search("(?m)^Postinst: (.*)", control)
+    scripts = {"./postinst": f"#!/bin/sh\n{code[1]}\n".encode()} if code else {}
     members = {
         "debian-binary": b"2.0\n",
         "control.tar": pack({"./control": control.encode()} | scripts),
