@@ -6,12 +6,12 @@ import textwrap
 from collections.abc import Iterator, Sequence
 
 from pvegen.bundle import format_bundle_message as _format
+from pvegen.compat.bundle import old_builds
 from pvegen.compose.all_nodes import ALL_NODES
 from pvegen.compose.auxiliary import DEAD_CLUSTER, QDEVICE_HOST
 from pvegen.compose.installation import INSTALL
 from pvegen.compose.update import UPDATE
 from pvegen.output.manifest import Manifest, Script
-from pvegen.pve.versions import parse_version
 from pvegen.runbook.bundle_commands import MOUNT, format_all_nodes_command, list_unpack_commands
 from pvegen.runbook.task import Task
 
@@ -77,11 +77,6 @@ def _format_last_visits(manifest: Manifest) -> list[str]:
     return lines + _format_step("start_receipts_do", f"/var/log/pvegen/{manifest.cluster}.verify.receipt")
 
 
-def _can_scripts_ask(manifest: Manifest) -> bool:
-    """Returns whether the scripts of a build have `apply --ask`."""
-    return parse_version(manifest.version) >= (0, 10)
-
-
 def _format_running_cluster(manifest: Manifest) -> list[str]:
     """Formats the section that changes all members from one console."""
     lines = [_format("running_title"), ""]
@@ -99,7 +94,7 @@ def _format_running_cluster(manifest: Manifest) -> list[str]:
 def _format_maintenance(manifest: Manifest) -> list[str]:
     """Formats the section about updates, power cuts and dead nodes, if the build has scripts for them."""
     lines = []
-    if UPDATE in manifest.runbook and parse_version(manifest.version) >= (0, 11):
+    if UPDATE in manifest.runbook and old_builds.can_update_all_nodes(manifest):
         update = format_all_nodes_command(manifest.cluster, "update", has_launcher=manifest.has_signers)
         lines += _format_step("start_update", update) + _format_step("start_update_medium")
         lines += _format_step("start_stop", f"sh /root/{UPDATE} stop --all")
@@ -191,7 +186,7 @@ def list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     converted = convert_to_description(Source("", ""), manifest.stated) if manifest.stated else None
     if (
         converted
-        and _can_scripts_ask(manifest)
+        and old_builds.can_scripts_ask(manifest)
         and not converted.diagnostics
         and converted.description.cluster.target in get_builtin_targets().list_names()
     ):

@@ -17,6 +17,7 @@ from pvegen.commands.member_password import prompt_member_password
 from pvegen.commands.receipts import show_receipts
 from pvegen.commands.secret_input import SecretFiles, set_secrets, validate_secret_arguments
 from pvegen.comparison.stale_build import require_current_build, warn_of_stale_build
+from pvegen.compat.remote import old_node_scripts
 from pvegen.messages import errors
 from pvegen.node_output.built import load_build
 from pvegen.node_output.plans.reports import format_plans_as_text
@@ -309,8 +310,10 @@ def _save_and_summarize_plans(
 
 
 def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
-    """Returns ["--text"] if the output is a terminal. Scripts of pvegen 0.1.0 lack that option and print only TAP."""
-    return ["--text"] if sys.stdout.isatty() and all(b"--text" in node.script for node in cluster.nodes) else []
+    """Returns ["--text"] if the output is a terminal. Otherwise the scripts print TAP."""
+    if sys.stdout.isatty() and all(old_node_scripts.has_text_output(node.script) for node in cluster.nodes):
+        return ["--text"]
+    return []
 
 
 def _list_connection_options(built: Path | None, hosts: Sequence[str], user: str, *, old_build: bool) -> list[str]:

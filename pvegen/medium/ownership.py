@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection
 from pathlib import Path
 
+from pvegen.compat.medium import empty_marker
 from pvegen.medium import medium_error
 
 SOURCE_FILE = "update.list"
@@ -13,10 +14,6 @@ SOURCE_FILE = "update.list"
 MARKER = "pvegen-medium"
 PARTIAL = ".partial"
 _SOURCE_PATH = re.compile(r"((nodes|install)/[^/]+/)?update[.]list")
-_REPOSITORY_PATH = re.compile(
-    r"(system|security|proxmox|ceph-[a-z]+|repository-[^/]+)/(.*/)?"
-    r"(InRelease|Release|Release[.]gpg|(Packages|Translation-en|en)([.](xz|gz|bz2|zst))?|[^/]+[.]deb)"
-)
 
 
 def require_own_folders(medium: Path, suites: Collection[str], cluster: str) -> None:
@@ -39,12 +36,9 @@ def require_own_folders(medium: Path, suites: Collection[str], cluster: str) -> 
 def list_own_files(release: Path) -> list[Path]:
     """Returns our files in a release's folder, apart from the marker."""
     names = {path: str(path.relative_to(release)).removesuffix(PARTIAL) for path in list_files(release)}
-    own = set(_read_marker(release)[1:])
-    if not own:
-        # The marker of 0.12.0 is empty. Its files are the indexes and packages in its signed repositories.
-        signed = tuple(name.partition("/")[0] + "/" for name in names.values() if name.endswith("Release"))
-        own = {name for name in names.values() if name.startswith(signed) and _REPOSITORY_PATH.fullmatch(name)}
-    return [path for path, name in names.items() if name in own or _SOURCE_PATH.fullmatch(name)]
+    listed = set(_read_marker(release)[1:])
+    written = listed or empty_marker.select_written_files(names.values())
+    return [path for path, name in names.items() if name in written or _SOURCE_PATH.fullmatch(name)]
 
 
 def format_marker(release: Path, cluster: str, files: Collection[Path]) -> bytes:

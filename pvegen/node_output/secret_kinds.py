@@ -6,6 +6,8 @@ import re
 import shlex
 from typing import Literal, NamedTuple
 
+from pvegen.compat.node_output import unmarked_requests
+
 
 class SecretKind(NamedTuple):
     """How a script's `secret` command takes one kind of secret.
@@ -56,13 +58,10 @@ def list_secret_names(script: bytes) -> list[str]:
 
 def list_requested_secrets(output: str) -> list[str]:
     """Return the names of the missing secrets in a script's TAP output."""
-    return _REQUEST_MARKER.findall(output) or _list_released_requests(output)
-
-
-def _list_released_requests(output: str) -> list[str]:
-    """The scripts of pvegen 0.5.0 and earlier have no marker, but their tasks suggest a command."""
-    failures = (re.sub(r"\\([\\#])", r"\1", line) for line in re.findall(r"^ *not ok .*", output, re.MULTILINE))
-    return list(filter(None, map(find_suggested_secret, failures)))
+    if names := _REQUEST_MARKER.findall(output):
+        return names
+    suggested = map(find_suggested_secret, unmarked_requests.list_failed_test_points(output))
+    return [name for name in suggested if name]
 
 
 def find_suggested_secret(text: str) -> str | None:

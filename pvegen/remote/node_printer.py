@@ -6,13 +6,12 @@ import re
 from collections.abc import Iterable
 from typing import TextIO
 
+from pvegen.compat.remote import old_node_scripts
 from pvegen.remote import run_message
 from pvegen.support.wrapping import get_terminal_width, wrap_line
 
 # A script prints this marker and the step before each row of its text output. In TAP, the rows are comments.
 _ROW_MARKER = "pvegen-row "
-# The scripts of pvegen 0.5.0 and earlier have no marker.
-_RELEASED_ROW = re.compile(r"(?:# )?  (?:CHANGE |TO DO  |FAILED |skipped|also   ) (?P<step>\S+) +")
 _DETAIL = re.compile(r"(?:# )?    ")
 # The columns before the text of: a list of steps, a row, a detail, and any other line.
 _MARGIN = re.compile(r"  \S.{6} (?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
@@ -28,11 +27,6 @@ def print_node_line(node: str, line: str, stream: TextIO | None = None) -> None:
     margin = found[0] if (found := _MARGIN.match(line)) else ""
     first, rest = f"{node}  {margin}", f"{node}  {' ' * len(margin)}"
     print(*wrap_line(line[len(margin) :], get_terminal_width(stream), first, rest), sep="\n", file=stream, flush=True)
-
-
-def _find_released_step(line: str) -> str:
-    """Return the step of a row from a script without markers, or "" for any other line."""
-    return row["step"] if (row := _RELEASED_ROW.match(line)) else ""
 
 
 class NodePrinter:
@@ -58,7 +52,9 @@ class NodePrinter:
         if line.startswith(_ROW_MARKER):
             self._next_step = line.removeprefix(_ROW_MARKER)
             return
-        step, self._next_step = self._next_step or _find_released_step(line), ""
+
+        step = self._next_step or old_node_scripts.find_step_of_unmarked_row(line)
+        self._next_step = ""
         if self._merges and step:
             if step != self._step:
                 self._end_step()

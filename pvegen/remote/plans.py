@@ -7,6 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pvegen.bundle.file import write_atomically
+from pvegen.compat.remote import old_node_scripts
 from pvegen.messages.errors import UserError
 from pvegen.node_output.built import load_build
 from pvegen.node_output.plans.parser import SUFFIX, SavedPlan, load_plan
@@ -22,7 +23,7 @@ def get_plan_file(folder: Path, node: str) -> Path:
 
 def require_plan_support(cluster: Cluster) -> None:
     """Raise UserError if the scripts were built by a version of pvegen that had no plans."""
-    if not all(b"pvegen-plan " in node.script for node in cluster.nodes):
+    if not all(old_node_scripts.has_plans(node.script) for node in cluster.nodes):
         raise run_error("plans_unsupported", folder=cluster.folder)
 
 

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 
+from pvegen.compat.remote import old_node_scripts
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import Receipt
 
 _API_LOGINS = ("user/", "token/")
-# A user or token that a script of pvegen 0.5.0 cannot remove has no message ID. A missing password looks similar.
-_RELEASED_MANUAL_REMOVAL = re.compile(r"(?:user|token)/\S+: by hand(?!.*\.sh secret )")
 LOGIN_STEPS = {"accounts", "root-keys", "bundle", "exclusive"}
 
 
@@ -31,7 +29,7 @@ def _has_cluster_wide_access(receipt: Receipt) -> bool:
     names = (*receipt.remaining_access, *tasks.list_undescribed_objects(receipt))
     if any(name.startswith((tasks.ROOT_KEY, *_API_LOGINS)) for name in names):
         return True
-    return receipt.pvegen.startswith("0.5.") and any(map(_RELEASED_MANUAL_REMOVAL.match, receipt.manual))
+    return old_node_scripts.has_unmarked_api_login(receipt)
 
 
 def list_members_left_behind(receipts: Mapping[str, Receipt], outdated: Sequence[str]) -> list[str]:

@@ -1,4 +1,4 @@
-"""Reads the marker lines that update.sh prints for pvegen, and the text of its released versions.
+"""Reads the marker lines that update.sh prints for pvegen.
 
 snippets/update/inspect/dialog.sh lists the markers.
 """
@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import re
 from typing import NamedTuple
+
+from pvegen.compat.remote import unmarked_update
 
 MOUNT = "mount"
 """The action that is due on a node that needs the medium. Only the administrator can perform it."""
@@ -17,11 +19,6 @@ _MARKER = re.compile(rf"pvegen-({'|'.join(_LABELS + _EVENTS)})(?: |$)")
 _COMMAND_END = "pvegen-end"
 _NEXT = re.compile(r"^pvegen-next (\S+) ([a-z]+)$", re.MULTILINE)
 _STATE = re.compile(r"^pvegen-state (\S+) (.*)$", re.MULTILINE)
-
-# The update.sh of pvegen 0.5.0 and earlier prints no markers.
-_RELEASED_QUESTION = "Type yes to go on:"
-_RELEASED_NEXT = re.compile(r"^Next, on (\S+): sh update\.sh ([a-z]+)", re.MULTILINE)
-_RELEASED_STATE = re.compile(r"^  (\S+) +(.*)$", re.MULTILINE)
 
 
 class Step(NamedTuple):
@@ -82,18 +79,19 @@ def parse_node_state(line: str) -> NodeState | None:
 
 def parse_next_step(output: str) -> Step | None:
     """Return the action that the script's output names last, or None if it names none."""
-    has_markers = _STATE.search(output) is not None
-    steps = (_NEXT if has_markers else _RELEASED_NEXT).findall(output)
+    if _STATE.search(output):
+        steps, states = _NEXT.findall(output), _STATE.findall(output)
+    else:
+        steps, states = unmarked_update.NEXT.findall(output), unmarked_update.STATE.findall(output)
     if not steps:
         return None
     node, action = steps[-1]
-    states = dict((_STATE if has_markers else _RELEASED_STATE).findall(output))
-    return Step(node, action, states.get(node, ""))
+    return Step(node, action, reason=dict(states).get(node, ""))
 
 
 def is_question(line: str) -> bool:
     """Return whether the script waits for a confirmation after this line, which may lack its line break."""
-    return line == _QUESTION or line.rstrip().endswith(_RELEASED_QUESTION)
+    return line == _QUESTION or unmarked_update.has_prompt(line)
 
 
 def get_visible_text(line: str) -> str | None:
@@ -101,4 +99,6 @@ def get_visible_text(line: str) -> str | None:
     marker, text = split_marker(line)
     if marker:
         return text if marker in _LABELS else None
-    return (line.rstrip().removesuffix(_RELEASED_QUESTION).rstrip() or None) if is_question(line) else line
+    if unmarked_update.has_prompt(line):
+        return unmarked_update.remove_prompt(line) or None
+    return line

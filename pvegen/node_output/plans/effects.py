@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from pvegen.compat.node_output.unmarked_plans import list_marked_changes
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.change_lines import list_commands, list_values
 from pvegen.node_output.plans.parser import Change, SavedPlan
-from pvegen.node_output.plans.unmarked_plans import list_marked_changes
 
 CATEGORIES = ("irreversible", "removes", "interrupts", "reboot", "access", "warning")
 """In the order of the summary. Each has a message effect_NAME."""

@@ -1,4 +1,7 @@
-"""Guesses the marks that the plans of pvegen 0.10 and earlier lack. New rules belong in engine/plans/marks.awk."""
+"""Guesses the marks that the plans of pvegen 0.10 and earlier lack. New rules belong in engine/plans/marks.awk.
+
+A mark says what a change means, as "NAME" or "NAME SUBJECT": for example "interrupts", or "removes /etc/motd".
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from pvegen.node_output.plans.change_lines import is_file_removal, list_commands
 from pvegen.node_output.plans.diffs import parse_diff
 from pvegen.node_output.plans.parser import Change, SavedPlan
 
-_UNMARKED_VERSION = re.compile(r"0\.(\d|10)\.|$")
+_UNMARKED_VERSION = re.compile(r"0\.(\d|10)\.|$")  # also a plan without a version
 _COMMAND_PATTERNS = {
     "removes": re.compile(r"(rm|rmdir|gpasswd -d|usermod -e 1) .*"),
     "interrupts": re.compile(
@@ -35,11 +38,12 @@ def _guess_marks(change: Change) -> list[str]:
         return [*marks, "removes", "irreversible"]
     if change.kind == "network":
         return ["needs-reboot" if "activate reboot" in change.details else "interrupts"]
+
     marks += [f"removes {name}" for name in _list_removed(change)]
     for command in list_commands(change):
-        marks += [
-            f"{mark} {command.text}" for mark, known in _COMMAND_PATTERNS.items() if known.fullmatch(command.text)
-        ]
+        for mark, pattern in _COMMAND_PATTERNS.items():
+            if pattern.fullmatch(command.text):
+                marks.append(f"{mark} {command.text}")
     return marks
 
 
@@ -52,6 +56,7 @@ def _list_removed(change: Change) -> list[str]:
         # An upgrade has a line with each sign.
         signs = {line.text.partition(" ")[0]: line.sign for line in diff}
         return [plan_message("package", name=name) for name, sign in signs.items() if sign == "-"]
+
     is_key_removal = "authorized_keys" in change.object and {line.sign for line in diff} == {"-"}
     if is_key_removal or (change.kind == "command" and change.object in ("close_account", "retire_bundle_signer")):
         return [change.title.partition(": ")[0] or change.object]

@@ -1,0 +1,1 @@
+"""Bundles of the builds of earlier releases."""

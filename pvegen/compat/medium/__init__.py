@@ -1,0 +1,1 @@
+"""Media that earlier releases have written."""

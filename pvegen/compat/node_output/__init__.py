@@ -1,0 +1,1 @@
+"""The plans and the TAP output of earlier releases' scripts."""
