@@ -1,4 +1,7 @@
-"""Advice for a change during which some nodes cannot be reached."""
+"""Advice for a change during which some nodes cannot be reached.
+
+The first node applies the cluster-wide settings. While it is absent, old access therefore remains on all nodes.
+"""
 
 from __future__ import annotations
 
@@ -22,16 +25,19 @@ class ApplyCommand(NamedTuple):
 
     def format_options(self, nodes: Sequence[str]) -> str:
         """Format the options that apply these nodes, or all nodes if there are none."""
-        passed = [word for word in self.words if word != "--take-back"]
-        return format_options(
-            [
-                *self.connection,
-                *(word for name in nodes for word in ("--node", name)),
-                *(["--plan", str(self.plan_folder)] if self.plan_folder else []),
-                *(["--take-back"] if "--take-back" in self.words else []),
-                *(["--", *passed] if passed else []),
-            ]
-        )
+        options = list(self.connection)
+        for name in nodes:
+            options += ["--node", name]
+        if self.plan_folder:
+            options += ["--plan", str(self.plan_folder)]
+
+        # `pvegen run` has its own --take-back. All other script options follow "--".
+        if "--take-back" in self.words:
+            options.append("--take-back")
+        script_options = [word for word in self.words if word != "--take-back"]
+        if script_options:
+            options += ["--", *script_options]
+        return format_options(options)
 
 
 def advise_applying_others(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
@@ -14,6 +13,7 @@ from pvegen.remote.login import Login
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 
+# programs/addresses.sh prints "pvegen-address NODE OLD_ADDRESS USERS".
 _RECORD = re.compile(r"^pvegen-address (\S+) (\d+(?:\.\d+){3}) (.*)$", re.MULTILINE)
 
 
@@ -40,25 +40,37 @@ def retry_at_old_addresses(logins: Sequence[Login], log_in: Callable[[Node], Log
 
     If the address cannot change in place, the error says so instead: a typing error must not remove a node.
     """
-    failed = [one for one in logins if _may_be_elsewhere(one)]
-    found: dict[str, OldAddress] = {}
-    if member := next((one.node for one in logins if one.state == "member"), None):
-        with contextlib.suppress(UserError):
-            found = read_old_addresses(member, [one.node for one in failed])
-    return {one.node.name: _retry(one, found[one.node.name], log_in) for one in failed if one.node.name in found}
+    members = [login.node for login in logins if login.state == "member"]
+    if not members:
+        return {}
+
+    failed = [login for login in logins if _may_be_elsewhere(login)]
+    try:
+        old_addresses = read_old_addresses(members[0], [login.node for login in failed])
+    except UserError:
+        return {}
+
+    retried = {}
+    for login in failed:
+        name = login.node.name
+        if name in old_addresses:
+            retried[name] = _retry(login, old_addresses[name], log_in)
+    return retried
 
 
 def _may_be_elsewhere(login: Login) -> bool:
     """Return whether the login at the described address has failed, and not because a machine there rejects the key."""
     is_described = login.node.ssh.destination.endswith(f"@{login.node.address}")
-    return is_described and bool(login.error) and (not login.ssh_error or login.ssh_error.startswith("ssh: "))
+    return is_described and bool(login.error) and (not login.ssh_error or login.is_unreachable)
 
 
 def _retry(failed: Login, old: OldAddress, log_in: Callable[[Node], Login]) -> Login:
+    """Log in at the old address. If a member answers there, the node keeps that ssh destination."""
     node = failed.node
     if old.users:
         advice = run_message("address_in_use", node=node.name, old=old.address, users=old.users)
         return failed._replace(error=f"{failed.error}\n{advice}")
+
     described = node.ssh.destination
     node.ssh.destination = described.removesuffix(node.address) + old.address
     login = log_in(node)

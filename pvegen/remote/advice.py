@@ -1,4 +1,8 @@
-"""Turns the commands that a node script advises into commands for the workstation."""
+"""Turns the commands that a node script advises into commands for the workstation.
+
+For example, `sh pve2.sh apply --only time` becomes `pvegen run apply --node pve2 -- --only time`. An action that the
+workstation lacks, such as `sh pve2.sh rollback`, gets the prefix `ssh DESTINATION`.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,7 @@ _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:copy|rollback|watch)\b")
 _POWER_ACTION = re.compile(r"\bsh update\.sh (?=(?:stop|start)\b)")
+# A diff shows the content of a file, which must not be rewritten.
 _DIFF_LINE = re.compile(r"(?:# )? {8,}[-+]")
 
 
@@ -34,7 +39,12 @@ def format_options(words: Sequence[str]) -> str:
 def list_login_options(hosts: Sequence[str], user: str) -> list[str]:
     """Return the --host and --user options with which a suggested command logs in like this one."""
     default_user = os.environ.get("PVEGEN_USER") or "root"
-    return [*(word for host in hosts for word in ("--host", host)), *(["--user", user] if user != default_user else [])]
+    options = []
+    for host in hosts:
+        options += ["--host", host]
+    if user != default_user:
+        options += ["--user", user]
+    return options
 
 
 @dataclass(frozen=True)
@@ -69,38 +79,49 @@ class Advice:
         """Return the start of the command that runs an action on the same cluster."""
         return f"pvegen run {action}{format_options(self.connection)}"
 
-    def _complete_command(self, found: re.Match[str]) -> str:
+    def _complete_command(self, match: re.Match[str]) -> str:
         """Add the options to a command, unless it already has them."""
-        command = self.format_command(found["action"])
-        return found[0] if found.string.startswith(command, found.start()) else command
+        command = self.format_command(match["action"])
+        has_options = match.string.startswith(command, match.start())
+        return match[0] if has_options else command
 
-    def _convert_action(self, found: re.Match[str]) -> str:
-        if found["node"] not in self.destinations:
-            return found[0]
+    def _convert_action(self, match: re.Match[str]) -> str:
+        if match["node"] not in self.destinations:
+            return match[0]
         # The workstation asks by itself, and a command that ssh runs has no terminal.
-        options = [option.split() for option in _OPTION.findall(found["options"]) if option != " --ask"]
-        converted = self.format_action(found["node"], found["action"].split()[0], options)
-        return converted or self._prefix_with_ssh(found).replace(" --ask", "")
+        options = [option.split() for option in _OPTION.findall(match["options"]) if option != " --ask"]
+        converted = self.format_action(match["node"], match["action"].split()[0], options)
+        return converted or self._prefix_with_ssh(match).replace(" --ask", "")
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
         """Return the command that runs an action of a node's script, or "" if only the script has these options.
 
         Each option is followed by its value, if any.
         """
+        option_names = [option[0] for option in options]
         # A plan allows these options only if it was made with them.
-        if self.is_planned and action == "apply" and any(option[0] in OVERRIDES for option in options):
+        if self.is_planned and action == "apply" and any(name in OVERRIDES for name in option_names):
             action = "plan"
-        own = ["--node", node]
-        if any(option[0] == "--plan" for option in options) or (self.is_planned and action != "verify"):
-            own += ["--plan", self.plan_folder]
-        own += ["--take-back"] * (["--take-back"] in options)
-        passed = [word for option in options if option[0] not in ("--plan", "--take-back", "--text") for word in option]
-        return f"pvegen run {action}{format_options([*own, '--', *passed] if passed else own)}"
 
-    def _prefix_with_ssh(self, found: re.Match[str]) -> str:
-        destination = self.destinations.get(found["node"])
+        words = ["--node", node]
+        if "--plan" in option_names or (self.is_planned and action != "verify"):
+            words += ["--plan", self.plan_folder]
+        if ["--take-back"] in options:
+            words.append("--take-back")
+
+        script_options = []
+        for name, *value in options:
+            if name not in ("--plan", "--take-back", "--text"):
+                script_options += [name, *value]
+        if script_options:
+            words += ["--", *script_options]
+        return f"pvegen run {action}{format_options(words)}"
+
+    def _prefix_with_ssh(self, match: re.Match[str]) -> str:
+        destination = self.destinations.get(match["node"])
         if not destination:
-            return found[0]
+            return match[0]
         if is_root_destination(destination):
-            return f"ssh {destination} {found[0]}"
-        return f"ssh {destination} sudo {re.sub(r'^sh (?!/)', 'sh /root/', found[0])}"
+            return f"ssh {destination} {match[0]}"
+        with_absolute_path = re.sub(r"^sh (?!/)", "sh /root/", match[0])
+        return f"ssh {destination} sudo {with_absolute_path}"

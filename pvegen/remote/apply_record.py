@@ -1,4 +1,8 @@
-"""Transfers the record of the last applies, and the probe's output. Each function raises UserError if it fails."""
+"""Transfers the record of the last applies, and the probe's output. Each function raises UserError if it fails.
+
+programs/read_record.sh prints "pvegen-record TIME LAST_SCRIPT", the record on the next line, and a line
+"pvegen-removal cluster|node SCRIPT STEP NAME" for each removal. The probe is the script that reads a node's settings.
+"""
 
 from __future__ import annotations
 
@@ -42,14 +46,15 @@ class StoredRecord(NamedTuple):
 def download_record(node: Node, cluster: str) -> StoredRecord | None:
     """Return a node's record, or None if it has applied no script."""
     output = _run(node, build_remote_command("read_record", cluster=cluster))
-    found = _ANSWER.search(output)
-    if found is None:
+    answer = _ANSWER.search(output)
+    if answer is None:
         return None
     removals = [
         ConsoleRemoval(node.name if scope == "node" else "", script, step, name)
         for scope, script, step, name in _REMOVAL.findall(output)
     ]
-    return StoredRecord(int(found[1]), found[2], found[3], removals)
+    time, last_script, text = answer.groups()
+    return StoredRecord(int(time), last_script, text, removals)
 
 
 def upload_record(node: Node, cluster: str, content: bytes) -> None:

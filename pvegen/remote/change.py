@@ -1,13 +1,18 @@
-"""Detects manual steps that a running cluster needs before the built scripts can be applied."""
+"""Detects manual steps that a running cluster needs before the built scripts can be applied.
+
+A Part is one manual operation. In a part that removes a node or its leftovers, the fact "back" means that a new
+machine of the same name joins afterwards. Each part becomes steps of change.sh, which guides the administrator.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import json
 from collections.abc import Collection, Mapping, Sequence
+from itertools import chain
 from typing import NamedTuple
 
-from pvegen.describe.derivation.views import derive_cluster_settings
+from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
 from pvegen.probe.corosync import parse_corosync_conf
@@ -15,6 +20,7 @@ from pvegen.remote import run_error, run_message
 from pvegen.remote.address_change import read_old_addresses
 from pvegen.remote.nodes import Cluster, Node
 from pvegen.remote.shell import build_remote_command
+from pvegen.runbook.change.parts import Part
 from pvegen.runbook.change.running import compare_with_running_cluster, find_removed_node_leftovers
 from pvegen.runbook.change.steps import build_change_steps, render_change_script
 from pvegen.targets import Targets
@@ -47,36 +53,58 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
     converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
     if converted.diagnostics:
         return None
-    configuration, members, folders, returning = _read_membership(member, fresh)
-    if not members or _parse_cluster_name(configuration) != cluster.name:
+    membership = _read_membership(member, fresh)
+    if not membership.members or _parse_cluster_name(membership.configuration) != cluster.name:
         return None
-    for name, state in json.loads(members).get("nodelist", {}).items():
+    for name, state in json.loads(membership.members).get("nodelist", {}).items():
         if name in fresh and state.get("online"):
             raise run_error("other_machine", node=name, member=member.name)
+
     view = derive_cluster_settings(converted.description)
-    unused = {name: old.address for name, old in read_old_addresses(member, cluster.nodes).items() if not old.users}
-    parts = compare_with_running_cluster(configuration, members, view, fresh, unused)
-    targets, target = Targets(None), converted.description.cluster.target
-    if target in targets.list_names() and targets.load(target).pve["corosync"] != 3:
-        parts = [part for part in parts if part.kind != "links"]
-    leftovers = find_removed_node_leftovers(configuration, folders, view, returning)
-    blocks_apply = bool(parts) or any(part.facts["back"] for part in leftovers)
-    parts = parts or leftovers
-    network_steps = {node.name: "bridge" if b"\nstep_bridge()" in node.script else "address" for node in cluster.nodes}
-    all_steps = [step for one in build_change_steps(parts, network_steps) for step in one]
-    if not all_steps:
-        return None
-    new_links = any(step.kind == "reach" for step in all_steps)
-    removed_nodes = tuple(part.facts["node"] for part in parts if part.kind == "leaves" and not part.facts["back"])
-    # An unchanged upload keeps its date. For a second replacement, change.sh must be newer than the last join.
-    stamp = f"# Written for the corosync.conf with the checksum {hashlib.sha256(configuration.encode()).hexdigest()}\n"
-    return ManualChange(
-        (render_change_script(cluster.name, parts, all_steps) + stamp).encode(),
-        removed_nodes,
-        blocks_apply,
-        network_steps if new_links else {},
-        tuple(step.node for step in all_steps if step.kind == "readdress"),
+    old_addresses = read_old_addresses(member, cluster.nodes)
+    changeable_addresses = {name: old.address for name, old in old_addresses.items() if not old.users}
+    parts = compare_with_running_cluster(
+        membership.configuration, membership.members, view, fresh, changeable_addresses
     )
+    if _has_old_corosync(view):
+        parts = [part for part in parts if part.kind != "links"]
+
+    leftovers = find_removed_node_leftovers(membership.configuration, membership.folders, view, membership.returning)
+    blocks_apply = bool(parts) or any(part.facts["back"] for part in leftovers)
+    return _build_change(cluster, parts or leftovers, membership.configuration, blocks_apply=blocks_apply)
+
+
+def _has_old_corosync(view: View) -> bool:
+    """Return whether the target is known to lack corosync 3, which can change the links of a running cluster."""
+    targets, name = Targets(None), view.description.cluster.target
+    return name in targets.list_names() and targets.load(name).pve["corosync"] != 3
+
+
+def _build_change(
+    cluster: Cluster, parts: list[Part], corosync_conf: str, *, blocks_apply: bool
+) -> ManualChange | None:
+    """Return the change that consists of these parts, or None if they have no steps."""
+    network_steps = {node.name: _get_network_step(node) for node in cluster.nodes}
+    steps = list(chain.from_iterable(build_change_steps(parts, network_steps)))
+    if not steps:
+        return None
+
+    adds_link = any(step.kind == "reach" for step in steps)
+    leaving = [part for part in parts if part.kind == "leaves" and not part.facts["back"]]
+    # An unchanged upload keeps its date. For a second replacement, change.sh must be newer than the last join.
+    stamp = f"# Written for the corosync.conf with the checksum {hashlib.sha256(corosync_conf.encode()).hexdigest()}\n"
+    return ManualChange(
+        script=(render_change_script(cluster.name, parts, steps) + stamp).encode(),
+        removed_nodes=tuple(part.facts["node"] for part in leaving),
+        blocks_apply=blocks_apply,
+        network_steps=network_steps if adds_link else {},
+        readdressed_nodes=tuple(step.node for step in steps if step.kind == "readdress"),
+    )
+
+
+def _get_network_step(node: Node) -> str:
+    """Return the step of the node's script that configures its addresses."""
+    return "bridge" if b"\nstep_bridge()" in node.script else "address"
 
 
 def deliver_manual_change(change: ManualChange, members: Sequence[Node]) -> str:
@@ -85,14 +113,20 @@ def deliver_manual_change(change: ManualChange, members: Sequence[Node]) -> str:
         node.upload(_CHANGE_SCRIPT, change.script)
         if node.name in change.readdressed_nodes:
             node.upload_script()
+
     result = members[0].ssh.run(build_remote_command("change", file=_CHANGE_SCRIPT))
     if result.status == 0:
         return ""
-    paragraphs = [result.out.partition("pvegen-change\n")[2].rstrip()]
-    if not paragraphs[0]:
+    instructions = result.out.partition("pvegen-change\n")[2].rstrip()
+    if not instructions:
         raise run_error("command_failed", node=members[0].name, why=result.err.strip())
-    for name in change.removed_nodes if change.blocks_apply else ():
-        if not _forward_file(members[0], name, _CHANGE_SCRIPT):
+    if not change.blocks_apply:
+        return instructions
+
+    paragraphs = [instructions]
+    for name in change.removed_nodes:
+        is_copied = _forward_file(members[0], name, _CHANGE_SCRIPT)
+        if not is_copied:
             paragraphs.append(run_message("carry", node=name, member=members[0].name, file=_CHANGE_SCRIPT))
     return "\n\n".join(paragraphs)
 
@@ -111,7 +145,12 @@ def list_offline_members(member: Node) -> list[str]:
 
 
 class _Membership(NamedTuple):
-    """A member's corosync.conf and .members, the folders in /etc/pve/nodes, and the new nodes that it knows."""
+    """A member's view of its cluster.
+
+    - `configuration`, `members`: the texts of corosync.conf and of the JSON file .members, both in /etc/pve.
+    - `folders`: the names in /etc/pve/nodes.
+    - `returning`: the fresh nodes for whose name an earlier machine has left a certificate, a Ceph monitor or an OSD.
+    """
 
     configuration: str
     members: str

@@ -14,13 +14,13 @@ _IDENTITY = re.compile(r"^pvegen-identity (\S+)", re.MULTILINE)
 
 def refuse_clones(members: Sequence[Node], newcomers: Sequence[Node]) -> None:
     """Raise UserError if a newcomer has the machine ID or an SSH host key of a member, or of an earlier newcomer."""
-    known = {member.name: _read_identity(member) for member in members}
+    identities = {member.name: _read_identity(member) for member in members}
     for node in newcomers:
         identity = _read_identity(node)
-        for original, original_identity in known.items():
+        for original, original_identity in identities.items():
             if identity & original_identity:
                 raise run_error("clone", node=node.name, original=original)
-        known[node.name] = identity
+        identities[node.name] = identity
 
 
 def _read_identity(node: Node) -> set[str]:

@@ -15,10 +15,14 @@ TRIAL_MARKER = "pvegen-firewall-trial "
 
 def confirm_firewall_change(node: Node, affected: Sequence[Node], print_line: Callable[[str], None]) -> None:
     """Confirm the change on `node` if all affected nodes accept a new login. Otherwise the nodes revert it."""
-    for other in (one for one in affected if one.name != node.name):
-        if (result := other.ssh.run_in_new_login("true")).status:
+    for other in affected:
+        if other.name == node.name:
+            continue
+        result = other.ssh.run_in_new_login("true")
+        if result.status:
             print_line(run_message("firewall_locked_out", node=other.name, why=describe_login_error(result)))
             return
+
     result = node.ssh.run_in_new_login(build_remote_command("confirm", file=node.script_path))
     if result.status:
         print_line(run_message("firewall_locked_out", node=node.name, why=describe_login_error(result)))

@@ -1,4 +1,14 @@
-"""Runs install_pve.sh on one node over ssh: the plan, the installation, the reboot and the confirmation."""
+"""Runs install_pve.sh on one node over ssh: the plan, the installation, the reboot and the confirmation.
+
+The reboot is a trial: the node returns to Debian's kernel unless a login confirms the new one.
+The script reports to pvegen in lines "pvegen-NAME VALUE", called markers:
+
+- output: the text for the user starts here.
+- next: the action that is due, such as apply or confirm.
+- plan: the checksum of the plan.
+- rename: the present host name, if the installation changes it.
+- trial: the reboot has been requested. The value is the trial's time limit in minutes.
+"""
 
 from __future__ import annotations
 
@@ -58,12 +68,17 @@ class Installer:
         due = plan.markers["next"]
         if due == "apply":
             options = ["--plan", plan.markers["plan"]] if "plan" in plan.markers else []
-            options += ["--rename"] * ("rename" in plan.markers)
+            if "rename" in plan.markers:
+                options.append("--rename")
             with self._report_duration("still_installing"):
-                if status := self._run_with_retries("apply", *options):
-                    return status
-        if due != "confirm" and (status := self._reboot()):
-            return status
+                status = self._run_with_retries("apply", *options)
+            if status:
+                return status
+
+        if due != "confirm":
+            status = self._reboot()
+            if status:
+                return status
         return self._run_with_retries("confirm")
 
     def get_web_login_advice(self) -> list[str]:
@@ -73,7 +88,8 @@ class Installer:
 
     def _run_with_retries(self, *arguments: str) -> int:
         for _ in range(_ATTEMPTS):
-            if (status := self._run(*arguments).status) != LOST:
+            status = self._run(*arguments).status
+            if status != LOST:
                 break
             self._print(installation_message("reconnects"))
             self._wait_for_boot()
@@ -117,7 +133,8 @@ class Installer:
         deadline = time.monotonic() + BOOT_TIMEOUT
         while (boot := query_boot_state(self._node)) is None or boot.id == other_than:
             if time.monotonic() >= deadline:
-                key, minutes = "not_rebooted" if boot else "unreachable", round(BOOT_TIMEOUT / 60)
+                key = "not_rebooted" if boot else "unreachable"
+                minutes = round(BOOT_TIMEOUT / 60)
                 raise catalogue.make_user_error("installation", key, node=self._node.name, minutes=minutes)
             time.sleep(PAUSE)
         return boot.id
@@ -134,6 +151,7 @@ class Installer:
         command = build_remote_command("uploads", "install", arguments=words, checksums=format_checksums(checksums))
         process = node.ssh.start(command)
         assert process.stdout and process.stderr
+
         try:
             for data in process.stdout:
                 line = data.decode("utf-8", "replace").rstrip()
@@ -146,8 +164,11 @@ class Installer:
             result.status = process.wait()
         finally:
             node.ssh.close_process(process)
+
         if result.status == OTHER_RUN:
             raise run_error("other_run", node=node.name)
-        if ssh_error and "trial" not in result.markers and (result.status == LOST or not result.markers):
+        has_ssh_failed = result.status == LOST or not result.markers
+        is_rebooting = "trial" in result.markers
+        if ssh_error and has_ssh_failed and not is_rebooting:
             add_line(ssh_error)
         return result

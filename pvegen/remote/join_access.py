@@ -29,31 +29,43 @@ def grant_temporary_ssh_access(
     `print_line` receives the messages about the member. If root has no key yet, the node's script creates one. Raises
     UserError if either node cannot be prepared.
     """
-    result = node.run_with_uploads("own_key", arguments=node.plan_options)
-    key = _KEY.search(result.out)
-    if result.status or key is None:
-        raise run_error("no_key", node=node.name, why=(result.out + result.err).strip())
-    hosts = member.ssh.run(build_remote_command("host_keys")).out
-    lines = "".join(f"{member.address or member.name} {kind} {data}\n" for kind, data in _KEY.findall(hosts))
-    known = node.ssh.run(
-        build_remote_command("know"), lines.encode(), source=run_message("host_keys_of", member=member.name)
-    )
-    if known.status:
-        raise run_error("not_known", node=node.name, member=member.name, why=known.err.strip())
-    access = _TemporaryAccess(node, member, cluster, key[0], print_line)
+    key = _fetch_root_key(node)
+    _add_to_known_hosts(node, member)
+    access = _TemporaryAccess(node, member, cluster, key, print_line)
     if isinstance(member.ssh, DryRunSsh):
         member.ssh.run(access.build_authorize_key_command(), source=run_message("key_of", node=node.name))
         yield
         return
+
     access.open()
     print_line(RoutineMessage(run_message("open", node=node.name)))
     try:
         yield
     finally:
-        if access.close():
+        is_key_removed = access.close()
+        if is_key_removed:
             print_line(RoutineMessage(run_message("closed", node=node.name)))
         else:
             print_line(run_message("still_open", node=node.name))
+
+
+def _fetch_root_key(node: Node) -> str:
+    """Return root's public key as "TYPE DATA"."""
+    result = node.run_with_uploads("own_key", arguments=node.plan_options)
+    key = _KEY.search(result.out)
+    if result.status or key is None:
+        raise run_error("no_key", node=node.name, why=(result.out + result.err).strip())
+    return key[0]
+
+
+def _add_to_known_hosts(node: Node, member: Node) -> None:
+    """Make the node trust the member's host keys."""
+    host_keys = member.ssh.run(build_remote_command("host_keys")).out
+    lines = "".join(f"{member.address or member.name} {kind} {data}\n" for kind, data in _KEY.findall(host_keys))
+    source = run_message("host_keys_of", member=member.name)
+    result = node.ssh.run(build_remote_command("know"), lines.encode(), source=source)
+    if result.status:
+        raise run_error("not_known", node=node.name, member=member.name, why=result.err.strip())
 
 
 class _TemporaryAccess:
@@ -85,8 +97,9 @@ class _TemporaryAccess:
 
     def open(self) -> None:
         """Authorize the joining node's SSH key on the cluster member. Raises UserError if that fails."""
-        if why := self._connect():
-            raise run_error("not_open", node=self._node.name, member=self._member.name, why=why)
+        error = self._connect()
+        if error:
+            raise run_error("not_open", node=self._node.name, member=self._member.name, why=error)
         self._holder.start()
 
     def close(self) -> bool:
@@ -100,9 +113,9 @@ class _TemporaryAccess:
         self._holder.join(_CLOSE_TIMEOUT)
         if self._is_lost:
             return True
-        done = self._process.poll() == 0
+        has_exited_cleanly = self._process.poll() == 0
         self._member.ssh.close_process(self._process)
-        return done
+        return has_exited_cleanly
 
     def _connect(self) -> str:
         """Connect to the cluster member and authorize the joining node's SSH key. Return an error message, or ""."""
@@ -129,7 +142,8 @@ class _TemporaryAccess:
             self._print_line(run_message("way_lost", node=self._node.name))
             self._is_lost = True
             self._member.ssh.close_process(self._process)
-            if not self._reconnect():
+            is_connected = self._reconnect()
+            if not is_connected:
                 return
             self._is_lost = False
 
@@ -138,7 +152,8 @@ class _TemporaryAccess:
         for pause in RETRY_DELAYS:
             if self._closing.wait(pause):
                 return False
-            if not self._connect():
+            error = self._connect()
+            if not error:
                 return True
         self._print_line(run_message("way_gone", node=self._node.name, member=self._member.name))
         return False

@@ -19,7 +19,7 @@ from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.removed_access import RemovedAccess, parse_removed_access
 from pvegen.remote.shell import build_remote_command
-from pvegen.remote.ssh import LOST, is_root_destination
+from pvegen.remote.ssh import LOST, CommandResult, is_root_destination
 
 LOGIN_TIMEOUT = 60.0
 """Seconds within which the login shell must respond. ssh's own timeout covers only the connection."""
@@ -72,19 +72,30 @@ def check_login(node: Node, print_line: Callable[[str], None], *, may_be_joining
         return Login(node, run_message("login_hangs", node=node.name, destination=destination, seconds=seconds))
     finally:
         timer.cancel()
+    return _parse_greeting(node, result, may_be_joining=may_be_joining)
+
+
+def _parse_greeting(node: Node, result: CommandResult, *, may_be_joining: bool) -> Login:
+    """Interpret the result of programs/greet.sh, which answers "pvegen-node UID STATE"."""
     if diagnosis := diagnose_login(node.name, node.ssh, result):
         return Login(node, diagnosis)
+
+    destination = node.ssh.destination
     answers = [line.split()[1:] for line in result.out.splitlines() if line.startswith("pvegen-node ")]
     if not answers and may_be_joining and "Permission denied" in result.err:
         return Login(node, run_message("still_runs", node=node.name))
     if not answers:
-        why = (result.err if result.status == LOST else result.out + result.err).strip().rpartition("\n")[2]
+        output = result.err if result.status == LOST else result.out + result.err
+        why = output.strip().rpartition("\n")[2]
         return Login(node, run_message("unreachable", node=node.name, destination=destination, why=why), ssh_error=why)
-    uid, state = [*answers[-1], "", ""][:2]
+
+    uid, state, *_ = [*answers[-1], "", ""]  # both may be missing
     if uid != "0":
         return Login(node, run_message("not_root", node=node.name, destination=destination, user=uid))
     needs_installation = "pvegen-uninstalled" in result.out.splitlines()
-    return Login(node, "", state, "", needs_installation, parse_removed_access(result.out))
+    return Login(
+        node, state=state, needs_installation=needs_installation, removed_access=parse_removed_access(result.out)
+    )
 
 
 def log_in_to_nodes(nodes: Sequence[Node], *, needs_all: bool = True) -> dict[str, Login]:
@@ -114,6 +125,7 @@ def explain_failed_logins(logins: Sequence[Login]) -> str:
         lines.append(run_message("keys_unavailable"))
     if any(login.is_unreachable for login in logins):
         lines.append(run_message("other_name"))
+
     if rejected := [login.node for login in logins if "Permission denied" in login.ssh_error]:
         key = "copy_id" if shutil.which("ssh-copy-id") else "copy_id_by_hand"
         commands = [] if _has_ssh_key() else [run_message("new_key")]

@@ -24,12 +24,14 @@ def diagnose_login(name: str, ssh: Ssh, result: CommandResult) -> str:
     last_line = result.err.strip().rpartition("\n")[2]
     if result.status == LOST and _PROXY_ENDED.match(last_line) and (proxy := ssh.get_proxy()):
         return _explain_failed_proxy(name, ssh, proxy, _PROXY_ENDED.sub("", result.err).strip() or last_line)
+
     # With StrictHostKeyChecking=no, ssh only warns.
     if "IDENTIFICATION HAS CHANGED" in result.trace:
         return _explain_changed_host_key(name, ssh, result.trace)
     # The last words of verify_host_key_callback in sshconnect2.c.
     if result.status == LOST and last_line == "Host key verification failed.":
         return run_message("unknown_host_key", node=name, destination=ssh.destination)
+
     if result.status == LOST and (key_file := _find_locked_key(result.trace)):
         return run_message("key_locked", node=name, file=shlex.quote(key_file))
     if result.status and (account := _CLOUD_USER.search(result.out)):
@@ -55,8 +57,8 @@ def _explain_failed_proxy(name: str, ssh: Ssh, proxy: str, ssh_output: str) -> s
 
 
 def _explain_changed_host_key(name: str, ssh: Ssh, ssh_output: str) -> str:
-    known = ssh.get_host_key_name() or ssh.destination.rpartition("@")[2]
+    known_hosts_name = ssh.get_host_key_name() or ssh.destination.rpartition("@")[2]
     new_key = _NEW_HOST_KEY.search(ssh_output)
     kind, fingerprint = (new_key[1].lower(), new_key[2]) if new_key else ("ed25519", "unknown")
     file = f"/etc/*ssh/ssh_host_{kind}_key.pub"
-    return run_message("other_host_key", node=name, shown=fingerprint, file=file, known=known)
+    return run_message("other_host_key", node=name, shown=fingerprint, file=file, known=known_hosts_name)

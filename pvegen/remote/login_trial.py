@@ -1,4 +1,7 @@
-"""Proves by a new login that a node is still accessible, when its script asks for that, and after other changes."""
+"""Proves by a new login that a node is still accessible, when its script asks for that, and after other changes.
+
+Such a request is a trial: the script waits for the answer, and reverts its change if the login has failed.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +47,8 @@ class LoginTrials:
     def answer(self, request: str) -> str:
         """Log in, and return the answer to the script's line: "NUMBER ok" or "NUMBER failed ERROR"."""
         error = prove_login(self._ssh)
-        self.first_error, self.is_locked_out = self.first_error or error, bool(error)
+        self.first_error = self.first_error or error
+        self.is_locked_out = bool(error)
         self.count += 1
         number = request.removeprefix(LOGIN_TRIAL_MARKER)
         return f"{number} failed {error}" if error else f"{number} ok"
@@ -53,7 +57,10 @@ class LoginTrials:
         """Raise NewLoginError if a script has succeeded, but one of its trials or a further login has not."""
         if self.first_error:  # the answer has not reached the script in time
             raise NewLoginError(run_message("new_login_unheard", node=node, why=self.first_error))
-        if needs_new_login and not isinstance(self._ssh, DryRunSsh) and (error := prove_login(self._ssh)):
+        if not needs_new_login or isinstance(self._ssh, DryRunSsh):
+            return
+        error = prove_login(self._ssh)
+        if error:
             raise NewLoginError(run_message("new_login_failed", node=node, why=error))
 
 
@@ -62,7 +69,7 @@ def prove_login(ssh: Ssh) -> str:
 
     A failed connection is repeated for about 30 seconds. A rejected login is not, because sites run fail2ban.
     """
-    end = time.monotonic() + sum(RETRY_PAUSES)
+    deadline = time.monotonic() + sum(RETRY_PAUSES)
     pauses = list(RETRY_PAUSES)
     while True:
         try:
@@ -71,7 +78,7 @@ def prove_login(ssh: Ssh) -> str:
             return run_message("new_login_hangs", seconds=round(LOGIN_TIMEOUT))
         if result.status == 0 and _PROOF in result.out:
             return ""
-        if not _CONNECTION_ERROR.search(result.err) or not pauses or time.monotonic() >= end:
+        if not _CONNECTION_ERROR.search(result.err) or not pauses or time.monotonic() >= deadline:
             return describe_login_error(result)
         time.sleep(pauses.pop(0))
 

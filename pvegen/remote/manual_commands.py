@@ -23,40 +23,52 @@ def list_manual_commands(
     maps a node's name to the local file for its receipt or new plan.
     """
     nodes = [replace(node, action=call) for node in nodes]
-    known = {node.name: node for node in cluster.nodes}
+    nodes_by_name = {node.name: node for node in cluster.nodes}
     yield run_message("by_hand", call=call, cluster=cluster.name)
     yield f"mkdir -p {shlex.quote(get_local_path(nodes[0].name).parent.as_posix())}"
-    plans_checked = call == "apply" and any(node.plan for node in nodes)
-    if plans_checked:
-        yield f"\n# {run_message('by_hand_plan_check')}"
-        for node in nodes:
-            yield from _list_upload_commands(node)
-            yield _format_ssh_command(
-                node, shlex.join(["sh", node.script_path, "check", *arguments, *node.plan_options])
-            )
+
+    checks_plans = call == "apply" and any(node.plan for node in nodes)
+    if checks_plans:
+        yield from _list_plan_check_commands(nodes, arguments)
+
     for node in nodes:
-        if call == "status":
-            yield f"\n# {run_message('by_hand_node', node=node.name)}"
-            receipt = f"/var/log/pvegen/{cluster.name}.watch.receipt"
-            yield _format_download_command(node, receipt, get_local_path(node.name))
-            continue
-        member = known[node.joins] if node.joins and call == "apply" else None
-        yield f"\n# {run_message('by_hand_joins' if member else 'by_hand_node', node=node.name, member=node.joins)}"
-        if not plans_checked:
+        member = nodes_by_name[node.joins] if node.joins and call == "apply" else None
+        heading = run_message("by_hand_joins" if member else "by_hand_node", node=node.name, member=node.joins)
+        yield f"\n# {heading}"
+        if call != "status" and not checks_plans:
             yield from _list_upload_commands(node)
-        if call == "plan":
+        if member and cluster.join == "api" and member not in nodes:
+            yield from _list_upload_commands(member)
+
+        if call == "status":
+            result_path = f"/var/log/pvegen/{cluster.name}.watch.receipt"
+        elif call == "plan":
+            result_path = node.plan_path
             yield _format_ssh_command(node, shlex.join(["sh", node.script_path, call, node.plan_path, *arguments]))
-            yield _format_download_command(node, node.plan_path, get_local_path(node.name))
-            continue
-        run = shlex.join(["sh", node.script_path, call, *arguments, *node.plan_options])
-        receipt = f" --receipt {node.receipt_path}"
-        if member and cluster.join == "api":
-            yield from [] if member in nodes else _list_upload_commands(member)
-            yield from _list_api_join_commands(node, member, run, receipt)
         else:
-            yield from _list_ssh_trust_commands(node, member) if member and cluster.trust != "keys" else ()
-            yield _format_ssh_command(node, run + receipt)
-        yield _format_download_command(node, node.receipt_path, get_local_path(node.name))
+            result_path = node.receipt_path
+            yield from _list_run_commands(cluster, node, member, arguments)
+        yield _format_download_command(node, result_path, get_local_path(node.name))
+
+
+def _list_plan_check_commands(nodes: Sequence[Node], arguments: Sequence[str]) -> Iterator[str]:
+    """Yield the commands that upload and check all plans before the first node is changed."""
+    yield f"\n# {run_message('by_hand_plan_check')}"
+    for node in nodes:
+        yield from _list_upload_commands(node)
+        yield _format_ssh_command(node, shlex.join(["sh", node.script_path, "check", *arguments, *node.plan_options]))
+
+
+def _list_run_commands(cluster: Cluster, node: Node, member: Node | None, arguments: Sequence[str]) -> Iterator[str]:
+    """Yield the commands for check, apply or verify. With a `member`, the node joins the cluster through it."""
+    command = shlex.join(["sh", node.script_path, node.action, *arguments, *node.plan_options])
+    receipt_option = f" --receipt {node.receipt_path}"
+    if member and cluster.join == "api":
+        yield from _list_api_join_commands(node, member, command, receipt_option)
+        return
+    if member and cluster.trust != "keys":
+        yield from _list_ssh_trust_commands(node, member)
+    yield _format_ssh_command(node, command + receipt_option)
 
 
 def _format_ssh_command(node: Node, text: str) -> str:
@@ -67,7 +79,9 @@ def _format_ssh_command(node: Node, text: str) -> str:
 
 def _list_upload_commands(node: Node) -> Iterator[str]:
     """Yield the commands that copy the script to the node, and its plan if it has one."""
-    files = {node.script_path: node.source} | ({node.plan_path: Path(node.plan.source)} if node.plan else {})
+    files = {node.script_path: node.source}
+    if node.plan:
+        files[node.plan_path] = Path(node.plan.source)
     if node.folder != HOME:
         yield _format_ssh_command(node, f"mkdir -p {node.folder}")
     for path, source in files.items():
@@ -91,11 +105,13 @@ def _list_ssh_trust_commands(node: Node, member: Node) -> Iterator[str]:
     yield f"{host_keys} | {_format_ssh_command(node, 'cat >>/root/.ssh/known_hosts')}"
 
 
-def _list_api_join_commands(node: Node, member: Node, run: str, receipt: str) -> Iterator[str]:
+def _list_api_join_commands(node: Node, member: Node, command: str, receipt_option: str) -> Iterator[str]:
     """Yield the commands that join a node through the Proxmox VE API. The script prompts for the root password."""
-    found = """sed -n 's/^fingerprint = "\\(.*\\)"$/\\1/p'"""
-    yield f"fingerprint=$({_format_ssh_command(member, f'sh {member.script_path} fingerprint')} | {found})"
+    extract_value = """sed -n 's/^fingerprint = "\\(.*\\)"$/\\1/p'"""
+    ask_member = _format_ssh_command(member, f"sh {member.script_path} fingerprint")
+    yield f"fingerprint=$({ask_member} | {extract_value})"
     if not is_root_destination(node.ssh.destination):
-        run = f"sudo {run}"
-    text = f"""{shlex.quote(f"{run} --fingerprint ")}"$fingerprint"{shlex.quote(receipt)}"""
+        command = f"sudo {command}"
+    # The workstation's shell expands the variable.
+    text = shlex.quote(f"{command} --fingerprint ") + '"$fingerprint"' + shlex.quote(receipt_option)
     yield f"ssh -t {shlex.quote(node.ssh.destination)} {text}"

@@ -1,4 +1,8 @@
-"""Prints the output of node scripts after the node's name, and shows a finding that several nodes share only once."""
+"""Prints the output of node scripts after the node's name, and shows a finding that several nodes share only once.
+
+A row is one result of a script: "  STATE   STEP  TEXT", where STATE is a word such as CHANGE or FAILED.
+Its details follow in lines with a deeper indent.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +28,13 @@ def print_node_line(node: str, line: str, stream: TextIO | None = None) -> None:
     """Print a line after the node's name, wrapped if the stream (standard output) is a terminal."""
     if line.startswith(_ROW_MARKER):
         return
-    margin = found[0] if (found := _MARGIN.match(line)) else ""
-    first, rest = f"{node}  {margin}", f"{node}  {' ' * len(margin)}"
-    print(*wrap_line(line[len(margin) :], get_terminal_width(stream), first, rest), sep="\n", file=stream, flush=True)
+    match = _MARGIN.match(line)
+    margin = match[0] if match else ""
+    first_indent = f"{node}  {margin}"
+    wrapped = wrap_line(
+        line.removeprefix(margin), get_terminal_width(stream), first_indent, node.ljust(len(first_indent))
+    )
+    print(*wrapped, sep="\n", file=stream, flush=True)
 
 
 class NodePrinter:
@@ -39,10 +47,12 @@ class NodePrinter:
     def __init__(self, nodes: Iterable[str], *, merges: bool) -> None:
         self._name_width = max(map(len, nodes))
         self._merges = merges
-        self._node = self._step = self._next_step = self._comment = ""
-        self._findings: list[Finding] = []
-        self._printed: dict[str, dict[str, list[Finding]]] = {}
-        self._repeated_steps: dict[str, list[str]] = {}
+        self._node = self._step = ""
+        self._next_step = ""  # from the marker before a row
+        self._comment = ""  # "# " if the rows are TAP comments
+        self._findings: list[Finding] = []  # of the present node and step, not yet printed
+        self._printed: dict[str, dict[str, list[Finding]]] = {}  # by step, then by node
+        self._repeated_steps: dict[str, list[str]] = {}  # by the earlier node that has the same findings
 
     def print_line(self, node: str, line: str) -> None:
         """Print a line, or keep it until the findings of its step are complete."""
@@ -58,7 +68,8 @@ class NodePrinter:
         if self._merges and step:
             if step != self._step:
                 self._end_step()
-            self._step, self._comment = step, "# " if line.startswith("# ") else ""
+            self._step = step
+            self._comment = "# " if line.startswith("# ") else ""
             self._findings.append((line,))
         elif self._findings and _DETAIL.match(line):
             self._findings[-1] += (line,)
@@ -74,17 +85,23 @@ class NodePrinter:
         self._print_repeated_steps()
 
     def _end_step(self) -> None:
+        """Print the kept findings, without those of the earlier node that covers most of them."""
         findings, self._findings = self._findings, []
         if not findings:
             return
+
         printed = self._printed.setdefault(self._step, {})
-        equal = [node for node, theirs in printed.items() if node != self._node and set(theirs) <= set(findings)]
-        earlier = max(equal, key=lambda node: len(printed[node]), default="")
-        if earlier:
-            self._repeated_steps.setdefault(earlier, []).append(self._step)
+        candidates = [node for node in printed if node != self._node and set(printed[node]) <= set(findings)]
+        repeated = []
+        if candidates:
+            earlier_node = max(candidates, key=lambda node: len(printed[node]))
+            repeated = printed[earlier_node]
+            self._repeated_steps.setdefault(earlier_node, []).append(self._step)
+
         for finding in findings:
-            for line in () if finding in printed.get(earlier, ()) else finding:
-                self._print(line)
+            if finding not in repeated:
+                for line in finding:
+                    self._print(line)
         printed.setdefault(self._node, []).extend(findings)
 
     def _print_repeated_steps(self) -> None:

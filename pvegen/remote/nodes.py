@@ -81,9 +81,10 @@ class Node:
     @property
     def checksums(self) -> str:
         """The checksums of the files that `upload_script` writes."""
-        return format_checksums(
-            {self.script_path: self.script} | ({self.plan_path: self.plan.content} if self.plan else {})
-        )
+        files = {self.script_path: self.script}
+        if self.plan:
+            files[self.plan_path] = self.plan.content
+        return format_checksums(files)
 
     def run_with_uploads(self, program: str, stdin: bytes = b"", arguments: Sequence[str] = ()) -> CommandResult:
         """Run a file of programs/ that starts the node's script. Raises UserError if another run has replaced that."""
@@ -126,7 +127,7 @@ class Cluster:
     """A cluster as loaded from its build folder, ready to be run over ssh.
 
     `stated` is the whole cluster description. `join`, `trust` and `limits` are its settings of the same name.
-    `find_returns` knows the description's git history, if there is one.
+    `find_returns` searches the description's git history for removed access that was deliberately put back.
     """
 
     name: str
@@ -182,6 +183,7 @@ def load_cluster(
         limits = {name: int(value) for name, value in stated.get("limits", {}).items()}
     except (AttributeError, KeyError, TypeError, ValueError) as error:  # the manifest was edited
         raise catalogue.make_user_error("bundle", "no_manifest", path=folder) from error
+
     destinations = _parse_host_options(hosts, [script.node for script in manifest.scripts])
     nodes = []
     for file in manifest.order:
@@ -208,17 +210,17 @@ def _get_host_address(node: Mapping[str, Any]) -> str:
     return address if re.fullmatch(r"[0-9.]+", address) else ""
 
 
-def _parse_host_options(hosts: Sequence[str], known: Sequence[str]) -> dict[str, str]:
+def _parse_host_options(hosts: Sequence[str], node_names: Sequence[str]) -> dict[str, str]:
     """Parse the --host options into an ssh destination for each named node."""
-    found = {}
+    destinations = {}
     for host in hosts:
         name, _, destination = host.partition("=")
-        if name not in known:
-            raise run_error("no_node", node=name, nodes=", ".join(known))
+        if name not in node_names:
+            raise run_error("no_node", node=name, nodes=", ".join(node_names))
         if not is_valid_ssh_destination(destination):
             raise run_error("no_destination", host=host, node=name)
-        found[name] = destination
-    return found
+        destinations[name] = destination
+    return destinations
 
 
 def is_valid_ssh_destination(text: str) -> bool:

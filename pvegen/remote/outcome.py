@@ -1,4 +1,7 @@
-"""The last lines of `pvegen run`: the state that the nodes are in, and the command to run next."""
+"""The last lines of `pvegen run`: the state that the nodes are in, and the command to run next.
+
+`call` is the scripts' action, such as check or apply. A receipt is the result file of one node's run.
+"""
 
 from __future__ import annotations
 
@@ -29,59 +32,90 @@ class Outcome(NamedTuple):
         return self._replace(text="\n".join([*lines, f"{sentence} {last}".rstrip()]))
 
 
+class _RemainingWork(NamedTuple):
+    """The nodes that need an apply, a plan for their removals, manual tasks, or a reboot as their only task."""
+
+    changes: list[str]
+    removals: list[str]
+    tasks: list[str]
+    reboots: list[str]
+
+
 def list_failures(session: Session, chosen: Sequence[str], call: str, connection: str) -> Iterator[str]:
     """Yield one line for each way in which nodes have failed. `connection` has the options for a suggested command."""
     rebooting = _list_nodes(session, tasks.needs_only_reboot)
     upgrading = _list_nodes(session, tasks.is_waiting_for_upgrade)
     reverting = _list_nodes(session, tasks.would_revert_changes)
-    groups: dict[tuple[str, int], list[str]] = {}
-    left = ", ".join(name for name in chosen if name not in session.statuses)
-    for name, status in session.statuses.items():
-        if status in session.success_statuses:
-            continue
+    skipped = ", ".join(name for name in chosen if name not in session.statuses)
+
+    def choose_message(name: str) -> str:
         if name in session.unreachable:
-            key = "failed_login"
-        elif name in upgrading:
-            key = "failed_upgrade"
-        elif name in reverting:
-            key = "failed_older"
-        elif name in rebooting and call == "verify":
-            key = "reboot_pending"
-        else:
-            key = "failed" if left else "failed_last"
-        groups.setdefault((key, status), []).append(name)
+            return "failed_login"
+        if name in upgrading:
+            return "failed_upgrade"
+        if name in reverting:
+            return "failed_older"
+        if name in rebooting and call == "verify":
+            return "reboot_pending"
+        return "failed" if skipped else "failed_last"
+
+    failed = [name for name, status in session.statuses.items() if status not in session.success_statuses]
     # Nothing is known about an unreachable node, so it gets the last line.
-    for (key, status), names in sorted(groups.items(), key=lambda group: group[0][0] == "failed_login"):
-        yield run_message(key, nodes=", ".join(names), call=call, status=status, left=left, options=connection)
+    failed.sort(key=lambda name: name in session.unreachable)
+    groups: dict[tuple[str, int], list[str]] = {}
+    for name in failed:
+        groups.setdefault((choose_message(name), session.statuses[name]), []).append(name)
+    for (key, status), names in groups.items():
+        yield run_message(key, nodes=", ".join(names), call=call, status=status, left=skipped, options=connection)
 
 
 def describe_success(session: Session, call: str, apply_options: str, connection: str, *, is_partial: bool) -> Outcome:
     """Return the outcome of a successful check, plan or apply. `is_partial` means that some nodes were not selected."""
-
-    def describe(key: str, nodes: Sequence[str], options: str = connection) -> Outcome:
-        status = errors.EXIT_CHANGES if pending or key == "removals_pending" else 0
-        return Outcome(run_message(key, nodes=", ".join(nodes), options=options), status)
-
     pending = [name for name, status in session.statuses.items() if status == CHANGES_PENDING]
-    removing = _list_nodes(session, lambda receipt: bool(receipt.removals))
-    rebooting = _list_nodes(session, tasks.needs_only_reboot)
-    if call == "plan":
-        waiting = [name for name in pending if name in session.plans and not session.plans[name].changes]
-        rebooting = [name for name in waiting if name in rebooting and name not in removing]
-        # The plans have the removals among their changes.
-        removing, only_removing = [], []
-    else:
-        has_tasks = tasks.has_only_manual_tasks if call == "check" else lambda receipt: bool(receipt.manual)
-        waiting = [name for name in _list_nodes(session, has_tasks) if call == "apply" or name in pending]
-        only_removing = _list_nodes(session, lambda receipt: bool(receipt.removals) and not receipt.manual)
-    if changing := [name for name in pending if name not in (*waiting, *only_removing)]:
-        return describe("plans_apply" if call == "plan" else "waits", changing, apply_options)
-    if removing and (pending or call == "apply"):
-        return describe("removals_pending", removing)
-    if waiting:
-        return describe("reboot_pending" if waiting == rebooting else "tasks_left", waiting)
+    work = _find_work_in_plans(session, pending) if call == "plan" else _find_work_in_receipts(session, call, pending)
+    status = errors.EXIT_CHANGES if pending else 0
+
+    def describe(key: str, nodes: Sequence[str], options: str = connection) -> str:
+        return run_message(key, nodes=", ".join(nodes), options=options)
+
+    if work.changes:
+        key = "plans_apply" if call == "plan" else "waits"
+        return Outcome(describe(key, work.changes, apply_options), status)
+    if work.removals and (pending or call == "apply"):
+        return Outcome(describe("removals_pending", work.removals), errors.EXIT_CHANGES)
+    if work.tasks:
+        key = "reboot_pending" if work.tasks == work.reboots else "tasks_left"
+        return Outcome(describe(key, work.tasks), status)
+
     key = "prove" if call == "apply" else "nothing_waits"
-    return describe(f"{key}_on" if is_partial else key, list(session.statuses))
+    return Outcome(describe(f"{key}_on" if is_partial else key, list(session.statuses)), status)
+
+
+def _find_work_in_plans(session: Session, pending: Sequence[str]) -> _RemainingWork:
+    """Classify the nodes that have reported pending work. With an empty plan, that work must be manual."""
+    with_tasks = [name for name in pending if name in session.plans and not session.plans[name].changes]
+    rebooting = _list_nodes(session, lambda receipt: tasks.needs_only_reboot(receipt) and not receipt.removals)
+    return _RemainingWork(
+        changes=[name for name in pending if name not in with_tasks],
+        removals=[],  # the plans have them among their changes
+        tasks=with_tasks,
+        reboots=[name for name in with_tasks if name in rebooting],
+    )
+
+
+def _find_work_in_receipts(session: Session, call: str, pending: Sequence[str]) -> _RemainingWork:
+    """Classify the nodes after check or apply. An apply also succeeds if it leaves tasks."""
+    if call == "check":
+        with_tasks = [name for name in _list_nodes(session, tasks.has_only_manual_tasks) if name in pending]
+    else:
+        with_tasks = _list_nodes(session, lambda receipt: bool(receipt.manual))
+    only_removing = _list_nodes(session, lambda receipt: bool(receipt.removals) and not receipt.manual)
+    return _RemainingWork(
+        changes=[name for name in pending if name not in with_tasks and name not in only_removing],
+        removals=_list_nodes(session, lambda receipt: bool(receipt.removals)),
+        tasks=with_tasks,
+        reboots=_list_nodes(session, tasks.needs_only_reboot),
+    )
 
 
 def add_remaining_access(outcome: Outcome, session: Session, nodes: Sequence[str], outdated: Sequence[str]) -> Outcome:
@@ -90,13 +124,21 @@ def add_remaining_access(outcome: Outcome, session: Session, nodes: Sequence[str
     `nodes` are all nodes of the cluster. `outdated` are those outside the run that may lack the current build.
     """
     receipts = session.parse_receipts()
-    found, absent = list_nodes_with_access(receipts, nodes), list_members_left_behind(receipts, outdated)
-    if not found and not absent:
+    with_access = list_nodes_with_access(receipts, nodes)
+    absent = list_members_left_behind(receipts, outdated)
+    if not with_access and not absent:
         return add_deleted_access(outcome, list_deleted_access(receipts))
-    lines = [*outcome.text.splitlines(), *(describe_absent_nodes(nodes, absent, list(receipts)) if absent else ())]
-    if found:
-        names = ", ".join(name for name in nodes if name in (*found, *absent, *session.unreachable))
-        lines[-1:] = [" ".join([run_message("access_remains", nodes=names), *lines[-1:]])]
+
+    lines = outcome.text.splitlines()
+    if absent:
+        lines += describe_absent_nodes(nodes, absent, list(receipts))
+    if with_access:
+        affected = {*with_access, *absent, *session.unreachable}
+        warning = run_message("access_remains", nodes=", ".join(name for name in nodes if name in affected))
+        if lines:
+            lines[-1] = f"{warning} {lines[-1]}"
+        else:
+            lines.append(warning)
     outcome = Outcome("\n".join(lines), outcome.status or errors.EXIT_CHANGES)
     return add_deleted_access(outcome, list_deleted_access(receipts))
 

@@ -16,7 +16,9 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
     have ended. The first Ctrl+C calls `stop` and waits for the running calls, and the second one does not wait. Both
     raise KeyboardInterrupt.
     """
-    waiting, failed, lock = list(items), list[BaseException | None](), threading.Lock()
+    waiting = list(items)
+    failed: list[BaseException | None] = []  # None stands for a false result, or for Ctrl+C
+    lock = threading.Lock()
 
     def run_worker(ended: threading.Event) -> None:
         while True:
@@ -26,7 +28,8 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
                     return
                 item = waiting.pop(0)
             try:
-                if not work(item):
+                succeeded = work(item)
+                if not succeeded:
                     failed.append(None)
             except BaseException as error:
                 failed.append(error)
@@ -42,6 +45,7 @@ def run_parallel(work: Callable[[Item], bool], items: Sequence[Item], jobs: int,
         stop()
         _wait_for_workers(ends)
         raise
+
     for error in failed:
         if error is not None:
             raise error

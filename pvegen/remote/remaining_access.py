@@ -39,10 +39,10 @@ def list_members_left_behind(receipts: Mapping[str, Receipt], outdated: Sequence
     counts, because nothing can be learned about it. The others count if the run has changed logins.
     """
     has_changed_logins = any(receipt.changed_steps & LOGIN_STEPS for receipt in receipts.values())
-    members = {
-        name
-        for receipt in receipts.values()
-        for name, is_online in (receipt.members or {}).items()
-        if has_changed_logins or not is_online
-    }
-    return [name for name in outdated if name in members]
+    affected = set()
+    for receipt in receipts.values():
+        members = receipt.members or {}
+        for name, is_online in members.items():
+            if has_changed_logins or not is_online:
+                affected.add(name)
+    return [name for name in outdated if name in affected]

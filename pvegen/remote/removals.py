@@ -1,4 +1,7 @@
-"""Completes `pvegen run apply` on a terminal: plans the pending removals, asks once, and applies that plan."""
+"""Completes `pvegen run apply` on a terminal: plans the pending removals, asks once, and applies that plan.
+
+A removal deletes an object that the description lacks. A script makes it only if a reviewed plan lists it.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +48,7 @@ def remove_after_confirmation(
         renewed = cluster.prepare_next_run(plans)
         # All of these nodes are members by now, so none asks for a password.
         session = Session(renewed, renewed.select_nodes(names), action, options, lambda: "", marker_folder, advice)
-        session.run(1)
+        session.run(jobs=1)
         return session
 
     print("", run_message("removals_planning"), sep="\n", flush=True)
@@ -54,6 +57,10 @@ def remove_after_confirmation(
     # A removal that waits for a manual action is in no plan yet.
     if plans.keys() != set(names) or not count:
         return None
-    summary = summarize_plans(list(plans.values()), None)
+
+    summary = summarize_plans(list(plans.values()), build=None)
     print("", format_plans_as_text(summary, advice.convert, verbose="--quiet" not in options), "", sep="\n")
-    return run("apply", plans) if ask_yes(run_message("removals_confirm", count=count)) else None
+    is_approved = ask_yes(run_message("removals_confirm", count=count))
+    if not is_approved:
+        return None
+    return run("apply", plans)

@@ -28,4 +28,4 @@ def parse_removed_access(output: str) -> tuple[RemovedAccess, ...]:
 
 def format_removed_access(entries: Sequence[RemovedAccess]) -> str:
     """Return the entries on one line, which programs/start.sh splits again."""
-    return " ".join(f"{one.time} {one.step} {one.name}" for one in entries)
+    return " ".join(f"{entry.time} {entry.step} {entry.name}" for entry in entries)

@@ -18,6 +18,7 @@ from pvegen.remote.ssh import LOST, CommandResult, DryRunSsh, Ssh
 RECONNECT_TIMEOUT = 600.0
 # Since OpenSSH 9.8, sshd temporarily blocks clients that fail too often.
 RETRY_DELAYS = (1.0, 2.0, 4.0, 8.0, 15.0)
+# The exit status of programs/follow.sh if the node does not know the run, as after a reboot.
 _UNKNOWN_RUN = 254
 # A login banner may precede the file.
 _RESULT_FILE = re.compile(r"^pvegen-(receipt|plan) .*", re.MULTILINE | re.DOTALL)
@@ -48,7 +49,7 @@ class ScriptRun:
     def __init__(self, ssh: Ssh, name: str, checksums: str, print_line: Callable[[str], None]) -> None:
         self._ssh, self._name, self._checksums, self._print_line = ssh, name, checksums, print_line
         self._id = secrets.token_hex(4)
-        self._offset = 0
+        self._offset = 0  # the bytes of output received so far
         self._partial_line = b""
         self._connected = self._stopped = self._ended = False
         self._answers = b""
@@ -78,6 +79,7 @@ class ScriptRun:
         if self._stopped:
             self._ended = True
             raise RunLostError(run_message("not_begun"))
+
         command = build_remote_command(
             "runs",
             "uploads",
@@ -97,12 +99,14 @@ class ScriptRun:
         )
         if isinstance(self._ssh, DryRunSsh):
             return self._ssh.run(command, source=run_message("password") if stdin else "").status
+
         try:
             status = self._relay_output(command, stdin)
             while status == LOST:
                 status = self._reconnect()
         finally:
             self._ended = True
+
         if status == OTHER_RUN:
             raise RunLostError(run_message("other_run", node=self._name))
         if status == _UNKNOWN_RUN:
@@ -122,7 +126,10 @@ class ScriptRun:
         self._stopped = True
         # Retry, because the script may be just starting.
         for _ in range(20):
-            if self._ended or self._ssh.run(build_remote_command("stop", id=self._id)).status == 0:
+            if self._ended:
+                return
+            result = self._ssh.run(build_remote_command("stop", id=self._id))
+            if result.status == 0:
                 return
             time.sleep(0.5)
 
@@ -139,23 +146,23 @@ class ScriptRun:
         Return the script's exit status, or the constant `LOST` if the connection is interrupted again.
         """
         self._print_line(run_message("lost"))
-        end = time.monotonic() + RECONNECT_TIMEOUT
+        deadline = time.monotonic() + RECONNECT_TIMEOUT
         for pause in itertools.chain(RETRY_DELAYS, itertools.repeat(RETRY_DELAYS[-1])):
             time.sleep(pause)
             self._ssh.try_other_address()
             status = self._relay_output(build_remote_command("follow", id=self._id, offset=self._offset), self._answers)
             if status != LOST or self._connected:
                 return status
-            if time.monotonic() > end:
+            if time.monotonic() > deadline:
                 break
         raise RunLostError(run_message("silent", node=self._name, minutes=round(RECONNECT_TIMEOUT / 60)))
 
-    def _relay_output(self, text: str, stdin: bytes) -> int:
+    def _relay_output(self, command: str, stdin: bytes) -> int:
         """Run a command over ssh and print the script output that it streams. Return the exit status.
 
         This ends when either the script or the ssh command ends.
         """
-        process = self._ssh.start(text)
+        process = self._ssh.start(command)
         assert process.stdout and process.stderr
         self._input, self._connected = process.stdin, False
         self._write_input(stdin)
@@ -167,14 +174,15 @@ class ScriptRun:
             while data := process.stdout.read1():  # type: ignore[attr-defined]
                 self._offset += len(data)
                 self._print_complete_lines(data)
-            why = process.stderr.read().decode("utf-8", "replace").strip()
-            # If ssh was killed by a signal, the script's status is unknown.
-            status = process.wait() if process.wait() >= 0 else LOST
+            ssh_error = process.stderr.read().decode("utf-8", "replace").strip()
+            status = process.wait()
+            if status < 0:  # ssh was killed by a signal, so the script's status is unknown
+                status = LOST
         finally:
             self._input = None
             self._ssh.close_process(process)
         if not self._connected and status not in (LOST, _UNKNOWN_RUN, OTHER_RUN):
-            self._print_line(why)
+            self._print_line(ssh_error)
         return status
 
     def _write_input(self, data: bytes) -> None:

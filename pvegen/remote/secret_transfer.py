@@ -1,4 +1,7 @@
-"""Runs a script's `secret` command over ssh. The value travels only through memory and pipes."""
+"""Runs a script's `secret` command over ssh. The value travels only through memory and pipes.
+
+A secret's scope says where its value goes: once to the "cluster", to all "nodes" that take it, or to a single "node".
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ from pvegen.support.wrapping import print_wrapped
 
 # The pipes that programs/secret.sh provides.
 _VALUE_PIPES, _TOKEN_PIPE = ("/dev/stdin", "/dev/fd/4"), "/dev/fd/3"
+# The script's options, by the form of the secret.
 _OPTIONS = {
     "line": ("--password-fd", "0"),
     "file": ("--data-file", _VALUE_PIPES[0]),
@@ -81,10 +85,13 @@ def group_secret_requests(nodes: Sequence[Node], requested: Mapping[str, Sequenc
     """Return one task for each value that is needed. `requested` has the names that each node has asked for."""
     tasks: dict[tuple[str, str], SecretTask] = {}
     for node in nodes:
-        known = list_secret_names(node.script)
-        for name in (name for name in dict.fromkeys(requested.get(node.name, ())) if name in known):
+        accepted_names = list_secret_names(node.script)
+        for name in dict.fromkeys(requested.get(node.name, ())):
+            if name not in accepted_names:
+                continue
             scope = get_secret_kind(name).scope
-            task = tasks.setdefault((name, node.name if scope == "node" else ""), SecretTask(name, []))
+            owner = node.name if scope == "node" else ""  # nodes share the task in the other scopes
+            task = tasks.setdefault((name, owner), SecretTask(name, []))
             if scope != "cluster" or not task.nodes:
                 task.nodes.append(node)
     return list(tasks.values())
@@ -96,14 +103,30 @@ def set_secret(task: SecretTask, values: Sequence[SecretValue], output: ScriptOu
     A new token is printed to standard output, and everything else to standard error. Raises NewLoginError if a node
     rejects a new login afterwards.
     """
-    for number, node in enumerate(task.nodes, 1):
-        if status := _run_secret_command(node, task.name, values, output):
-            left = ", ".join(other.name for other in task.nodes[number:])
-            text = "secret_lost" if status == LOST else "failed" if left else "failed_last"
-            failure = run_message(text, node=node.name, nodes=node.name, call="secret", status=status, left=left)
-            print_wrapped(failure, stream=sys.stderr)
+    for index, node in enumerate(task.nodes):
+        status = _run_secret_command(node, task.name, values, output)
+        if status:
+            print_wrapped(_describe_failure(node, status, skipped=task.nodes[index + 1 :]), stream=sys.stderr)
             return False
     return True
+
+
+def _describe_failure(node: Node, status: int, skipped: Sequence[Node]) -> str:
+    if status == LOST:
+        key = "secret_lost"
+    elif skipped:
+        key = "failed"
+    else:
+        key = "failed_last"
+    names = ", ".join(other.name for other in skipped)
+    return run_message(key, node=node.name, nodes=node.name, call="secret", status=status, left=names)
+
+
+def _encode_values(values: Sequence[SecretValue]) -> bytes:
+    """Return the input of programs/secret.sh: one line of base64 for each pipe, which is empty if that is unused."""
+    lines = [base64.b64encode(value.data) + b"\n" for value in values]
+    unused_pipes = len(_VALUE_PIPES) - len(values)
+    return b"".join(lines) + b"\n" * unused_pipes
 
 
 def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], output: ScriptOutput) -> int:
@@ -111,13 +134,14 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], ou
     kind, trials = get_secret_kind(name), LoginTrials(node.ssh)
     node = replace(node, action="secret")
     node.upload_script()
-    lines = [base64.b64encode(value.data) + b"\n" for value in values] + [b"\n"] * (len(_VALUE_PIPES) - len(values))
+
     arguments = [node.script_path, "secret", name, *_OPTIONS[kind.form], *output.options]
     # The secrets of host steps need trials. The others stay in the login, so that a token's value is in no file.
     if kind.scope == "nodes":
-        result = _run_with_login_trials(node, b"".join(lines), arguments, trials)
+        result = _run_with_login_trials(node, _encode_values(values), arguments, trials)
     else:
-        result = node.run_with_uploads("secret", b"".join(lines), arguments)
+        result = node.run_with_uploads("secret", _encode_values(values), arguments)
+
     # The value is shown even after a failure, because Proxmox VE never shows it again.
     if token := result.out.partition(_OUTPUT_MARKER)[2].strip():
         print(escape_unprintable(token), flush=True)
@@ -125,6 +149,7 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], ou
     for pipe, value in zip(_VALUE_PIPES, values, strict=False):
         text = text.replace(pipe, value.origin)
     output.show(node, text)
+
     if result.status == 0:
         trials.confirm_success(node.name, needs_new_login=not trials.count)
     elif trials.first_error:
@@ -151,8 +176,10 @@ def _run_with_login_trials(node: Node, stdin: bytes, arguments: Sequence[str], t
         return True
 
     run = ScriptRun(node.ssh, node.name, node.checksums, handle_line)
+    program = build_remote_command("uploads", "secret", checksums=node.checksums)
     try:
-        run_parallel(follow, [build_remote_command("uploads", "secret", checksums=node.checksums)], 1, run.stop)
+        # In a worker thread, so that Ctrl+C stops the script and still waits for its output.
+        run_parallel(follow, [program], jobs=1, stop=run.stop)
     except RunLostError as error:
         raise UserError(str(error)) from error
     return CommandResult(status, "", "\n".join(lines).strip("\n"))

@@ -1,4 +1,12 @@
-"""Runs one action of the node scripts on the nodes of a cluster, and collects the results."""
+"""Runs one action of the node scripts on the nodes of a cluster, and collects the results.
+
+A run has these stages: log in, refuse unsafe joins, check the saved plans, look for manual steps, and run the scripts.
+
+- A login finds a node's state: "member" of a cluster, "new" (never in one) or "standalone".
+- A newcomer is a node outside the cluster. It joins through the member `node.joins`, or else creates the cluster.
+- A receipt is the result file of one script.
+- A trial is a change that the script reverts unless a new login from the workstation succeeds.
+"""
 
 from __future__ import annotations
 
@@ -87,6 +95,11 @@ def group_nodes_for_apply(nodes: Sequence[Node]) -> list[list[Node]]:
     return batches
 
 
+def _count_parallel_jobs(nodes: Sequence[Node]) -> int:
+    """Return how many of the nodes are contacted at once. A dry run prints its commands in order."""
+    return 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes)
+
+
 class Session:
     """Runs one script action, such as apply, on selected nodes of a cluster over ssh.
 
@@ -121,9 +134,11 @@ class Session:
         self.unreachable: set[str] = set()
         self.advice = advice or Advice()
         self.success_statuses = _CHECK_STATUSES if action in ("check", "plan") else (0,)
+
         self._cluster, self._nodes, self._action, self._options = cluster, nodes, action, options
         self._ask_password, self._password = ask_password, b""
         self._marker_folder, self._monitor = marker_folder, monitor
+
         self._nodes_by_name = {node.name: node for node in cluster.nodes}
         self._logins: dict[str, Login] = {}
         self._active_runs: dict[str, ScriptRun] = {}
@@ -152,14 +167,19 @@ class Session:
         self._apply_follows = apply_follows
         try:
             nodes = self._find_reachable_nodes(needs_all=needs_all or self._action == "apply")
-            if may_install and (plain := [node.name for node in nodes if self._logins[node.name].needs_installation]):
-                raise InstallationNeeded(plain)
+            uninstalled = [node.name for node in nodes if self._logins[node.name].needs_installation]
+            if may_install and uninstalled:
+                raise InstallationNeeded(uninstalled)
             if self._action in ("plan", "apply") and not isinstance(nodes[0].ssh, DryRunSsh):
                 self._check_newcomers(nodes)
+
             if self._action == "apply" and checks_plans and any(node.plan for node in nodes):
                 self._check_plans(nodes)
-            if self._action == "apply" and "--only" not in self._options and not self._prepare_manual_change(nodes):
-                return False
+            if self._action == "apply" and "--only" not in self._options:
+                may_continue = self._prepare_manual_change(nodes)
+                if not may_continue:
+                    return False
+
             if any(self._is_joining_through_api(node) for node in nodes):
                 self._password = f"{self._ask_password()}\n".encode()
             self._run_on_nodes(nodes, jobs)
@@ -169,11 +189,11 @@ class Session:
 
     def parse_receipts(self) -> dict[str, Receipt]:
         """Return the valid receipts of this run, by node."""
-        found = {}
+        receipts = {}
         for name, data in self.receipts.copy().items():  # nodes that run together add theirs meanwhile
             with contextlib.suppress(BrokenReceipt):
-                found[name] = parse_receipt(name, data)
-        return found
+                receipts[name] = parse_receipt(name, data)
+        return receipts
 
     def list_login_errors(self) -> list[str]:
         """Return the reason for each unreachable node."""
@@ -197,7 +217,10 @@ class Session:
     def find_manual_change(self) -> ManualChange | None:
         """Return the manual steps that the running cluster needs, if any. It changes nothing, and may follow `run`."""
         members = self._list_nodes_in_state("member")
-        if not members or (_NEW_CLUSTER in self._options and members[0].joins):
+        if not members:
+            return None
+        # The first node is about to create a new cluster, so that of the other members does not matter.
+        if _NEW_CLUSTER in self._options and members[0].joins:
             return None
         fresh = {node.name for node in self._list_nodes_in_state("new")}
         return find_manual_change(self._cluster, replace(members[0], ssh=members[0].ssh.renew()), fresh)
@@ -213,15 +236,20 @@ class Session:
         Raises UserError if it would create a second cluster, is a clone, or would join while a member is offline.
         """
         newcomers = [node for node in nodes if self._logins[node.name].state in _OUTSIDE_CLUSTER]
-        step = dict(pairwise(self._options)).get("--only", "create")
-        if not newcomers or step != "create":
+        only_step = dict(pairwise(self._options)).get("--only")  # the word after the option
+        if not newcomers or only_step not in (None, "create"):
             return
         if _NEW_CLUSTER in self._options:
             refuse_clones([], newcomers)
             return
-        unselected = [] if self._list_nodes_in_state("member") else self._log_in_to_unselected_nodes()
+
+        unselected = []
+        if not self._list_nodes_in_state("member"):
+            unselected = self._log_in_to_unselected_nodes()
         members = self._list_nodes_in_state("member")
-        if not newcomers[0].joins:
+
+        creates_cluster = not newcomers[0].joins
+        if creates_cluster:
             refuse_second_cluster(self._cluster, members)
             newcomers += [login.node for login in unselected if login.state in _OUTSIDE_CLUSTER]
             if unknown := [login.node.name for login in unselected if login.error and not login.is_unreachable]:
@@ -276,6 +304,24 @@ class Session:
 
         Raises UserError if there is none, or with `needs_all` if any node that the action needs is unreachable.
         """
+        nodes = self._log_in()
+        needed = {node.name for node in self._nodes}
+        needed |= {node.joins for node in self._nodes if self._is_about_to_join(node)}
+        failed = [self._logins[node.name] for node in nodes if node.name in needed and self._logins[node.name].error]
+        self.unreachable = {login.node.name for login in failed}
+        if failed and (needs_all or len(failed) == len(self._nodes)):
+            raise UserError(explain_failed_logins(failed))
+
+        for login in failed:
+            self.statuses[login.node.name] = LOST
+            print_line = self._make_node_printer(login.node)
+            print_line(login.error)
+            if login.is_root_key_rejected:
+                print_line(run_message("keys_unavailable"))
+        return [node for node in self._nodes if not self._logins[node.name].error]
+
+    def _log_in(self) -> list[Node]:
+        """Test the logins to the selected nodes, and to the members through which they join. Return all of those."""
         join_members = {node.joins for node in self._nodes if self._action == "apply"}
         nodes = [node for node in self._cluster.nodes if node in self._nodes or node.name in join_members]
 
@@ -285,7 +331,7 @@ class Session:
             self._logins[node.name] = check_login(node, self._make_node_printer(node), may_be_joining=may_be_joining)
             return True
 
-        run_parallel(log_in, nodes, 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes), self._disconnect_all)
+        run_parallel(log_in, nodes, _count_parallel_jobs(nodes), self._disconnect_all)
         # A single step does not wait for the manual steps of an address change.
         if "--only" not in self._options:
             self._logins |= retry_at_old_addresses(
@@ -294,18 +340,7 @@ class Session:
             )
         if self._monitor:
             self._monitor.finish_logins()
-        needed = {node.name for node in self._nodes}
-        needed |= {node.joins for node in self._nodes if self._is_about_to_join(node)}
-        failed = [self._logins[node.name] for node in nodes if node.name in needed and self._logins[node.name].error]
-        self.unreachable = {login.node.name for login in failed}
-        if failed and (needs_all or len(failed) == len(self._nodes)):
-            raise UserError(explain_failed_logins(failed))
-        for login in failed:
-            self.statuses[login.node.name] = LOST
-            self._make_node_printer(login.node)(login.error)
-            if login.is_root_key_rejected:
-                self._make_node_printer(login.node)(run_message("keys_unavailable"))
-        return [node for node in self._nodes if not self._logins[node.name].error]
+        return nodes
 
     def _check_plans(self, nodes: Sequence[Node]) -> None:
         """Raise PlansRefused if any node's saved plan is out of date. This is checked before any node is modified."""
@@ -330,9 +365,10 @@ class Session:
                 messages[node.name] = RoutineMessage(run_message("plan_valid", code=node.plan.code))
             return True
 
-        run_parallel(check_plan, nodes, 1 if isinstance(nodes[0].ssh, DryRunSsh) else len(nodes), self._stop_scripts)
-        for node in (node for node in nodes if node.name in messages):
-            self._make_node_printer(node)(messages[node.name])
+        run_parallel(check_plan, nodes, _count_parallel_jobs(nodes), self._stop_scripts)
+        for node in nodes:
+            if node.name in messages:
+                self._make_node_printer(node)(messages[node.name])
         if refused:
             raise PlansRefused([node.name for node in nodes if node.name in refused])
 
@@ -348,9 +384,13 @@ class Session:
         members, change = self._list_nodes_in_state("member"), self.find_manual_change()
         if change is None:
             return True
-        for node in [node for node in members if node in nodes and change.network_steps]:
-            if not self._run_on_node(node, ["--only", change.network_steps[node.name]]):
-                return False
+
+        for node in members:
+            if change.network_steps and node in nodes:
+                succeeded = self._run_on_node(node, ["--only", change.network_steps[node.name]])
+                if not succeeded:
+                    return False
+
         self.manual_steps = deliver_manual_change(change, members)
         self.is_blocked = change.blocks_apply and bool(self.manual_steps)
         return not self.is_blocked
@@ -369,12 +409,15 @@ class Session:
                 if self._monitor and node.name in self.statuses:
                     self._monitor.finish_node(node.name, self.statuses[node.name])
 
+        batches = group_nodes_for_apply(nodes) if self._action == "apply" else [list(nodes)]
         try:
-            for batch in group_nodes_for_apply(nodes) if self._action == "apply" else [nodes]:
-                if not run_parallel(run_on_node, batch, jobs, self._stop_scripts):
+            for batch in batches:
+                may_continue = run_parallel(run_on_node, batch, jobs, self._stop_scripts)
+                if not may_continue:
                     break
         finally:
             self._output.finish(*names)
+
         order = self._nodes_by_name
         self.statuses = {name: self.statuses[name] for name in order if name in self.statuses}
         self.receipts = {name: self.receipts[name] for name in order if name in self.receipts}
@@ -386,6 +429,7 @@ class Session:
             self.receipts[node.name] = fetch_last_receipt(node.ssh, self._cluster.name, node.name)
             self.statuses[node.name] = 0
             return True
+
         node = replace(node, action=self._action)
         print_line = self._make_node_printer(node)
         try:
@@ -435,11 +479,15 @@ class Session:
                     no_members=not node.joins and self._are_all_outside_cluster(),
                     returns=self._format_returns(node),
                 )
+
         trials = self._login_trials[node.name]
         # Another rejected login could get the workstation banned.
         self.receipts[node.name] = b"" if trials.is_locked_out else run.finish(node.receipt_path)
-        if self._action != "apply" or self.statuses[node.name] not in _CHECK_STATUSES:
-            return
+        if self._action == "apply" and self.statuses[node.name] in _CHECK_STATUSES:
+            self._conclude_apply(node, trials)
+
+    def _conclude_apply(self, node: Node, trials: LoginTrials) -> None:
+        """After an apply that has run to its end, prove that the node accepts logins, and save its state."""
         receipt = self.parse_receipts().get(node.name)
         # Access that remains on one node must not keep the others from revoking theirs. The receipt names it.
         if receipt and not receipt.has_failed:
@@ -524,10 +572,10 @@ class Session:
         member = self._nodes_by_name[node.joins]
         member.upload_script()
         result = member.ssh.run(build_remote_command("fingerprint", file=member.script_path))
-        found = _FINGERPRINT.search(result.out)
-        if found is None:
+        fingerprint = _FINGERPRINT.search(result.out)
+        if fingerprint is None:
             raise run_error("no_fingerprint", node=node.name, member=member.name, why=(result.out + result.err).strip())
-        return ["--fingerprint", found[1], "--password-fd", "0"]
+        return ["--fingerprint", fingerprint[1], "--password-fd", "0"]
 
     def _grant_ssh_access_for_join(self, node: Node) -> contextlib.AbstractContextManager[None]:
         """Give a node temporary SSH access to a cluster member, if it is about to join the cluster over ssh.
@@ -539,6 +587,7 @@ class Session:
         cleanup = node.ssh.run(build_remote_command("keys", "close", join_minutes=self._cluster.join_minutes))
         if cleanup.status:
             self._make_node_printer(node)(run_message("left_open", node=node.name))
+
         if not self._is_about_to_join(node) or self._is_joining_through_api(node) or self._cluster.trust == "keys":
             return contextlib.nullcontext()
         member = self._nodes_by_name[node.joins]
@@ -546,7 +595,8 @@ class Session:
 
     def _stop_scripts(self) -> None:
         """Handle the first Ctrl+C: ask the running scripts to stop, and start no others."""
-        (self._monitor.print_message if self._monitor else print_wrapped)(run_message("interrupted"))
+        print_message = self._monitor.print_message if self._monitor else print_wrapped
+        print_message(run_message("interrupted"))
         self._is_stopped = True
         for run in list(self._active_runs.values()):
             run.stop()

@@ -16,8 +16,8 @@ from typing import IO
 # The path of a socket has at most 103 bytes on macOS, and ssh first appends 17 to it (muxserver_listen in OpenSSH's
 # mux.c). pvegen adds 27 to the temporary folder. ssh would expand characters such as % and $.
 _USABLE_TEMPORARY_FOLDER = re.compile(r"/[\w./+-]{0,58}", re.ASCII)
-# Only pvegen has the other end of standard input, so that ends even if pvegen is killed. The process group has ssh and
-# its proxy commands.
+# Runs ssh ("$@"). At the end of standard input, a background job removes the socket's folder ($0) and kills the process
+# group: ssh and its proxy commands. Only pvegen has the other end of that pipe, so this works even if it is killed.
 _SUPERVISOR = """
 exec 3<&0 </dev/null
 { read -r _ <&3; rm -rf "$0"; kill 0; } &

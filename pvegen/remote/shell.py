@@ -35,11 +35,13 @@ def list_sh_arguments(program: str, arguments: Sequence[str]) -> list[str]:
 
 
 def _encode_for_printf(program: str) -> str:
-    encoded = _UNSAFE_IN_QUOTES.sub(
-        lambda found: rb"\n" if found[0] == b"\n" else rb"\0%03o" % found[0][0],
-        program.encode("utf-8", "surrogateescape"),
-    )
-    return encoded.decode()
+    """Replace the unsafe bytes with the escapes that `printf %b` decodes."""
+
+    def escape(match: re.Match[bytes]) -> bytes:
+        byte = match[0]
+        return rb"\n" if byte == b"\n" else rb"\0%03o" % ord(byte)
+
+    return _UNSAFE_IN_QUOTES.sub(escape, program.encode("utf-8", "surrogateescape")).decode()
 
 
 def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables: str | int) -> str:
@@ -49,7 +51,8 @@ def build_remote_command(*names: str, arguments: Sequence[str] = (), **variables
     """
     # Output from .bashrc may not end with a newline.
     lines = ["echo", *(f"{name}={remove_internal_markers(quote_word(value))}" for name, value in variables.items())]
-    lines += [f"set -- {remove_internal_markers(quote_word(list(arguments)))}"] if arguments else []
+    if arguments:
+        lines.append(f"set -- {remove_internal_markers(quote_word(list(arguments)))}")
     programs = "\n".join(map(_read_remote_shell_file, names))
     return "\n".join([*lines, link_library(programs) + programs])
 

@@ -114,12 +114,21 @@ class Ssh:
         connection = self._connect(deadline)
         if isinstance(connection, CommandResult):
             return connection
+
+        # A shared connection has its own log of the login.
         process = self._start(program, connection, () if connection else _TRACE_OPTIONS)
-        result = self._wait_for_result(process, stdin, timeout and deadline - time.monotonic())
+        if timeout:
+            timeout = deadline - time.monotonic()
+        result = self._wait_for_result(process, stdin, timeout)
+
+        # A failed login must not replace a working connection.
         if result.status == 0 or not self._get_open_connection():
             self._state.connection = connection
-        self._state.has_logged_in |= result.status != LOST
-        return result._replace(trace=connection.read_log() + result.trace) if connection else result
+        if result.status != LOST:
+            self._state.has_logged_in = True
+        if connection:
+            return result._replace(trace=connection.read_log() + result.trace)
+        return result
 
     def _connect(self, deadline: float) -> SharedConnection | CommandResult | None:
         """Log in, and return the connection, or the result of a failed login. Return None if ssh cannot share one."""
@@ -130,6 +139,7 @@ class Ssh:
         except OSError:
             self._state.can_share = False
             return None
+
         while (status := connection.wait_for_exit(0.01)) is None:
             if connection.is_open():
                 return connection
@@ -137,6 +147,7 @@ class Ssh:
                 return CommandResult(LOST, "", "")
             if time.monotonic() > deadline:
                 raise subprocess.TimeoutExpired("ssh", 0)
+
         failure = _decode_result(LOST, b"", connection.read_log())
         # A rejected login is not repeated, because sites run fail2ban.
         if status == LOST and not _SHARING_ERROR.search(failure.err):
@@ -204,19 +215,21 @@ class Ssh:
         self._state.connection = None
         if self._address_options:
             self._address_options = ()
-        elif self._address and (known := self.get_host_key_name()):
-            self._address_options = ("-o", f"HostName={self._address}", "-o", f"HostKeyAlias={known}")
+        elif self._address and (host_key_name := self.get_host_key_name()):
+            self._address_options = ("-o", f"HostName={self._address}", "-o", f"HostKeyAlias={host_key_name}")
 
     def get_host_key_name(self) -> str:
         """Return the name under which known_hosts has the node's key, or "" if `ssh -G` does not report it."""
-        found = self._read_configuration()
-        host, port = found.get("hostname", ""), found.get("port", "22")
-        return found.get("hostkeyalias") or (host if port == "22" or not host else f"[{host}]:{port}")
+        settings = self._read_configuration()
+        if alias := settings.get("hostkeyalias"):
+            return alias
+        host, port = settings.get("hostname", ""), settings.get("port", "22")
+        return f"[{host}]:{port}" if host and port != "22" else host
 
     def get_proxy(self) -> str:
         """Return the jump hosts or the proxy command through which ssh reaches the node, or ""."""
-        found = self._read_configuration()
-        return found.get("proxyjump") or found.get("proxycommand", "")
+        settings = self._read_configuration()
+        return settings.get("proxyjump") or settings.get("proxycommand", "")
 
     def _read_configuration(self) -> dict[str, str]:
         done = subprocess.run(
@@ -249,7 +262,7 @@ def is_root_destination(destination: str) -> bool:
 
 def _find_ssh_executable() -> str:
     """Return the path of ssh. Raises UserError if it is not installed."""
-    found = shutil.which("ssh")
-    if found is None:
+    path = shutil.which("ssh")
+    if path is None:
         raise UserError(run_message("no_ssh"))
-    return found
+    return path

@@ -1,4 +1,8 @@
-"""`pvegen update`: performs a rolling update, one node at a time, until it ends or needs the administrator."""
+"""`pvegen update`: performs a rolling update, one node at a time, until it ends or needs the administrator.
+
+update.sh decides what is due. Its survey, a call without an action, reports all nodes and names the next step. A node's
+turn has up to four actions: `guests` moves its guests away, `packages` installs, `reboot`, and `back` returns them.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +22,7 @@ from pvegen.remote.update_printer import UpdatePrinter
 from pvegen.remote.update_protocol import MOUNT, Step
 from pvegen.remote.update_script import SCRIPT_PATH, Outcome, UpdateRun, run_update_script
 
+# Exit statuses of update.sh.
 _PENDING, _REFUSED = 2, 78
 BOOT_TIMEOUT = 900.0
 """Seconds that a node may take to reboot, or to answer again after a lost connection."""
@@ -86,6 +91,7 @@ def run_due_actions(nodes: Sequence[Node], run: UpdateRun, printer: UpdatePrinte
         if _is_update_stuck(history, step):
             printer.report_loop(step)
             return errors.EXIT_CHANGES
+
         history.append(step)
         outcome = _run_update_action(nodes_by_name[step.node], run, step, printer)
         if outcome.status != 0:
@@ -107,16 +113,17 @@ def _is_update_stuck(history: Sequence[Step], step: Step) -> bool:
     if step.action == "guests" and step._replace(action="reboot") in history:
         return True  # for example, the node has booted its old kernel again
     # The reason for `back` says nothing about progress: the actions before it do.
-    if step in (history[-1:] if step.action == "back" else history):
+    comparable = history[-1:] if step.action == "back" else history
+    if step in comparable:
         return True
     return sum((old.node, old.action) == (step.node, step.action) for old in history) >= _MAX_REPEATS
 
 
 def _query_update_status(nodes: Sequence[Node], run: UpdateRun) -> Outcome:
-    """Return the state of the update, as the first reachable node reports it. With a medium, it must have that."""
+    """Return the state of the update, as the first reachable node reports it. One without the medium refuses."""
     refusals = []
     for node in nodes:
-        outcome = run_update_script(node, run, "")
+        outcome = run_update_script(node, run, action="")
         if outcome.status == _REFUSED and run.arguments:
             refusals.append(outcome)
         elif outcome.status != LOST:
@@ -136,19 +143,22 @@ def _run_update_action(node: Node, run: UpdateRun, step: Step, printer: UpdatePr
     for attempt in range(_ATTEMPTS):
         printer.begin_action(step)
         outcome = run_update_script(node, run, action, printer)
+
         # A shutdown may also kill the script before it exits.
         lost = outcome.status == LOST or (action == "reboot" and outcome.status > 128)
         if action == "reboot" and (lost or outcome.status == 0) and not outcome.next_step:
             printer.begin_reboot(node.name)
-            if _wait_for_reboot(node, boot_before, is_certain=not lost):
+            has_rebooted = _wait_for_reboot(node, boot_before, is_certain=not lost)
+            if has_rebooted:
                 printer.finish_reboot(node.name)
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
-                return Outcome(0, Step(node.name, "back", ""))
-        elif attempt and outcome.status == _REFUSED and not outcome.asked:
+                return Outcome(0, Step(node.name, "back", reason=""))
+        elif attempt > 0 and outcome.status == _REFUSED and not outcome.asked:
             # The previous attempt may have finished the action. If not, the survey names it again, and the run stops.
             return Outcome(0)
         elif not lost:
             return outcome
+
         why = escape_unprintable(outcome.ssh_error or "ssh")
         printer.print_message(run_message("update_reconnects", node=node.name, why=why))
         time.sleep(PAUSE)

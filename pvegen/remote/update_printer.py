@@ -1,4 +1,7 @@
-"""Presents a rolling update with the complete output of update.sh, as `pvegen run update` does."""
+"""Presents a rolling update with the complete output of update.sh, as `pvegen run update` does.
+
+The short output of `pvegen update` is a subclass. The methods without a body are events that only it presents.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Reads the marker lines that update.sh prints for pvegen.
 
-snippets/update/inspect/dialog.sh lists the markers.
+Such a line is "pvegen-NAME TEXT". After a label, TEXT is for the user; after an event, it is data.
+snippets/update/inspect/dialog.sh lists the markers. The survey is the script's report of all nodes.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from pvegen.compat.remote import unmarked_update
 
 MOUNT = "mount"
 """The action that is due on a node that needs the medium. Only the administrator can perform it."""
+_NOTHING, _FAULT, _NO_ANSWER = "-", "!", "?"
 _QUESTION = "pvegen-question"
 _LABELS = ("routine", "progress", "advice", "option", "refusal")
 _EVENTS = ("question", "state", "node", "next", "begin", "end", "failed", "done", "guest", "package")
@@ -30,7 +32,12 @@ class Step(NamedTuple):
 
 
 class NodeState(NamedTuple):
-    """A node's row of the survey. select_next_action and describe_packages in update.sh define `action` and `kind`."""
+    """A node's row of the survey. select_next_action and describe_packages in update.sh define `action` and `kind`.
+
+    - `action`: the action that is due, or _NOTHING, _FAULT or _NO_ANSWER.
+    - `kind`: what the node needs, such as "reboot", "upgrade", or "small" for updates during which guests can run.
+    - `text`: "STATE" or "STATE; NOTICES", for the user.
+    """
 
     node: str
     action: str
@@ -40,17 +47,17 @@ class NodeState(NamedTuple):
     @property
     def is_blocked(self) -> bool:
         """Whether the node has a fault that the administrator must fix, lacks the medium, or does not answer."""
-        return self.action in ("!", "?", MOUNT)
+        return self.action in (_FAULT, _NO_ANSWER, MOUNT)
 
     @property
     def is_pending(self) -> bool:
         """Whether an action is due."""
-        return self.action != "-" and not self.is_blocked
+        return self.action != _NOTHING and not self.is_blocked
 
     @property
     def may_reboot(self) -> bool:
         """Whether the guests have to leave the node."""
-        return self.is_pending and self.kind not in ("-", "small")
+        return self.is_pending and self.kind not in (_NOTHING, "small")
 
     @property
     def notices(self) -> str:
@@ -60,8 +67,8 @@ class NodeState(NamedTuple):
 
 def split_marker(line: str) -> tuple[str, str]:
     """Return the name of a line's marker, or "" if it has none, and the rest of the line."""
-    found = _MARKER.match(line)
-    return (found[1], line[found.end() :]) if found else ("", line)
+    match = _MARKER.match(line)
+    return (match[1], line[match.end() :]) if match else ("", line)
 
 
 def separate_end_marker(line: str) -> list[str]:

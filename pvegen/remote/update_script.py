@@ -61,6 +61,7 @@ def run_update_script(node: Node, run: UpdateRun, action: str, printer: UpdatePr
         build_remote_command("uploads", "update", arguments=arguments, id=run.id, checksums=checksums)
     )
     assert process.stdin and process.stdout and process.stderr
+
     lines: list[str] = []
     begun = asked = False
     try:
@@ -73,11 +74,14 @@ def run_update_script(node: Node, run: UpdateRun, action: str, printer: UpdatePr
                 printer.add_line(node.name, line)
             if not asked and is_question(line):
                 asked = True
-                _send_confirmation_reply(process.stdin, "yes" if printer and printer.confirm(node.name) else "no")
+                is_confirmed = printer is not None and printer.confirm(node.name)
+                _send_confirmation_reply(process.stdin, "yes" if is_confirmed else "no")
+
         ssh_error = process.stderr.read().decode("utf-8", "replace").strip().rpartition("\n")[2]
-        if process.wait() == OTHER_RUN and not begun:
+        status = process.wait()
+        if status == OTHER_RUN and not begun:
             raise run_error("other_run", node=node.name)
-        return Outcome(process.wait(), parse_next_step("\n".join(lines)), ssh_error, asked, lines)
+        return Outcome(status, parse_next_step("\n".join(lines)), ssh_error, asked, lines)
     except KeyboardInterrupt:
         if printer:
             printer.report_interruption(node.name)
