@@ -1,4 +1,8 @@
-"""Loads the build that receipts are compared with: its manifest and the digests of its scripts."""
+"""Loads the build that receipts are compared with: its manifest and the digests of its scripts.
+
+A script's digest is the checksum in its second line. A repository may commit only the parts of its scripts, of which
+the "title" has that line. A fresh clone can therefore read receipts before it has built anything.
+"""
 
 from __future__ import annotations
 
@@ -18,18 +22,20 @@ _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 
 
 def load_build(folder: Path) -> Build:
-    """Load a build folder. Raises Refused if its files were modified after the build."""
+    """Load a build folder. Raises UserError if its files were modified after the build."""
     _, files = read_build_folder(folder)
     if commits_only_visible_files(files):
         manifest = read_unverified_manifest(str(folder), files)
     else:
         manifest = read_manifest(str(folder), files)
+
     digests = {}
     for script in manifest.scripts:
-        found = _DIGEST.match(_read_script_or_title(folder, files, script))
-        if not found:
+        digest_line = _DIGEST.match(_read_script_or_title(folder, files, script))
+        if not digest_line:
             raise make_bundle_error("not_as_built", path=folder, file=script.file)
-        digests[script.node] = found[1].decode()
+        digests[script.node] = digest_line[1].decode()
+
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
     order = [file.removesuffix(".sh") for file in manifest.order]
     return Build(manifest.cluster, order, digests, joins, has_signers=manifest.has_signers)

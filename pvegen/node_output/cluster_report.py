@@ -1,4 +1,7 @@
-"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of the nodes' results."""
+"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of the nodes' results.
+
+Its first member, "report", has lines "KEY VALUE" about the run. The extension of each other member is a FileKind.
+"""
 
 from __future__ import annotations
 
@@ -47,12 +50,12 @@ class ClusterReport(NamedTuple):
 
     def list_files(self, kind: FileKind) -> list[tuple[str, bytes]]:
         """Returns the files of one kind, each with its name for messages. Raises UserError if there is none."""
-        found = [(f"{self.source}:{name}", data) for name, data in self.files.items() if name.endswith(f".{kind}")]
-        if not found and self.call == "update" and kind in ("receipt", "plan"):
+        files = [(f"{self.source}:{name}", data) for name, data in self.files.items() if name.endswith(f".{kind}")]
+        if not files and self.call == "update" and kind in ("receipt", "plan"):
             raise _make_error("only_for_medium", path=self.source)
-        if not found:
+        if not files:
             raise _make_error(f"no_{kind}", path=self.source)
-        return found
+        return files
 
 
 def load_report(path: Path) -> ClusterReport | None:
@@ -79,7 +82,8 @@ def parse_report(source: str, data: bytes) -> ClusterReport:
         raise _make_error("too_large", path=source, size=MAX_SIZE >> 20)
     try:
         files = _unpack(data)
-        header = dict(re.findall(rf"(?m)^(\S+) ({NAME.pattern})", files.pop(_HEADER_FILE).decode("ascii")))
+        header_text = files.pop(_HEADER_FILE).decode("ascii")
+        header = dict(re.findall(rf"(?m)^(\S+) ({NAME.pattern})", header_text))
         if int(header["pvegen-report"]) > 1:
             raise _make_error("newer", path=source)
         ended = datetime.fromtimestamp(int(header["ended"]), UTC)

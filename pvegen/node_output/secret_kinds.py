@@ -52,8 +52,11 @@ def get_secret_kind(name: str) -> SecretKind:
 
 def list_secret_names(script: bytes) -> list[str]:
     """Return the names that a built script's `secret` command accepts."""
-    found = _NAMES.search(script)
-    return shlex.split(found[1].decode())[0].split() if found else []
+    assignment = _NAMES.search(script)
+    if not assignment:
+        return []
+    unquoted_value = shlex.split(assignment[1].decode())[0]
+    return unquoted_value.split()
 
 
 def list_requested_secrets(output: str) -> list[str]:
@@ -66,8 +69,8 @@ def list_requested_secrets(output: str) -> list[str]:
 
 def find_suggested_secret(text: str) -> str | None:
     """Return the NAME of the command `sh NODE.sh secret NAME` in a task, if it has one."""
-    found = _COMMAND.search(text)
-    return shlex.split(found["name"])[0] if found else None
+    command = _COMMAND.search(text)
+    return shlex.split(command["name"])[0] if command else None
 
 
 def format_secret_command(name: str, node: str) -> str:
@@ -78,9 +81,9 @@ def format_secret_command(name: str, node: str) -> str:
 def convert_secret_commands(text: str, scopes: tuple[str, ...] = ("cluster", "nodes", "node")) -> str:
     """Replace each `sh NODE.sh secret NAME` of these scopes with the command for the workstation."""
 
-    def convert(found: re.Match[str]) -> str:
-        is_chosen = get_secret_kind(found["name"].lstrip("'")).scope in scopes
-        return _format_command(found["name"], found["node"]) if is_chosen else found[0]
+    def convert(command: re.Match[str]) -> str:
+        is_in_scope = get_secret_kind(command["name"].lstrip("'")).scope in scopes
+        return _format_command(command["name"], command["node"]) if is_in_scope else command[0]
 
     return _COMMAND.sub(convert, text)
 

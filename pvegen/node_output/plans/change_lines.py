@@ -1,4 +1,14 @@
-"""Writes a planned change as the commands and diffs that an administrator would use for it."""
+"""Writes a planned change as the commands and diffs that an administrator would use for it.
+
+Apart from its diff, a change has details of the form "WORD TEXT" (docs/reference/plans.md):
+
+- run, may-run, call: a command, a conditional command, or a function of the script;
+- link, mode, owner: the attributes of a file;
+- down, activate, state: the interfaces that a network change interrupts, when it takes effect, and its result;
+- info, and the _EXPLAINED_WORDS: remarks.
+
+Its marks say what it means, such as "irreversible".
+"""
 
 from __future__ import annotations
 
@@ -67,27 +77,41 @@ def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
         commands = [Line(COMMAND, _format_action(change, has_diff=bool(diff)))]
     if is_file_removal(change) and not verbose:
         diff = []
-    implied = "conditional" if "needs-secret" in change.marks else None
-    marks = tuple(_explain_mark(mark) for mark in change.mark_names if mark not in (implied, *_SILENT_MARKS))
+
+    explained_marks = _explain_marks(change)
+    lines = []
+    for command in commands:
+        distinct_remarks = dict.fromkeys([*command.remarks, *explained_marks])
+        lines.append(command._replace(remarks=tuple(distinct_remarks)))
+    if interrupted := ", ".join(list_values(change, "down")):
+        lines.append(Line(COMMENT, plan_message("detail_down", names=interrupted)))
+
+    if change.kind == "object":
+        lines += _list_value_lines(diff, commands)
+    else:
+        lines += _list_diff_lines(diff)
+
     shows_state = verbose or not list_values(change, "run")
-    others = ", ".join(list_values(change, "down"))
-    return (
-        *(line._replace(remarks=tuple(dict.fromkeys((*line.remarks, *marks)))) for line in commands),
-        *([Line(COMMENT, plan_message("detail_down", names=others))] if others else []),
-        *(_list_value_lines(diff, commands) if change.kind == "object" else _list_diff_lines(diff)),
-        *(line for detail in details for line in _explain_detail(detail, shows_state=shows_state)),
-    )
+    for detail in details:
+        lines += _explain_detail(detail, shows_state=shows_state)
+    return tuple(lines)
 
 
 def list_commands(change: Change) -> list[Line]:
     """Return the commands that a change runs. Enabling and starting a unit become one command."""
-    if list_values(change, "run") == [f"systemctl {verb} {shlex.quote(change.object)}" for verb in ("enable", "start")]:
-        return [Line(COMMAND, f"systemctl enable --now {shlex.quote(change.object)}")]
+    unit = shlex.quote(change.object)
+    if list_values(change, "run") == [f"systemctl enable {unit}", f"systemctl start {unit}"]:
+        return [Line(COMMAND, f"systemctl enable --now {unit}")]
+
     commands = []
-    for word, _, text in (line.partition(" ") for line in change.details):
-        if word in _COMMAND_WORDS:
-            remarks = (plan_message("mark_conditional"),) if word == "may-run" else ()
-            commands.append(Line(COMMAND, _format_call(text) if word == "call" else text, remarks))
+    for detail in change.details:
+        word, _, text = detail.partition(" ")
+        if word == "run":
+            commands.append(Line(COMMAND, text))
+        elif word == "may-run":
+            commands.append(Line(COMMAND, text, (plan_message("mark_conditional"),)))
+        elif word == "call":
+            commands.append(Line(COMMAND, _format_call(text)))
     return commands
 
 
@@ -121,10 +145,12 @@ def _format_file_command(change: Change, details: Sequence[str]) -> Line:
         return Line(COMMAND, f"rm {path}")
     if targets := list_values(change, "link"):
         return Line(COMMAND, f"ln -sf {shlex.quote(targets[0])} {path}")
-    changed = [found[1] for found in map(_ATTRIBUTE_CHANGE.fullmatch, details) if found]
-    described = [line for line in details if line.startswith(("mode ", "owner "))]
-    key = "create" if "before none" in change.checksums else "edit"
-    return Line(COMMAND, plan_message(key, name=path), () if changed else tuple(described))
+
+    text = plan_message("create" if "before none" in change.checksums else "edit", name=path)
+    if any(map(_ATTRIBUTE_CHANGE.fullmatch, details)):
+        return Line(COMMAND, text)  # that detail becomes a comment of its own
+    attributes = tuple(line for line in details if line.startswith(("mode ", "owner ")))
+    return Line(COMMAND, text, attributes)
 
 
 def _format_action(change: Change, *, has_diff: bool) -> str:
@@ -155,8 +181,13 @@ def _split_words(command: str) -> list[str]:
         return []
 
 
-def _explain_mark(mark: str) -> str:
-    return plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else mark
+def _explain_marks(change: Change) -> list[str]:
+    """Return the remarks for each command of a change. An unknown mark is shown as it is."""
+    omitted = set(_SILENT_MARKS)
+    if "needs-secret" in change.marks:
+        omitted.add("conditional")  # the secret is the condition
+    marks = [mark for mark in change.mark_names if mark not in omitted]
+    return [plan_message(f"mark_{mark}") if mark in _EXPLAINED_MARKS else mark for mark in marks]
 
 
 def _explain_detail(detail: str, *, shows_state: bool) -> Iterator[Line]:
@@ -171,13 +202,17 @@ def _explain_detail(detail: str, *, shows_state: bool) -> Iterator[Line]:
 
 
 def _list_value_lines(diff: Sequence[DiffLine], commands: Sequence[Line]) -> list[Line]:
-    """Return an object's old and new values, without the new ones that its commands show as options."""
+    """Return an object's old and new values, without the new ones that its commands show as options.
+
+    Each line of the diff is KEY=VALUE. If a command has --KEY VALUE, the old value becomes a comment.
+    """
     words = [word for command in commands for word in _split_words(command.text)]
     options = {f"{name[2:]}={value}" for name, value in pairwise(words) if name.startswith("--")}
-    shown = {line.text.partition("=")[0] for line in diff if line.sign == "+" and line.text in options}
+    keys_in_commands = {line.text.partition("=")[0] for line in diff if line.sign == "+" and line.text in options}
+
     lines = []
     for line in diff:
-        if line.sign == "-" and line.text.partition("=")[0] in shown:
+        if line.sign == "-" and line.text.partition("=")[0] in keys_in_commands:
             lines.append(Line(COMMENT, plan_message("detail_was", text=line.text)))
         elif line.sign != "+" or line.text not in options:
             lines.append(Line(line.sign, line.text))
@@ -192,13 +227,14 @@ def _list_diff_lines(diff: Sequence[DiffLine]) -> list[Line]:
             hunks.append([])
         else:
             hunks[-1].append(line)
+
     lines = []
     for hunk in filter(None, map(_trim_context, hunks)):
         lines.append(Line(" ", "..."))
         for line in hunk:
             remarks = (plan_message("remark_line", number=line.number),) if line.number and HIDDEN in line.text else ()
             lines.append(Line(line.sign, line.text.expandtabs(4), remarks))
-    return lines[1:]
+    return lines[1:]  # no separator precedes the first hunk
 
 
 def _trim_context(hunk: list[DiffLine]) -> list[DiffLine]:
@@ -207,4 +243,7 @@ def _trim_context(hunk: list[DiffLine]) -> list[DiffLine]:
     def is_useless(line: DiffLine) -> bool:
         return line.sign == " " and line.text.strip("# \t") in ("", HIDDEN)
 
-    return list(dropwhile(is_useless, list(dropwhile(is_useless, hunk[::-1]))[::-1]))
+    trimmed = list(dropwhile(is_useless, hunk))
+    while trimmed and is_useless(trimmed[-1]):
+        trimmed.pop()
+    return trimmed

@@ -31,19 +31,25 @@ def parse_diff(change: Change) -> tuple[list[DiffLine], list[str]]:
     """Return the lines of the change's diff, and its other details. An object's old and new values are a diff too."""
     header = _find_header(change)
     diff, others = [], []
-    old = new = iter(range(0))
+    # The line numbers that are left in the present hunk. There are none without a hunk header.
+    old_numbers = new_numbers = iter(range(0))
     for position, line in enumerate(change.details):
         # A plan has no trailing spaces, so an empty context line has lost its sign.
         sign, text = line[:1] or " ", line[1:]
         if position in header:
             continue
         if hunk := _HUNK_HEADER.fullmatch(line):
-            old_start, old_count, new_start, new_count = map(int, hunk.groups("1"))
-            old, new = iter(range(old_start, old_start + old_count)), iter(range(new_start, new_start + new_count))
+            old_start, old_count, new_start, new_count = map(int, hunk.groups(default="1"))
+            old_numbers = iter(range(old_start, old_start + old_count))
+            new_numbers = iter(range(new_start, new_start + new_count))
             diff.append(DiffLine(position, HUNK, ""))
-        elif sign in "-+ ":
-            old_number, new_number = (next(old, 0) if sign != "+" else 0), (next(new, 0) if sign != "-" else 0)
-            diff.append(DiffLine(position, sign, text, new_number if sign == "+" else old_number))
+        elif sign == "+":
+            diff.append(DiffLine(position, sign, text, next(new_numbers, 0)))
+        elif sign == "-":
+            diff.append(DiffLine(position, sign, text, next(old_numbers, 0)))
+        elif sign == " ":
+            diff.append(DiffLine(position, sign, text, next(old_numbers, 0)))
+            next(new_numbers, 0)  # a context line is in both files
         else:
             others.append(line)
     return diff, others

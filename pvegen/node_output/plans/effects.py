@@ -1,4 +1,8 @@
-"""Words the marks of the planned changes that need a decision. The script sets them (engine/plans/marks.awk)."""
+"""Describes the effects of a plan that need a decision, by the marks that the script sets (engine/plans/marks.awk).
+
+A mark is "NAME" or "NAME SUBJECT", such as "interrupts" with the command that does so. A "conditional" change may turn
+out to be unnecessary. A change of the kind "removal" deletes an undescribed object, and gets a line of its own.
+"""
 
 from __future__ import annotations
 
@@ -40,10 +44,15 @@ def count_irreversible_removals(plans: Iterable[SavedPlan]) -> int:
 
 def list_removal_lines(plan: SavedPlan, category: str) -> list[str]:
     """Return a line for each removal of a category, with the order and the effects of the plan's heading, if any."""
-    effects = dict(line.partition(": ")[::2] for line in plan.removal_effects)
+    effects = {}
+    for line in plan.removal_effects:
+        name, _, description = line.partition(": ")
+        effects[name] = description
     positions = {name: position for position, name in enumerate(effects)}
+    removals = sorted(_list_removals(plan, category), key=lambda change: positions.get(change.object, -1))
+
     lines = []
-    for change in sorted(_list_removals(plan, category), key=lambda change: positions.get(change.object, -1)):
+    for change in removals:
         text = plan_message("remove", name=_add_key_comment(change.object, change))
         if "conditional" in change.marks:
             text = plan_message("effect_conditional", text=text)
@@ -55,20 +64,26 @@ def list_removal_lines(plan: SavedPlan, category: str) -> list[str]:
 def _list_removals(plan: SavedPlan, category: str) -> list[Change]:
     if category not in ("irreversible", "removes"):
         return []
-    is_irreversible = category == "irreversible"
+
     removals = [change for change in list_marked_changes(plan) if change.kind == "removal"]
-    return [change for change in removals if ("irreversible" in change.marks) == is_irreversible]
+    if category == "irreversible":
+        return [change for change in removals if "irreversible" in change.marks]
+    return [change for change in removals if "irreversible" not in change.marks]
 
 
 def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
+    """Yield the category and the text of each effect."""
     if change.kind == "command":
-        yield from (("warning", plan_message("detail_grants", text=text)) for text in list_values(change, "grants"))
+        for text in list_values(change, "grants"):
+            yield "warning", plan_message("detail_grants", text=text)
     elif "grants-access" in change.marks:
         yield "warning", plan_message("grants_access", name=change.object)
+
     for subject in change.list_mark_subjects("interrupts"):
         yield "interrupts", subject or _describe_interruption(change)
     for subject in change.list_mark_subjects("needs-reboot"):
         yield "reboot", subject or plan_message("network_reboot")
+
     if change.kind == "removal":
         return
     # As on the console, only the most serious of these three is shown.
@@ -76,7 +91,8 @@ def _find_effects(change: Change) -> Iterator[tuple[str, str]]:
         commands = list_commands(change)
         yield "irreversible", commands[0].text if commands else change.object
     elif removed := change.list_mark_subjects("removes"):
-        yield from (("removes", _add_key_comment(name, change)) for name in removed)
+        for name in removed:
+            yield "removes", _add_key_comment(name, change)
     elif "changes-access" in change.marks:
         yield "access", plan_message("access_step", step=change.step)
 
@@ -92,5 +108,5 @@ def _describe_interruption(change: Change) -> str:
 
 def _add_key_comment(name: str, change: Change) -> str:
     """If the name is that of an SSH key, add the comment from its removed line "TYPE KEY COMMENT"."""
-    found = _REMOVED_KEY.search("\n".join(change.details))
-    return f"{name} ({found['comment']})" if found and "SHA256:" in name else name
+    key_line = _REMOVED_KEY.search("\n".join(change.details))
+    return f"{name} ({key_line['comment']})" if key_line and "SHA256:" in name else name

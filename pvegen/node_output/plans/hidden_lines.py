@@ -1,4 +1,7 @@
-"""Finds the hidden lines of a plan's diffs that the node can read, and puts their text into a copy of the plan."""
+"""Finds the hidden lines of a plan's diffs that the node can read, and puts their text into a copy of the plan.
+
+In a hidden line, the node's filter has replaced a possible secret with HIDDEN.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,9 @@ def insert_hidden_lines(plan: SavedPlan, texts: Mapping[tuple[str, int], str]) -
     for index, line in _find_hidden_lines(plan):
         change = changes[index]
         text = texts.get((change.object, line.number))
-        if text is not None and text.startswith(line.text.partition(HIDDEN)[0]):
+        # The file may have changed since the plan.
+        visible_start = line.text.partition(HIDDEN)[0]
+        if text is not None and text.startswith(visible_start):
             details = list(change.details)
             details[line.position] = line.sign + text
             changes[index] = change._replace(details=tuple(details))
@@ -38,6 +43,7 @@ def _find_hidden_lines(plan: SavedPlan) -> Iterator[tuple[int, DiffLine]]:
     for index, change in enumerate(plan.changes):
         if change.kind == "file" and change.object.startswith("/") and change.object not in seen:
             seen.add(change.object)
-            for line in parse_diff(change)[0]:
+            diff, _ = parse_diff(change)
+            for line in diff:
                 if line.sign != "+" and line.number and HIDDEN in line.text:
                     yield index, line

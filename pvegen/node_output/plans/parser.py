@@ -1,4 +1,10 @@
-"""Parses a plan file (docs/reference/plans.md), which `print_plan` in the node script writes."""
+"""Parses a plan file (docs/reference/plans.md), which `print_plan` in the node script writes.
+
+pvegen-plan 1
+KEY VALUE                    the header; some keys are repeated
+change STEP KIND OBJECT      starts the block of each change
+code CHECKSUM                of all earlier lines
+"""
 
 from __future__ import annotations
 
@@ -16,6 +22,7 @@ SUFFIX = ".plan"
 MAX_SIZE = 32 << 20
 """In bytes. A plan of a new node has about 5,000, but a plan also shows the old and new lines of all source files."""
 _FORMAT_NAME, _FORMAT_VERSION = b"pvegen-plan", b"1"
+# An approval covers a change only if it has the same ones of these marks.
 _BINDING_MARKS = ("irreversible", "grants-access", "stops-guest")
 _HEADER_FIELDS = {
     "cluster": re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}"),
@@ -117,11 +124,13 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
         raise plan_error("not_a_plan", path=source)
     if version != _FORMAT_VERSION:
         raise plan_error("newer_format", path=source)
+
     if not lines[-1].startswith(b"code "):
         raise plan_error("truncated", path=source)
     code = compute_short_digest(b"".join(line + b"\n" for line in lines[:-1]))
     if lines[-1] != f"code {code}".encode():
         raise plan_error("modified", path=source)
+
     header, *blocks = _split_plan_into_blocks([line.decode("utf-8", "backslashreplace") for line in lines[1:-1]])
 
     def get_field(key: str) -> str:
@@ -130,6 +139,12 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
     for key, pattern in _HEADER_FIELDS.items():
         if not pattern.fullmatch(get_field(key)):
             raise plan_error("invalid_header", path=source, field=key)
+
+    step_titles = {}
+    for value in _list_values_for_key(header, "step"):
+        step, _, title = value.partition(" ")
+        step_titles[step] = title
+    except_lines = [line for line in header if line.startswith("except ")]
     return SavedPlan(
         source=source,
         content=b"".join(line + b"\n" for line in lines),
@@ -139,13 +154,13 @@ def parse_plan(source: str, data: bytes) -> SavedPlan:
         script=get_field("script"),
         pvegen=get_field("pvegen"),
         options=get_field("options"),
-        step_titles=dict(step.partition(" ")[::2] for step in _list_values_for_key(header, "step")),
+        step_titles=step_titles,
         notes=_list_values_for_key(header, "note"),
         warnings=_list_values_for_key(header, "warning"),
         manual_actions=_list_values_for_key(header, "manual"),
         changes=tuple(map(_parse_change, blocks)),
         removal_effects=_list_values_for_key(header, "removal"),
-        keep_advice=(*_list_values_for_key(header, "keep"), *(line for line in header if line.startswith("except "))),
+        keep_advice=(*_list_values_for_key(header, "keep"), *except_lines),
     )
 
 
@@ -178,9 +193,11 @@ def _parse_change(block: Sequence[str]) -> Change:
     """Parse one change from a plan file. Unknown lines are kept as details, so that reviewers see them."""
     _, step, kind, name = [*block[0].split(" ", 3), "", ""][:4]
     lines = list(block[1:])
-    title = lines.pop(0).removeprefix("title ") if lines and lines[0].startswith("title ") else ""
+    title = ""
+    if lines and lines[0].startswith("title "):
+        title = lines.pop(0).removeprefix("title ")
+
+    marks = tuple(dict.fromkeys(_list_values_for_key(lines, "mark")))
     checksums = tuple(line for line in lines if line.startswith(("before ", "after ")))
     details = tuple(line for line in lines if not line.startswith(("before ", "after ", "mark ")))
-    return Change(
-        step, kind, name, title, tuple(dict.fromkeys(_list_values_for_key(lines, "mark"))), checksums, details
-    )
+    return Change(step, kind, name, title, marks, checksums, details)

@@ -43,20 +43,21 @@ def format_plans_as_text(
     """
     lines = [_format_title(summary)]
     if has_table:
-        rows = [[escape_unprintable(cell) for cell in row] for row in _list_table_rows(summary)]
-        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-        lines += ["", *("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)]
+        lines += ["", *_format_text_table(summary)]
+
     steps = list(list_step_sections(summary, verbose=verbose))
     for step in steps:
         lines += ["", _paint("heading", wrap_for_terminal(_format_for_nodes(SharedText(step.heading, step.nodes))))]
         lines += map(_format_text_line, step.lines)
     for legend in _list_legends(steps):
         lines += ["", wrap_for_terminal(legend)]
+
     for heading, texts in list_text_sections(summary, verbose=verbose):
         lines += ["", _paint("heading", f"{heading}:")]
         lines += [wrap_for_terminal(f"  {_format_for_nodes(text, convert_advice)}") for text in texts]
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", wrap_for_terminal(warning)]
+
     if conclusion := _list_conclusion_lines(summary, convert_advice):
         lines += ["", *conclusion]
     lines += [wrap_for_terminal(f"  {remark}") for remark in remarks]
@@ -65,20 +66,31 @@ def format_plans_as_text(
     return "\n".join(lines)
 
 
+def _format_text_table(summary: PlanSummary) -> Iterator[str]:
+    rows = [list(map(escape_unprintable, row)) for row in _list_table_rows(summary)]
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    for row in rows:
+        cells = [cell.ljust(width) for cell, width in zip(row, widths, strict=True)]
+        yield "  ".join(cells).rstrip()
+
+
 def _list_keep_advice(summary: PlanSummary) -> list[str]:
+    """Return the lines that say how to keep the objects that the plans would remove."""
     return [line for plan in summary.plans for line in plan.keep_advice]
 
 
 def _list_conclusion_lines(summary: PlanSummary, convert_advice: Callable[[str], str]) -> list[str]:
     """Return the numbers of changes, followed by the effects that need a decision."""
     lines = [_paint("heading", wrap_for_terminal(_format_for_nodes(count))) for count in list_change_counts(summary)]
-    margin = " " * (4 + max(len(plan_message(f"effect_{category}")) for category in CATEGORIES))
+    label_width = max(len(plan_message(f"effect_{category}")) for category in CATEGORIES)
+    margin = " " * (label_width + 4)
     for category, texts in list_decisions(summary):
         label = plan_message(f"effect_{category}")
-        first = f"  {_paint(category, label)}{margin[len(label) + 2 :]}"
+        padding = " " * (label_width - len(label))
+        prefix = f"  {_paint(category, label)}{padding}  "
         for text in texts:
-            lines += wrap_line(_format_for_nodes(text, convert_advice), get_terminal_width(), first, f"{margin}  ")
-            first = margin
+            lines += wrap_line(_format_for_nodes(text, convert_advice), get_terminal_width(), prefix, f"{margin}  ")
+            prefix = margin  # only the first text has the label
     return lines
 
 
@@ -100,7 +112,9 @@ def _format_for_nodes(shared: SharedText, convert_advice: Callable[[str], str] =
 
 
 def _paint(kind: str, text: str) -> str:
-    return f"\x1b[{_COLOURS[kind]}m{text}\x1b[0m" if text and kind in _COLOURS and supports_colour(sys.stdout) else text
+    if text and kind in _COLOURS and supports_colour(sys.stdout):
+        return f"\x1b[{_COLOURS[kind]}m{text}\x1b[0m"
+    return text
 
 
 def format_plans_as_markdown(summary: PlanSummary, *, verbose: bool = False) -> str:
@@ -112,15 +126,19 @@ def format_plans_as_markdown(summary: PlanSummary, *, verbose: bool = False) -> 
         f"| {' | '.join(header)} |",
         "|---" * len(header) + "|",
     ]
-    lines += [f"| {' | '.join(format_code_span(cell) if cell else '' for cell in row)} |" for row in rows]
+    for row in rows:
+        cells = [format_code_span(cell) if cell else "" for cell in row]
+        lines.append(f"| {' | '.join(cells)} |")
     for warning in list_plan_mismatch_warnings(summary):
         lines += ["", f"> {escape_markdown(warning)}"]
+
     steps = list(list_step_sections(summary, verbose=verbose))
     for step in steps:
         lines += ["", _format_markdown_item(SharedText(step.heading, step.nodes))]
         lines += ["", format_code_block([_format_markdown_line(line) for line in step.lines], "diff")]
     for legend in _list_legends(steps):
         lines += ["", escape_markdown(legend)]
+
     decisions = [(plan_message(f"effect_{category}"), texts) for category, texts in list_decisions(summary)]
     for heading, texts in [*list_text_sections(summary, verbose=verbose), *decisions]:
         lines += ["", f"### {heading}", "", *(f"- {_format_markdown_item(text)}" for text in texts)]
@@ -193,8 +211,9 @@ def _list_table_rows(summary: PlanSummary) -> list[list[str]]:
     columns = ("node", "changes", "conditional", "irreversible", "code", "options")
     rows = [[plan_message(f"column_{name}") for name in columns]]
     for plan in summary.plans:
-        counts = [sum(mark in change.marks for change in plan.changes) for mark in ("conditional", "irreversible")]
-        rows.append([plan.node, str(len(plan.changes)), *map(str, counts), plan.code, plan.options])
+        conditional = sum("conditional" in change.marks for change in plan.changes)
+        irreversible = sum("irreversible" in change.marks for change in plan.changes)
+        rows.append([plan.node, str(len(plan.changes)), str(conditional), str(irreversible), plan.code, plan.options])
     return rows if any(plan.options for plan in summary.plans) else [row[:-1] for row in rows]
 
 

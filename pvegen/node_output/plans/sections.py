@@ -1,4 +1,7 @@
-"""Arranges the summary of plans for a reader: the steps in their order, the notes, and what needs a decision."""
+"""Arranges the summary of plans for a reader: the steps in their order, the notes, and what needs a decision.
+
+`merge_in_order` turns a list for each node into one list of pairs: an item, and the nodes that have it.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +11,7 @@ from typing import NamedTuple
 from pvegen.node_output.plans import plan_message
 from pvegen.node_output.plans.change_lines import COMMAND, Line, list_change_lines
 from pvegen.node_output.plans.effects import CATEGORIES, Effect, list_effects, list_removal_lines
-from pvegen.node_output.plans.parser import SavedPlan
+from pvegen.node_output.plans.parser import Change, SavedPlan
 from pvegen.node_output.plans.summary import PlanSummary, SharedText, group_nodes_by_text, merge_in_order
 from pvegen.node_output.secret_kinds import convert_secret_commands
 
@@ -26,12 +29,9 @@ class StepSection(NamedTuple):
 
 def list_step_sections(summary: PlanSummary, *, verbose: bool) -> Iterator[StepSection]:
     """Yield each step that has changes. A change that looks the same on several nodes is listed once."""
-    steps = {
-        plan.node: list(dict.fromkeys([*plan.step_titles, *(change.step for change in plan.changes)]))
-        for plan in summary.plans
-    }
-    for step, _ in merge_in_order(steps):
-        plans = [plan for plan in summary.plans if any(change.step == step for change in plan.changes)]
+    steps_by_node = {plan.node: _list_steps(plan) for plan in summary.plans}
+    for step, _ in merge_in_order(steps_by_node):
+        plans = [plan for plan in summary.plans if _list_changes(plan, step)]
         members = [plan for plan in plans if _only_adjusts_membership(plan, step)]
         if members:
             section = _make_step_section(step, members, verbose=verbose)
@@ -40,21 +40,31 @@ def list_step_sections(summary: PlanSummary, *, verbose: bool) -> Iterator[StepS
             yield _make_step_section(step, others, verbose=verbose)
 
 
+def _list_steps(plan: SavedPlan) -> list[str]:
+    changed_steps = [change.step for change in plan.changes]
+    return list(dict.fromkeys([*plan.step_titles, *changed_steps]))
+
+
+def _list_changes(plan: SavedPlan, step: str) -> list[Change]:
+    return [change for change in plan.changes if change.step == step]
+
+
 def _only_adjusts_membership(plan: SavedPlan, step: str) -> bool:
     """Return whether the step's title promises to create or join a cluster, although the node is a member already."""
-    is_irreversible = any("irreversible" in change.marks for change in plan.changes if change.step == step)
+    is_irreversible = any("irreversible" in change.marks for change in _list_changes(plan, step))
     return step in ("create", "join") and not is_irreversible
 
 
 def _make_step_section(step: str, plans: list[SavedPlan], *, verbose: bool) -> StepSection:
-    changes = {
-        plan.node: [list_change_lines(change, verbose=verbose) for change in plan.changes if change.step == step]
-        for plan in plans
-    }
+    changes = {}
+    for plan in plans:
+        changes[plan.node] = [list_change_lines(change, verbose=verbose) for change in _list_changes(plan, step)]
+
     lines = []
     for change_lines, nodes in merge_in_order(changes):
         prefix = f"{', '.join(nodes)}: " if len(nodes) < len(plans) else ""
         lines += [line._replace(text=prefix + line.text) if line.kind == COMMAND else line for line in change_lines]
+
     titles = "; ".join(dict.fromkeys(plan.step_titles[step] for plan in plans if step in plan.step_titles))
     return StepSection(list(changes), f"{step} ({titles})" if titles else step, lines)
 
@@ -74,11 +84,15 @@ def _shorten_notes(summary: PlanSummary) -> list[SharedText]:
     by_step: dict[str, list[SharedText]] = {}
     for note in summary.notes:
         by_step.setdefault(note.text.partition(":")[0], []).append(note)
+
     shortened = []
     for step, notes in by_step.items():
-        nodes = [plan.node for plan in summary.plans if any(plan.node in note.nodes for note in notes)]
-        count = SharedText(plan_message("note_count", step=step, count=len(notes)), nodes)
-        shortened += [count] if len(notes) > MAX_NOTES else notes
+        if len(notes) <= MAX_NOTES:
+            shortened += notes
+            continue
+        with_notes = {node for note in notes for node in note.nodes}
+        nodes = [plan.node for plan in summary.plans if plan.node in with_notes]
+        shortened.append(SharedText(plan_message("note_count", step=step, count=len(notes)), nodes))
     return shortened
 
 
@@ -112,6 +126,7 @@ def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]
             if effect.category == category:
                 text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
                 by_nodes.setdefault(tuple(nodes), []).append(text)
+
         lines = [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
         lines += _list_shared_removals(summary.plans, category)
         if lines:
@@ -127,5 +142,10 @@ def _list_shared_removals(plans: Iterable[SavedPlan], category: str) -> list[Sha
 def _list_plan_effects(plan: SavedPlan) -> list[Effect]:
     """Return each effect of a plan once. A conditional one is left out if it is also certain."""
     effects = dict.fromkeys(list_effects(plan))
-    distinct = [one for one in effects if not one.is_conditional or Effect(one.category, one.text) not in effects]
-    return [*distinct, *(Effect("warning", text) for text in dict.fromkeys(plan.warnings))]
+    distinct = []
+    for effect in effects:
+        is_also_certain = effect.is_conditional and effect._replace(is_conditional=False) in effects
+        if not is_also_certain:
+            distinct.append(effect)
+    warnings = [Effect("warning", text) for text in dict.fromkeys(plan.warnings)]
+    return distinct + warnings

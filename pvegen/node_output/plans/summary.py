@@ -11,35 +11,36 @@ from pvegen.node_output.plans.parser import Change, SavedPlan
 from pvegen.node_output.receipts.summary import Build
 from pvegen.node_output.secret_kinds import find_suggested_secret
 from pvegen.pve.host_paths import get_validating_program
+from pvegen.script.risks import Risk
 from pvegen.shell.steps import load_step_metadata
 
 RISK_LEVELS = ("irreversible", "disks", "network", "access", "kernel", "unknown", "cluster", "service", "low")
 """From the highest risk to the lowest. The JSON report has them. "unknown" is for a step that is not built in."""
 _Item = TypeVar("_Item", bound=Hashable)
 _LEVEL_OF_STEP_RISK = {
-    "erases": "disks",
-    "link": "network",
-    "reload": "network",
-    "firewall": "access",
-    "login": "access",
-    "accounts": "access",
-    "trusted_ca": "access",
-    "repository": "access",
-    "packages": "service",
-    "reboot": "kernel",
-    "running_kernel": "kernel",
-    "unit_state": "service",
-    "name_lookups": "service",
-    "certificate": "service",
-    "acme_order": "service",
-    "joining": "cluster",
-    "guests": "cluster",
-    "shared": "cluster",
-    "dataset": "service",
-    "subscription": "service",
-    "download": "low",
-    "service": "service",
-    "harmless": "low",
+    Risk.ERASES: "disks",
+    Risk.LINK_DROPS: "network",
+    Risk.NETWORK_RELOAD: "network",
+    Risk.FIREWALL: "access",
+    Risk.ROOT_LOGIN: "access",
+    Risk.ACCOUNTS: "access",
+    Risk.TRUSTED_CA: "access",
+    Risk.REPOSITORY: "access",
+    Risk.PACKAGES: "service",
+    Risk.REBOOT: "kernel",
+    Risk.RUNNING_KERNEL: "kernel",
+    Risk.UNIT_STATE: "service",
+    Risk.NAME_LOOKUPS: "service",
+    Risk.CERTIFICATE: "service",
+    Risk.ACME_ORDER: "service",
+    Risk.ONLY_BEFORE_JOIN: "cluster",
+    Risk.AFFECTS_GUESTS: "cluster",
+    Risk.CLUSTER_WIDE: "cluster",
+    Risk.DATASET: "service",
+    Risk.SUBSCRIPTION: "service",
+    Risk.DOWNLOAD: "low",
+    Risk.SERVICE: "service",
+    Risk.HARMLESS: "low",
 }
 
 
@@ -90,16 +91,18 @@ def summarize_plans(plans: Sequence[SavedPlan], build: Build | None) -> PlanSumm
         first = by_node.setdefault(plan.node, plan)
         if first.code != plan.code:
             raise plan_error("two_plans", node=plan.node, first=first.source, second=plan.source)
+
     built_nodes = build.order if build else []
-    ordered = [by_node[node] for node in dict.fromkeys([*built_nodes, *sorted(by_node)]) if node in by_node]
+    node_order = dict.fromkeys([*built_nodes, *sorted(by_node)])
+    ordered = [by_node[node] for node in node_order if node in by_node]
     return PlanSummary(
-        cluster,
-        ordered,
-        sorted(_merge_changes(ordered), key=lambda shared: RISK_LEVELS.index(shared.risk)),
-        group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.manual_actions),
-        group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.notes),
-        [plan.node for plan in ordered if build and build.digests.get(plan.node) != plan.script],
-        [node for node in built_nodes if node not in by_node],
+        cluster=cluster,
+        plans=ordered,
+        changes=sorted(_merge_changes(ordered), key=lambda shared: RISK_LEVELS.index(shared.risk)),
+        manual_actions=group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.manual_actions),
+        notes=group_nodes_by_text((plan.node, text) for plan in ordered for text in plan.notes),
+        outdated_nodes=[plan.node for plan in ordered if build and build.digests.get(plan.node) != plan.script],
+        missing_nodes=[node for node in built_nodes if node not in by_node],
     )
 
 
@@ -145,6 +148,7 @@ def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_
 
     An item that one node has twice is listed twice.
     """
+    # A key is an item with the number of its occurrence on a node.
     order: list[tuple[_Item, int]] = []
     nodes: dict[tuple[_Item, int], list[str]] = {}
     for node, items in items_by_node.items():
@@ -156,11 +160,13 @@ def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_
             if key not in nodes:
                 new_keys.append(key)
             elif new_keys:
+                # This node has its new items before one that an earlier node has too.
                 position = order.index(key)
-                order[position:position], new_keys = new_keys, []
+                order[position:position] = new_keys
+                new_keys = []
             nodes.setdefault(key, []).append(node)
         order += new_keys
-    return [(key[0], nodes[key]) for key in order]
+    return [(item, nodes[item, occurrence]) for item, occurrence in order]
 
 
 def group_nodes_by_text(texts: Iterable[tuple[str, str]]) -> list[SharedText]:

@@ -47,17 +47,20 @@ def find_build_in_history(folder: Path, node: str, digest: str, built: str) -> P
     """
     if not _DIGEST.fullmatch(digest) or _read_git_output(folder, "rev-parse", "--is-shallow-repository") != "false\n":
         return None
-    found = _list_commits_adding_build(folder, node, digest)
-    here = _find_current_build_commit(folder, node, built)
+
+    commits = _list_commits_adding_build(folder, node, digest)
+    local_commit = _find_current_build_commit(folder, node, built)
     after = [
-        commit for commit in found if commit.full_hash != here and _is_ancestor_commit(folder, here, commit.full_hash)
+        commit
+        for commit in commits
+        if commit.full_hash != local_commit and _is_ancestor_commit(folder, local_commit, commit.full_hash)
     ]
     if after:
         return _make_build_record_from_commit("newer", after[-1])
-    before = [commit for commit in found if _is_ancestor_commit(folder, commit.full_hash, here)]
+    before = [commit for commit in commits if _is_ancestor_commit(folder, commit.full_hash, local_commit)]
     if before:
         return _make_build_record_from_commit("older", before[0])
-    return _make_build_record_from_commit("branch", found[0]) if found else None
+    return _make_build_record_from_commit("branch", commits[0]) if commits else None
 
 
 def _make_build_record_from_commit(age: str, commit: _Commit) -> PastBuild:
@@ -69,8 +72,12 @@ def _find_current_build_commit(folder: Path, node: str, built: str) -> str:
 
     This is HEAD, unless the working tree holds a script from another commit.
     """
-    commits = [] if _commit_has_build(folder, node, built, "HEAD") else _list_commits_adding_build(folder, node, built)
-    return commits[0].full_hash if commits else (_read_git_output(folder, "rev-parse", "HEAD") or "").strip()
+    if not _commit_has_build(folder, node, built, "HEAD"):
+        commits = _list_commits_adding_build(folder, node, built)
+        if commits:
+            return commits[0].full_hash
+    head = _read_git_output(folder, "rev-parse", "HEAD") or ""
+    return head.strip()
 
 
 def _list_commits_adding_build(folder: Path, node: str, digest: str) -> list[_Commit]:
@@ -100,9 +107,9 @@ def _commit_has_build(folder: Path, node: str, digest: str, commit: str) -> bool
     )
 
 
-def _is_ancestor_commit(folder: Path, one: str, other: str) -> bool:
-    """Return whether Git commit `one` is an ancestor of commit `other`, or the same commit."""
-    return _read_git_output(folder, "merge-base", "--is-ancestor", one, other) is not None
+def _is_ancestor_commit(folder: Path, ancestor: str, descendant: str) -> bool:
+    """Return whether the first commit is an ancestor of the second, or the same commit."""
+    return _read_git_output(folder, "merge-base", "--is-ancestor", ancestor, descendant) is not None
 
 
 def _read_git_output(folder: Path, *words: str) -> str | None:

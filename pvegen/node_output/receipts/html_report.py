@@ -69,14 +69,16 @@ def format_summary_html(summary: Summary, built: Build | None) -> str:
 def _format_html_table(summary: Summary, built: Build | None, nodes: list[str]) -> str:
     """Return the table for these nodes. Each state is shown both by a word and by a colour."""
     messages = load_receipt_messages()
+    # The CSS class of a cell, by its text.
     classes = {messages[f"state_{state}"]: state for state in ("ok", "waits", "failed")}
     classes |= {messages["no"]: "failed", messages["state_accepted"]: "waits"}
     classes |= {messages[f"build_{age}"]: "failed" for age in ("older", "newer", "branch", "another")}
+
     head, *body = list_table_rows(summary, built, nodes)
     columns = "".join(f'<th scope="col">{html.escape(cell)}</th>' for cell in head)
     lines = []
     for label, *cells in body:
         row = "".join(f'<td class="{classes.get(cell, "")}">{html.escape(cell)}</td>' for cell in cells)
         lines.append(f'<tr><th scope="row">{html.escape(label)}</th>{row}</tr>'.replace(' class=""', ""))
-    table = f"<thead><tr>{columns}</tr></thead>\n<tbody>\n{chr(10).join(lines)}\n</tbody>"
+    table = "\n".join([f"<thead><tr>{columns}</tr></thead>", "<tbody>", *lines, "</tbody>"])
     return f'<div class="wide" tabindex="0"><table>\n{table}\n</table></div>'

@@ -32,14 +32,19 @@ def _serialize_receipt(summary: Summary, node: str, built: Build | None) -> dict
     receipt = summary.latest.get(node)
     if receipt is None:
         return None
-    expected = built.digests.get(node) if built else None
+    built_digest = built.digests.get(node) if built else None
     past_build = summary.past_builds.get(node)
     keys = (
         "digest", "call", "part", "status", "bail", "script", "pvegen", "target", "pve", "kernel", "began", "ended",
         "every", "steps", "failures", "names", "reach", "clocks", "members", "quorate",
     )  # fmt: skip
-    known = {"as_built": expected and expected == receipt.script, "build": past_build and past_build._asdict()}
-    return {"file": receipt.source, **known, **{key: getattr(receipt, key) for key in keys}}
+    fields = {key: getattr(receipt, key) for key in keys}
+    return {
+        "file": receipt.source,
+        "as_built": (receipt.script == built_digest) if built_digest else None,
+        "build": past_build._asdict() if past_build else None,
+        **fields,
+    }
 
 
 def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:

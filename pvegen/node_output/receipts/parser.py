@@ -1,4 +1,17 @@
-"""Parses a receipt. The input is untrusted: it may be truncated, modified, or not a receipt at all."""
+"""Parses a receipt. The input is untrusted: it may be truncated, modified, or not a receipt at all.
+
+A receipt is the result file of one run of a node script, with lines "KEY VALUE" (docs/reference/receipts.md):
+
+    id MESSAGE_ID                       belongs to the next line
+    point not ok - TEXT [# TODO TASK]   one check, as in TAP; or "point ok - TEXT"
+    guard login|reverted                a new login has followed the changes above, or they were put back
+    step NAME STATE                     follows the points of that step
+    name ADDRESS NAME...
+    reach NODE ADDRESS answers
+    clock NODE MILLISECONDS
+    cut                                 points were omitted, because the receipt was too long
+    digest CHECKSUM                     of all earlier lines
+"""
 
 from __future__ import annotations
 
@@ -44,6 +57,10 @@ class Receipt:
     """The results of one run of a node script.
 
     - `source`: the file that they were read from.
+    - `call`, `status`: the script's action and exit status. `part` is its option --only or --from, if any.
+    - `script`, `digest`: the checksums of the script and of this receipt.
+    - `bail`: why the script has stopped early, or "".
+    - `planned`: the names of the script's steps.
     - `began`, `ended`: Unix timestamps.
     - `every`: the interval of the node's scheduled check in seconds, or 0.
     - `steps`: "ok", "waits", "failed" or "accepted" for each step.
@@ -130,49 +147,64 @@ def load_receipt(path: Path) -> Receipt:
 def parse_receipt(source: str, data: bytes) -> Receipt:
     """Parse the bytes of a receipt. For any invalid input, it raises only BrokenReceipt."""
     # A mail program or an editor may have changed the line endings.
-    data = (
-        b"\n".join(line.rstrip(b" \t\r") for line in textfile.normalize_text_bytes(data).strip().split(b"\n")) + b"\n"
-    )
+    raw_lines = textfile.normalize_text_bytes(data).strip().split(b"\n")
+    data = b"".join(line.rstrip(b" \t\r") + b"\n" for line in raw_lines)
     if not data.startswith(b"pvegen-receipt "):
         raise BrokenReceipt("foreign")
     if not data.startswith(_HEAD.encode() + b"\n"):
         raise BrokenReceipt("newer")
+
     body, _, last = data[:-1].rpartition(b"\n")
     digest = compute_short_digest(body + b"\n")
     if not last.startswith(b"digest "):
         raise BrokenReceipt("cut")
     if last != f"digest {digest}".encode():
         raise BrokenReceipt("changed")
-    lines = [line.partition(" ")[::2] for line in body.decode("utf-8", "replace").split("\n")[1:]]
-    return _build_receipt(source, digest, lines)
+
+    lines = []
+    for line in body.decode("utf-8", "replace").split("\n")[1:]:
+        key, _, value = line.partition(" ")
+        lines.append((key, value))
+    receipt = _parse_header(source, digest, lines)
+    _add_results(receipt, lines)
+    _find_changes(receipt, lines)
+    return receipt
 
 
-def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Receipt:
-    first: dict[str, str] = {}
+def _parse_header(source: str, digest: str, lines: list[tuple[str, str]]) -> Receipt:
+    """Return a receipt with the fields that occur once. If one is repeated, its first value counts."""
+    header: dict[str, str] = {}
     for key, value in lines:
-        first.setdefault(key, value[:_MAX_VALUE_LENGTH])
+        header.setdefault(key, value[:_MAX_VALUE_LENGTH])
     for key in ("cluster", "node", "call", "script"):
-        if not _WORD.fullmatch(first.get(key, "")):
+        if not _WORD.fullmatch(header.get(key, "")):
             raise BrokenReceipt("incomplete")
-    if first["call"] not in ("check", "apply", "verify") or not re.fullmatch(r"[0-9]{1,3}", first.get("status", "")):
+    if header["call"] not in ("check", "apply", "verify") or not re.fullmatch(r"[0-9]{1,3}", header.get("status", "")):
         raise BrokenReceipt("incomplete")
+
     receipt = Receipt(
         source,
-        first["cluster"],
-        first["node"],
-        first["call"],
-        int(first["status"]),
-        first["script"],
+        header["cluster"],
+        header["node"],
+        header["call"],
+        int(header["status"]),
+        header["script"],
         digest,
-        began=_parse_seconds(first.get("began", "")),
-        ended=_parse_seconds(first.get("ended", "")),
-        every=_parse_seconds(first.get("watch", "")),
-        warned_kinds=[kind for kind in WARNED_KINDS if first.get(kind) == "failed"],
-        planned=[step for step in first.get("steps", "").split() if _WORD.fullmatch(step)],
+        began=_parse_seconds(header.get("began", "")),
+        ended=_parse_seconds(header.get("ended", "")),
+        every=_parse_seconds(header.get("watch", "")),
+        warned_kinds=[kind for kind in WARNED_KINDS if header.get(kind) == "failed"],
+        planned=[step for step in header.get("steps", "").split() if _WORD.fullmatch(step)],
     )
     for key in ("pvegen", "target", "pve", "kernel", "part", "bail"):
-        setattr(receipt, key, first.get(key, "").strip())
-    before, message_id = 0, ""
+        setattr(receipt, key, header.get(key, "").strip())
+    return receipt
+
+
+def _add_results(receipt: Receipt, lines: Iterable[tuple[str, str]]) -> None:
+    """Store the test points, and the other lines that may be repeated."""
+    failures_of_earlier_steps = 0
+    message_id = ""
     for key, value in lines:
         if key == "point":
             _parse_test_point(receipt, value, message_id)
@@ -182,10 +214,8 @@ def _build_receipt(source: str, digest: str, lines: list[tuple[str, str]]) -> Re
         if key == "step":
             # Findings that the administrator has accepted are not failures.
             if value.endswith(" accepted"):
-                del receipt.failures[before:]
-            before = len(receipt.failures)
-    _find_changes(receipt, lines)
-    return receipt
+                del receipt.failures[failures_of_earlier_steps:]
+            failures_of_earlier_steps = len(receipt.failures)
 
 
 def _find_changes(receipt: Receipt, lines: Iterable[tuple[str, str]]) -> None:
@@ -205,36 +235,43 @@ def _find_changes(receipt: Receipt, lines: Iterable[tuple[str, str]]) -> None:
 
 
 def _parse_seconds(text: str) -> int:
-    found = re.match(r"([0-9]{1,11})( |$)", text)
-    return int(found[1]) if found else 0
+    number = re.match(r"([0-9]{1,11})( |$)", text)
+    return int(number[1]) if number else 0
 
 
 def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
     """Store a "point" line that is a failure, a manual action or a removal. `message_id` is from the line before it."""
     if not value.startswith("not ok") or len(receipt.failures) + len(receipt.manual) >= _MAX_ENTRIES:
         return
-    what, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
-    what = re.sub(r"\\([\\#])", r"\1", what)
-    if not todo.startswith(_REMOVAL_MARKER):
-        text = f"{what}: {todo}" if todo else what
-        (receipt.manual if todo else receipt.failures).append(text)
-        if message_id:
-            receipt.message_ids[text] = message_id
-    elif len(receipt.removals) < _MAX_ENTRIES:
-        receipt.removals.append(what)
+    subject, _, todo = value.removeprefix("not ok - ")[:_MAX_VALUE_LENGTH].partition(" # TODO ")
+    subject = re.sub(r"\\([\\#])", r"\1", subject)  # TAP's escapes
+    if todo.startswith(_REMOVAL_MARKER):
+        if len(receipt.removals) < _MAX_ENTRIES:
+            receipt.removals.append(subject)
+        return
+
+    if todo:
+        text = f"{subject}: {todo}"
+        receipt.manual.append(text)
+    else:
+        text = subject
+        receipt.failures.append(text)
+    if message_id:
+        receipt.message_ids[text] = message_id
 
 
 def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> None:
     """Store a key-value line whose key may occur many times in a receipt. Unknown and malformed lines are ignored."""
     words = value.split(maxsplit=20)
     access = receipt.deleted_access if value.partition("/")[0] in ACCESS_KINDS else receipt.remaining_access
-    counts: dict[str, Sized] = {
+    entries_by_key: dict[str, Sized] = {
         "step": receipt.steps, "name": receipt.names, "reach": receipt.reach, "clock": receipt.clocks,
         "access": access, "secret": receipt.missing_secrets, "stays": receipt.leftovers,
         "blocked": receipt.blocked_removals,
     }  # fmt: skip
-    if len(counts.get(key, ())) >= _MAX_ENTRIES:
+    if len(entries_by_key.get(key, ())) >= _MAX_ENTRIES:
         return
+
     if key == "step" and len(words) == 2 and _WORD.fullmatch(words[0]) and words[1] in _STATES:
         receipt.steps[words[0]] = words[1]
     elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
@@ -266,13 +303,15 @@ def _is_ip_address(text: str) -> bool:
 def _parse_cluster_members(receipt: Receipt, text: str) -> None:
     """Parse the JSON of /etc/pve/.members, and store the cluster members in the receipt. Malformed JSON is ignored."""
     try:
-        found: Any = json.loads(text)
-        cluster = found.get("cluster")
-        nodes = found.get("nodelist") or {}
+        document: Any = json.loads(text)
+        cluster = document.get("cluster")
+        nodes = document.get("nodelist") or {}
         if not isinstance(cluster, dict):
             return
         online = {str(name)[:128]: node.get("online") == 1 for name, node in nodes.items()}
-        receipt.member_of, receipt.quorate = str(cluster.get("name", ""))[:128], cluster.get("quorate") == 1
-        receipt.members = dict([(name, up) for name, up in online.items() if _WORD.fullmatch(name)][:_MAX_ENTRIES])
+        receipt.member_of = str(cluster.get("name", ""))[:128]
+        receipt.quorate = cluster.get("quorate") == 1
+        valid_names = [name for name in online if _WORD.fullmatch(name)]
+        receipt.members = {name: online[name] for name in valid_names[:_MAX_ENTRIES]}
     except (ValueError, AttributeError, TypeError, RecursionError):
         return

@@ -1,4 +1,13 @@
-"""Combines the receipts of one cluster: the latest of each node, inconsistencies between them, and the next actions."""
+"""Combines the receipts of one cluster: the latest of each node, inconsistencies between them, and the next actions.
+
+The code of a remark is a message key of [receipts], which the JSON report also has. The less obvious next actions are:
+
+- next_run, next_again: the node has no receipt, or has run another script;
+- next_prove: check has found nothing to change, so verify is next;
+- next_typed: a manual action is needed;
+- next_mend, next_unsound: check or apply has failed, or verify has;
+- next_whole: only some steps have run.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +29,8 @@ _NODE_CLOCK_TOLERANCE = 5.0
 _MIN_OVERDUE_AGE = 172800
 # A test point that needs a manual action contains the command for it. The words around the command do not matter.
 _MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
+# The exit status of a script that has refused to run.
+_REFUSED = 78
 ACCESS_REMOVALS = ("next_access", "next_membership")
 
 
@@ -87,52 +98,68 @@ def summarize_receipts(
     - `find_past_build`: called for each receipt that comes from a script other than the local one.
     """
     now = time.time() if now is None else now
+    cluster = receipts[0].cluster
     latest = _pick_latest_receipts(receipts)
-    named = [name for receipt in latest.values() for name in (*receipt.reach, *(receipt.members or ()))]
-    known = built.order if built else [*latest, *named]
-    nodes = list(dict.fromkeys([*known, *sorted(latest)]))
-    steps = list(dict.fromkeys(step for receipt in latest.values() for step in ["requirements", *receipt.planned]))
-    others = {node: receipt for node, receipt in latest.items() if _has_run_different_script(receipt, built)}
-    past_builds = {node: found for node, receipt in others.items() if (found := find_past_build(receipt))}
+    nodes = _list_nodes(latest, built)
+    ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
+
+    with_other_script = [node for node, receipt in latest.items() if _has_run_different_script(receipt, built)]
+    past_builds = {}
+    for node in with_other_script:
+        if past_build := find_past_build(latest[node]):
+            past_builds[node] = past_build
+
     inconsistencies = [
-        *_check_script_versions(latest, built, list(others), past_builds),
+        *_check_script_versions(latest, built, with_other_script, past_builds),
         *_check_nodes_missing_from_description(latest, built),
         *_check_pve_versions(latest),
-    ]
-    inconsistencies += [
         *_check_name_resolution(latest),
         *_check_membership(latest, nodes),
         *_check_reachability(latest),
         *_check_clocks(latest, built, now),
     ]
-    todo = _merge_duplicate_actions(
-        [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
-    )
-    todo += _list_access_removals(latest)
-    ages = {node: max(0, now - receipt.ended) for node, receipt in latest.items() if receipt.every}
-    todo += [
-        _make_report_message("next_late", node=node, age=format_age(age))
-        for node, age in ages.items()
-        if is_check_overdue(latest[node], age)
-    ]
+
+    node_actions = [remark for node in nodes for remark in _list_next_actions(node, latest, built, past_builds)]
+    next_actions = _merge_duplicate_actions(node_actions) + _list_access_removals(latest)
+    for node, age in ages.items():
+        if is_check_overdue(latest[node], age):
+            next_actions.append(_make_report_message("next_late", node=node, age=format_age(age)))
     if built is None:
-        todo.append(_make_report_message("not_built", cluster=receipts[0].cluster))
+        next_actions.append(_make_report_message("not_built", cluster=cluster))
     elif built.edited_description:
-        todo.append(_make_report_message("stale_build", file=built.edited_description))
-    steps = [step for step in steps if step != "host"]
-    ignored = [*ignored, *_report_superseded_receipts(receipts, latest)]
+        next_actions.append(_make_report_message("stale_build", file=built.edited_description))
+
     return Summary(
-        receipts[0].cluster,
-        nodes,
-        latest,
-        steps,
-        inconsistencies,
-        todo,
-        ignored,
-        not (inconsistencies or todo),
-        past_builds,
-        ages,
+        cluster=cluster,
+        nodes=nodes,
+        latest=latest,
+        steps=_list_steps(latest),
+        inconsistencies=inconsistencies,
+        next_actions=next_actions,
+        ignored=[*ignored, *_report_superseded_receipts(receipts, latest)],
+        complete=not (inconsistencies or next_actions),
+        past_builds=past_builds,
+        ages=ages,
     )
+
+
+def _list_nodes(latest: Mapping[str, Receipt], built: Build | None) -> list[str]:
+    """Return the built nodes, and those with a receipt. Without a build, add the nodes that the receipts mention."""
+    if built:
+        names = [*built.order, *latest]
+    else:
+        names = list(latest)
+        for receipt in latest.values():
+            names.extend(receipt.reach)
+            names.extend(receipt.members or ())
+    return list(dict.fromkeys(names))
+
+
+def _list_steps(latest: Mapping[str, Receipt]) -> list[str]:
+    steps = ["requirements"]
+    for receipt in latest.values():
+        steps += [step for step in receipt.planned if step != "host"]
+    return list(dict.fromkeys(steps))
 
 
 def is_check_overdue(receipt: Receipt, age: float) -> bool:
@@ -149,11 +176,11 @@ def format_age(seconds: float) -> str:
 
 
 def _pick_latest_receipts(receipts: Sequence[Receipt]) -> dict[str, Receipt]:
-    """Return the latest receipt of each node."""
-    found: dict[str, Receipt] = {}
+    """Return the latest receipt of each node, sorted by the node's name."""
+    latest: dict[str, Receipt] = {}
     for receipt in sorted(receipts, key=lambda r: (r.ended, r.call == "verify")):
-        found[receipt.node] = receipt
-    return {node: found[node] for node in sorted(found)}
+        latest[receipt.node] = receipt
+    return {node: latest[node] for node in sorted(latest)}
 
 
 def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str, Receipt]) -> list[Remark]:
@@ -162,9 +189,9 @@ def _report_superseded_receipts(receipts: Sequence[Receipt], latest: Mapping[str
     for receipt in receipts:
         kept = latest[receipt.node]
         if receipt is not kept:
-            text = "twice" if receipt.digest == kept.digest else "earlier"
+            code = "twice" if receipt.digest == kept.digest else "earlier"
             facts = {"path": receipt.source, "node": receipt.node, "call": receipt.call, "kept": kept.source}
-            remarks.append(Remark(text, facts))
+            remarks.append(Remark(code, facts))
     return remarks
 
 
@@ -174,7 +201,10 @@ def _has_run_different_script(receipt: Receipt, built: Build | None) -> bool:
 
 
 def _check_script_versions(
-    latest: Mapping[str, Receipt], built: Build | None, others: Sequence[str], past_builds: Mapping[str, PastBuild]
+    latest: Mapping[str, Receipt],
+    built: Build | None,
+    with_other_script: Sequence[str],
+    past_builds: Mapping[str, PastBuild],
 ) -> list[Remark]:
     """Report nodes that ran a different script than the locally built one.
 
@@ -183,13 +213,15 @@ def _check_script_versions(
     if built is None:
         versions = {receipt.pvegen for receipt in latest.values()}
         return [_make_node_mismatch_warning("pvegens", _group_nodes_by(latest, "pvegen"))] if len(versions) > 1 else []
-    remarks = [_make_script_version_warning(f"ran_{found.age}", node, found) for node, found in past_builds.items()]
-    unknown = [node for node in others if node not in past_builds]
-    return remarks + ([_make_report_message("another", nodes=", ".join(unknown))] if unknown else [])
+
+    remarks = [_make_script_version_warning(f"ran_{build.age}", node, build) for node, build in past_builds.items()]
+    if not_in_git := [node for node in with_other_script if node not in past_builds]:
+        remarks.append(_make_report_message("another", nodes=", ".join(not_in_git)))
+    return remarks
 
 
-def _make_script_version_warning(text: str, node: str, found: PastBuild) -> Remark:
-    return _make_report_message(text, node=node, commit=found.commit, date=found.date)
+def _make_script_version_warning(code: str, node: str, build: PastBuild) -> Remark:
+    return _make_report_message(code, node=node, commit=build.commit, date=build.date)
 
 
 def _check_nodes_missing_from_description(latest: Mapping[str, Receipt], built: Build | None) -> list[Remark]:
@@ -198,34 +230,34 @@ def _check_nodes_missing_from_description(latest: Mapping[str, Receipt], built: 
 
 
 def _check_pve_versions(latest: Mapping[str, Receipt]) -> list[Remark]:
-    found = {receipt.pve for receipt in latest.values() if receipt.pve}
-    return [_make_node_mismatch_warning("versions", _group_nodes_by(latest, "pve"))] if len(found) > 1 else []
+    versions = {receipt.pve for receipt in latest.values() if receipt.pve}
+    return [_make_node_mismatch_warning("versions", _group_nodes_by(latest, "pve"))] if len(versions) > 1 else []
 
 
 def _group_nodes_by(latest: Mapping[str, Receipt], key: str) -> dict[str, list[str]]:
     """Group the node names by the value of one receipt field."""
-    found: dict[str, list[str]] = {}
+    groups: dict[str, list[str]] = {}
     for node, receipt in latest.items():
         if value := getattr(receipt, key):
-            found.setdefault(value, []).append(node)
-    return found
+            groups.setdefault(value, []).append(node)
+    return groups
 
 
-def _make_node_mismatch_warning(text: str, by: Mapping[str, Sequence[str]], **facts: str) -> Remark:
-    groups = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(by.items()))
-    return _make_report_message(text, said=groups, **facts)
+def _make_node_mismatch_warning(code: str, nodes_by_value: Mapping[str, Sequence[str]], **facts: str) -> Remark:
+    groups = "; ".join(f"{value} ({', '.join(nodes)})" for value, nodes in sorted(nodes_by_value.items()))
+    return _make_report_message(code, said=groups, **facts)
 
 
 def _check_name_resolution(latest: Mapping[str, Receipt]) -> list[Remark]:
     """Report node names that resolve to different addresses on different nodes."""
     remarks = []
     for name in sorted({name for receipt in latest.values() for name in receipt.names} & set(latest)):
-        by: dict[str, list[str]] = {}
+        nodes_by_address: dict[str, list[str]] = {}
         for node, receipt in latest.items():
             if name in receipt.names:
-                by.setdefault(receipt.names[name], []).append(node)
-        if len(by) > 1:
-            remarks.append(_make_node_mismatch_warning("names", by, name=name))
+                nodes_by_address.setdefault(receipt.names[name], []).append(node)
+        if len(nodes_by_address) > 1:
+            remarks.append(_make_node_mismatch_warning("names", nodes_by_address, name=name))
     return remarks
 
 
@@ -244,8 +276,9 @@ def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> li
             )
         if not receipt.quorate:
             remarks.append(_make_report_message("no_quorum", node=node))
-        before = [other for other in nodes if other in in_cluster and in_cluster[other].ended <= receipt.ended]
-        missing = [other for other in before if other not in members]
+
+        earlier_members = [other for other in nodes if other in in_cluster and in_cluster[other].ended <= receipt.ended]
+        missing = [other for other in earlier_members if other not in members]
         if missing:
             remarks.append(_make_report_message("unknown_members", node=node, missing=", ".join(missing)))
         if down := [other for other, up in members.items() if not up]:
@@ -257,12 +290,14 @@ def _check_membership(latest: Mapping[str, Receipt], nodes: Sequence[str]) -> li
 
 def _check_reachability(latest: Mapping[str, Receipt]) -> list[Remark]:
     """Report nodes that neither answer a ping nor are online in the cluster. A firewall may drop pings alone."""
-    by: dict[str, list[str]] = {}
+    reporters: dict[str, list[str]] = {}
     for node, receipt in latest.items():
         for other, answers in receipt.reach.items():
             if not answers and not (receipt.members or {}).get(other):
-                by.setdefault(other, []).append(node)
-    return [_make_report_message("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(by.items())]
+                reporters.setdefault(other, []).append(node)
+    return [
+        _make_report_message("silent", node=other, nodes=", ".join(nodes)) for other, nodes in sorted(reporters.items())
+    ]
 
 
 def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float) -> list[Remark]:
@@ -283,9 +318,11 @@ def _check_clocks(latest: Mapping[str, Receipt], built: Build | None, now: float
     for node, receipt in latest.items():
         for other, ahead in receipt.clocks.items():
             if abs(ahead) > _NODE_CLOCK_TOLERANCE:
-                text = "clock_other_ahead" if ahead > 0 else "clock_other_behind"
-                remarks.append(_make_report_message(text, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
-    for node, member in (built.joins if built else {}).items():
+                code = "clock_other_ahead" if ahead > 0 else "clock_other_behind"
+                remarks.append(_make_report_message(code, node=node, other=other, seconds=f"{abs(ahead):.0f}"))
+
+    joins = built.joins if built else {}
+    for node, member in joins.items():
         if node in latest and member in latest and latest[node].members is not None and latest[member].members is None:
             remarks.append(_make_report_message("joined_before", node=node, member=member))
     return remarks
@@ -302,8 +339,9 @@ def _list_next_actions(
         return [_make_script_version_warning(f"next_{past_builds[node].age}", node, past_builds[node])]
     if _has_run_different_script(receipt, built):
         return [_make_report_message("next_again", node=node)]
-    if receipt.call == "check" and receipt.status != 78:
+    if receipt.call == "check" and receipt.status != _REFUSED:
         return [_make_report_message("next_apply" if receipt.status else "next_prove", node=node)]
+
     remarks = [_make_report_message("next_typed", node=node, what=what) for what in receipt.manual]
     if receipt.has_failed:
         # A task of verify, such as moving a guest back, may be what a failure is waiting for.
@@ -325,29 +363,31 @@ def _advise_on_failure(receipt: Receipt, latest: Mapping[str, Receipt]) -> list[
     if receipt.failures and not receipt.bail and _are_failures_awaiting_manual_action(receipt.failures, latest):
         # A failure without a command is reported by the node whose receipt has the command.
         return [
-            _make_report_message("next_typed", node=receipt.node, what=what)
-            for what in receipt.failures
-            if _MANUAL_COMMAND.search(what)
+            _make_report_message("next_typed", node=receipt.node, what=failure)
+            for failure in receipt.failures
+            if _MANUAL_COMMAND.search(failure)
         ]
+
     why = receipt.bail or (receipt.failures[0] if receipt.failures else f"status {receipt.status}")
     if receipt.failures and receipt.steps.get("requirements") == "failed":
         # The bail line only counts the failed requirements.
         why = "; ".join(failure.removesuffix(".") for failure in receipt.failures)
-    text = "next_unsound" if receipt.call == "verify" else "next_mend"
-    return [_make_report_message(text, node=receipt.node, why=why, call=receipt.call)]
+    code = "next_unsound" if receipt.call == "verify" else "next_mend"
+    return [_make_report_message(code, node=receipt.node, why=why, call=receipt.call)]
 
 
 def _list_access_removals(latest: Mapping[str, Receipt]) -> list[Remark]:
     """Return how to remove each deleted object which still gives access, unless a plan removes it."""
     handled = {name for receipt in latest.values() for name in list_undescribed_objects(receipt)}
     names = [name for receipt in latest.values() for name in receipt.deleted_access if name not in handled]
-    return [_advise_access_removal(one) for one in map(parse_access_object, dict.fromkeys(names)) if one]
+    objects = map(parse_access_object, dict.fromkeys(names))
+    return [_advise_access_removal(access) for access in objects if access]
 
 
-def _advise_access_removal(one: ClusterObject) -> Remark:
-    if one.kind == MEMBERSHIP:
-        return _make_report_message("next_membership", name=one.name)
-    return _make_report_message("next_access", name=one.name, command=shlex.join(one.removal_command))
+def _advise_access_removal(access: ClusterObject) -> Remark:
+    if access.kind == MEMBERSHIP:
+        return _make_report_message("next_membership", name=access.name)
+    return _make_report_message("next_access", name=access.name, command=shlex.join(access.removal_command))
 
 
 def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mapping[str, Receipt]) -> bool:
@@ -356,12 +396,12 @@ def _are_failures_awaiting_manual_action(failures: Sequence[str], latest: Mappin
     For example, the cluster firewall is off on all nodes, but is enabled and confirmed on only one.
     """
     waiting = {
-        _get_failure_subject(what)
+        _get_failure_subject(failure)
         for receipt in latest.values()
-        for what in receipt.failures
-        if _MANUAL_COMMAND.search(what)
+        for failure in receipt.failures
+        if _MANUAL_COMMAND.search(failure)
     }
-    return all(_get_failure_subject(what) in waiting for what in failures)
+    return all(_get_failure_subject(failure) in waiting for failure in failures)
 
 
 def _get_failure_subject(failure: str) -> str:
@@ -371,13 +411,17 @@ def _get_failure_subject(failure: str) -> str:
 
 def _merge_duplicate_actions(remarks: list[Remark]) -> list[Remark]:
     """Report each manual action once. A missing password, for example, is seen by every node but entered on one."""
-    found: dict[tuple[str, str], Remark] = {}
+    distinct: dict[tuple[str, str], Remark] = {}
     for number, remark in enumerate(remarks):
-        what = _MANUAL_COMMAND.sub("", remark.facts["what"]) if remark.code == "next_typed" else str(number)
-        what = repr(remark.facts) if remark.code == "next_removals" else what
-        found.setdefault((remark.code, what), remark)
-    return list(found.values())
+        if remark.code == "next_typed":
+            identity = _MANUAL_COMMAND.sub("", remark.facts["what"])  # without the name of the node's script
+        elif remark.code == "next_removals":
+            identity = repr(remark.facts)
+        else:
+            identity = str(number)  # never merged
+        distinct.setdefault((remark.code, identity), remark)
+    return list(distinct.values())
 
 
-def _make_report_message(text: str, **facts: str) -> Remark:
-    return Remark(text, facts)
+def _make_report_message(code: str, **facts: str) -> Remark:
+    return Remark(code, facts)

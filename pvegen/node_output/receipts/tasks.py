@@ -1,4 +1,7 @@
-"""Recognizes the findings that `apply` cannot resolve, so that the advice names the command that does."""
+"""Recognizes the findings that `apply` cannot resolve, so that the advice names the command that does.
+
+A receipt has the texts of its `failures` and of its `manual` tasks. `message_ids` has the message key of each text.
+"""
 
 from __future__ import annotations
 
@@ -103,4 +106,6 @@ def list_offline_members(receipt: Receipt) -> list[str]:
 def list_undescribed_objects(receipt: Receipt) -> list[str]:
     """Return the objects that a plan removes, or would remove if it could. Their results have their own advice."""
     findings = [text for text in (*receipt.failures, *receipt.manual) if receipt.message_ids.get(text) in UNDESCRIBED]
-    return [*receipt.removals, *(text.partition(" ")[0].removesuffix(":") for text in findings)]
+    # Each text starts with the object's name.
+    names = [text.partition(" ")[0].removesuffix(":") for text in findings]
+    return [*receipt.removals, *names]

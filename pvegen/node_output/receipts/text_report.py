@@ -1,4 +1,8 @@
-"""Formats the summary of receipts for a terminal. Control characters in text from nodes are escaped."""
+"""Formats the summary of receipts for a terminal. Control characters in text from nodes are escaped.
+
+The message of a remark can have variants: CODE_shared for several nodes, CODE_by_bundle after a bundle's run,
+CODE_over_ssh after `pvegen run`, and CODE_status after an action of `pvegen run` whose last line lacks that advice.
+"""
 
 from __future__ import annotations
 
@@ -81,7 +85,10 @@ def format_summary_text(summary: Summary, built: Build | None, run: RemoteRun | 
     lines = format_status_tables(summary, built)
     for title, name in LISTS:
         if remarks := format_remarks(getattr(summary, name), summary, run):
-            lines += [messages[title], *(line for remark in remarks for line in _format_list_item(remark)), ""]
+            lines.append(messages[title])
+            for remark in remarks:
+                lines += _format_list_item(remark)
+            lines.append("")
     if summary.complete or run is None or run.call in ("verify", "status"):
         lines.append(wrap_for_terminal(format_verdict(summary)))
     return "\n".join(lines)
@@ -99,7 +106,12 @@ def format_status_tables(summary: Summary, built: Build | None) -> list[str]:
 def format_verdict(summary: Summary) -> str:
     """Return the last line of the status report, which says whether the cluster is completely set up."""
     faults = format_warned_faults(summary)
-    key = "not_complete" if not summary.complete else "complete_with_faults" if faults else "complete"
+    if not summary.complete:
+        key = "not_complete"
+    elif faults:
+        key = "complete_with_faults"
+    else:
+        key = "complete"
     return load_receipt_messages()[key].format(cluster=summary.cluster, faults=faults)
 
 
@@ -119,21 +131,22 @@ def _format_list_item(line: str) -> list[str]:
 
 def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:
     """Yield the header and the rows of the cluster status table. Each row has a label and one cell per node."""
+
+    def make_row(label: str, format_value: Callable[[Receipt], str]) -> list[str]:
+        return [label, *(_format_cell(summary, node, format_value) for node in nodes)]
+
     messages = load_receipt_messages()
     yield [messages["node"], *nodes]
-    yield [messages["run"], *(_format_cell(summary, node, lambda r: r.call) for node in nodes)]
-    yield [messages["ended"], *(_format_cell(summary, node, lambda r: _format_timestamp(r.ended)) for node in nodes)]
+    yield make_row(messages["run"], lambda receipt: receipt.call)
+    yield make_row(messages["ended"], lambda receipt: _format_timestamp(receipt.ended))
     if summary.ages:
-        yield [
-            messages["age"],
-            *(_format_cell(summary, node, partial(_format_time_since_last_check, summary)) for node in nodes),
-        ]
+        yield make_row(messages["age"], partial(_format_time_since_last_check, summary))
     yield [messages["script"], *(_format_build_status(summary, built, node) for node in nodes)]
-    yield ["Proxmox VE", *(_format_cell(summary, node, lambda r: r.pve or "-") for node in nodes)]
+    yield make_row("Proxmox VE", lambda receipt: receipt.pve or "-")
     for step in summary.steps:
-        yield [step, *(_format_cell(summary, node, partial(_format_step_state, step)) for node in nodes)]
-    yield [messages["quorum"], *(_format_cell(summary, node, _format_quorum) for node in nodes)]
-    yield [messages["digest"], *(_format_cell(summary, node, lambda r: r.digest[:11] + "...") for node in nodes)]
+        yield make_row(step, partial(_format_step_state, step))
+    yield make_row(messages["quorum"], _format_quorum)
+    yield make_row(messages["digest"], lambda receipt: receipt.digest[:11] + "...")
 
 
 def _format_cell(summary: Summary, node: str, format_value: Callable[[Receipt], str]) -> str:
@@ -182,8 +195,11 @@ def _format_timestamp(seconds: int) -> str:
 
 
 def _format_text_table(cells: Iterator[list[str]]) -> list[str]:
-    all_rows = list(cells)
-    widths = [max(len(row[column]) for row in all_rows) for column in range(len(all_rows[0]))]
-    padded = [[f"{cell:<{width}}" for cell, width in zip(row, widths, strict=True)] for row in all_rows]
-    lines = ["  ".join(row).rstrip() for row in padded]
-    return [lines[0], "  ".join("-" * width for width in widths), *lines[1:]]
+    header, *rows = cells
+    widths = [max(map(len, column)) for column in zip(header, *rows, strict=True)]
+    rule = ["-" * width for width in widths]
+    lines = []
+    for row in (header, rule, *rows):
+        padded = [cell.ljust(width) for cell, width in zip(row, widths, strict=True)]
+        lines.append("  ".join(padded).rstrip())
+    return lines

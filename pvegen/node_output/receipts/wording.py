@@ -5,7 +5,17 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from pvegen.node_output.receipts import tasks
+from pvegen.node_output.receipts.parser import Receipt
 from pvegen.node_output.receipts.summary import Remark, Summary
+
+# The codes of the general advice.
+_NO_RECEIPT = "next_run"
+_MANUAL_TASK = "next_typed"
+_NEEDS_APPLY = "next_apply"
+_RUN_FAILED = "next_mend"
+_VERIFY_FAILED = "next_unsound"
+# The exit status with which check reports pending work.
+_PENDING = 2
 
 
 def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Collection[str]) -> Iterator[Remark]:
@@ -14,40 +24,56 @@ def refine_advice(remarks: Iterable[Remark], summary: Summary, unreachable: Coll
     for remark in remarks:
         node = remark.facts.get("node", "")
         receipt = summary.latest.get(node)
-        if remark.code == "next_run" and (node in offline or node in unreachable):
-            yield Remark("next_offline" if node in offline else "next_unreachable", remark.facts)
-        elif remark.code == "next_typed" and receipt and remark.facts["what"] in tasks.list_reboot_findings(receipt):
+        if remark.code == _NO_RECEIPT and node in offline:
+            yield Remark("next_offline", remark.facts)
+        elif remark.code == _NO_RECEIPT and node in unreachable:
+            yield Remark("next_unreachable", remark.facts)
+        elif remark.code == _MANUAL_TASK and receipt and remark.facts["what"] in tasks.list_reboot_findings(receipt):
             # The summary lists equal tasks only for the first node, but each node needs its own reboot.
             for name, other in summary.latest.items():
                 if remark.facts["what"] in other.manual:
                     yield Remark("next_reboot", {"node": name})
-        elif receipt is None or remark.code not in ("next_apply", "next_mend", "next_unsound"):
-            yield remark
-        elif tasks.is_waiting_for_start(receipt):
-            yield Remark("next_start", {"node": node})
-        elif tasks.is_waiting_for_upgrade(receipt):
-            yield Remark("next_upgrade", {"node": node})
-        elif tasks.needs_only_reboot(receipt):
-            yield Remark("next_reboot", {"node": node})
-        elif remark.code == "next_unsound" and (down := tasks.list_offline_members(receipt)):
-            yield Remark("next_members", {**remark.facts, "down": ", ".join(down)})
-        elif remark.code == "next_unsound" and tasks.needs_only_secrets(receipt):
-            yield Remark("next_secret", remark.facts)
-        elif remark.code == "next_apply" and receipt.status == 2 and tasks.has_only_manual_tasks(receipt):
-            yield from (Remark("next_typed", {"node": node, "what": what}) for what in receipt.manual)
+        elif remark.code in (_NEEDS_APPLY, _RUN_FAILED, _VERIFY_FAILED) and receipt:
+            yield from _advise_by_cause(remark, receipt)
         else:
             yield remark
+
+
+def _advise_by_cause(remark: Remark, receipt: Receipt) -> list[Remark]:
+    """Return the advice for a cause that another apply would not fix, or else the remark itself."""
+    node = receipt.node
+    if tasks.is_waiting_for_start(receipt):
+        return [Remark("next_start", {"node": node})]
+    if tasks.is_waiting_for_upgrade(receipt):
+        return [Remark("next_upgrade", {"node": node})]
+    if tasks.needs_only_reboot(receipt):
+        return [Remark("next_reboot", {"node": node})]
+
+    if remark.code == _VERIFY_FAILED:
+        if offline := tasks.list_offline_members(receipt):
+            return [Remark("next_members", {**remark.facts, "down": ", ".join(offline)})]
+        if tasks.needs_only_secrets(receipt):
+            return [Remark("next_secret", remark.facts)]
+    if remark.code == _NEEDS_APPLY and receipt.status == _PENDING and tasks.has_only_manual_tasks(receipt):
+        return [Remark(_MANUAL_TASK, {"node": node, "what": task}) for task in receipt.manual]
+    return [remark]
 
 
 def merge_shared_remarks(remarks: Iterable[Remark], messages: Collection[str]) -> list[Remark]:
     """Merge the remarks that differ only in their node. This needs a message CODE_shared, which takes several nodes."""
     groups: dict[object, list[Remark]] = {}
     for number, remark in enumerate(remarks):
-        facts = tuple(fact for fact in remark.facts.items() if fact[0] != "node")
-        groups.setdefault((remark.code, facts) if f"{remark.code}_shared" in messages else number, []).append(remark)
-    return [
-        Remark(f"{first.code}_shared", {**first.facts, "node": ", ".join(r.facts["node"] for r in (first, *others))})
-        if others
-        else first
-        for first, *others in groups.values()
-    ]
+        if f"{remark.code}_shared" in messages:
+            other_facts = tuple((name, value) for name, value in remark.facts.items() if name != "node")
+            groups.setdefault((remark.code, other_facts), []).append(remark)
+        else:
+            groups[number] = [remark]
+    return [_merge_group(group) for group in groups.values()]
+
+
+def _merge_group(remarks: list[Remark]) -> Remark:
+    first = remarks[0]
+    if len(remarks) == 1:
+        return first
+    nodes = ", ".join(remark.facts["node"] for remark in remarks)
+    return Remark(f"{first.code}_shared", {**first.facts, "node": nodes})
