@@ -1,4 +1,9 @@
-"""The sequence of `pvegen apply`: install if necessary, plan, ask, apply, set the missing secrets, and verify."""
+"""The sequence of `pvegen apply`: install if necessary, plan, ask, apply, set the missing secrets, and verify.
+
+- A plan lists the changes that one node's script may make. A receipt is the result of one run on a node.
+- A removal deletes an object that the description lacks. --yes approves it only with --allow-removals.
+- The nodes keep a record of who has applied which settings. A stale clone lacks a change in that record.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +53,8 @@ class Approval(NamedTuple):
         """The options that give this approval."""
         if self.plan_folder:
             return ["--plan", str(self.plan_folder)]
-        return ["--yes"] * self.yes + ["--allow-removals"] * self.allows_removals
+        flags = {"--yes": self.yes, "--allow-removals": self.allows_removals}
+        return [flag for flag, is_given in flags.items() if is_given]
 
     @property
     def withholds_removals(self) -> bool:
@@ -73,7 +79,7 @@ class Application:
         self._installation: Installation | None = None
         self._planned: Session | None = None
         self._nodes_with_access_changes: list[str] = []
-        self._offered_secrets: set[tuple[str, str]] = set()
+        self._offered_secrets: set[tuple[str, str]] = set()  # each name with its first node
 
     def run(self) -> Outcome:
         """Do all the work, and return the last line and the exit status."""
@@ -117,7 +123,6 @@ class Application:
 
     def _apply_all(self) -> dict[str, Receipt]:
         """Apply the plans, and then the changes that have become possible through them. Return the last receipts."""
-        folder = self._approval.plan_folder
         try:
             plans = self._get_first_plans()
         except InstallationNeeded as needed:
@@ -125,23 +130,37 @@ class Application:
             plans = self._plan().plans
         self._print_summary(plans)
         self._confirm(plans)
-        receipts = self._skip_repeated_apply() or self._apply(plans)
+
+        receipts = self._skip_repeated_apply()
+        if not receipts:
+            receipts = self._apply(plans)
+        return self._apply_further_rounds(plans, receipts)
+
+    def _apply_further_rounds(
+        self, approved: Mapping[str, SavedPlan], receipts: dict[str, Receipt]
+    ) -> dict[str, Receipt]:
+        """Plan and apply again while new secrets or pending removals call for it. Return the last receipts."""
         for _ in range(_MAX_ROUNDS - 1):
-            has_new_secrets = self._ask_for_secrets({node: one.missing_secrets for node, one in receipts.items()})
-            can_remove = not self._approval.withholds_removals and any(one.removals for one in receipts.values())
+            missing_secrets = {node: receipt.missing_secrets for node, receipt in receipts.items()}
+            has_new_secrets = self._ask_for_secrets(missing_secrets)
+            has_removals = any(receipt.removals for receipt in receipts.values())
+            can_remove = has_removals and not self._approval.withholds_removals
             if not (has_new_secrets or can_remove):
                 break
-            approved, planned = plans, self._plan(is_first=False)
+
+            planned = self._plan(is_first=False)
             plans = planned.plans
             if not _has_changes(plans):
                 self._record_apply()  # setting a secret can create its object
                 return _merge_receipts(receipts, planned.parse_receipts())
+
             if not all(plan.is_covered_by(approved[node]) for node, plan in plans.items()):
-                if folder:
-                    break
+                if self._approval.plan_folder:
+                    break  # saved plans approve nothing more
                 print_wrapped("", workflow_message("further_changes"))
                 self._print_summary(plans)
                 self._confirm(plans)
+            approved = plans
             receipts = _merge_receipts(receipts, self._apply(plans))
         return receipts
 
@@ -151,6 +170,7 @@ class Application:
         if not folder:
             return self._plan(may_install=deployment.allows_installation).plans
         if any(get_installation_plan_file(folder, name).exists() for name in deployment.names):
+            # This run only finds out whether the installation is still needed.
             self._plan(may_install=deployment.allows_installation)
         return load_reviewed_plans(deployment, folder)
 
@@ -170,15 +190,19 @@ class Application:
 
     def _plan(self, *, is_first: bool = True, may_install: bool = False) -> Session:
         """Plan the selected nodes. Raises _Stop if one of them returns no plan, or manual steps must come first."""
-        action = "replan" if self.has_started else "plan"
+        stage = "replan" if self.has_started else "plan"
         session = self._deployment.run("plan", needs_all=True, may_install=may_install, apply_follows=True)
         if is_first:
             self._announce_manual_steps(session)
-        if self._ask_for_secrets(_list_secrets_for_plans(session)):
-            self.has_started, action = True, "plan_with_secrets"
+
+        has_new_secrets = self._ask_for_secrets(_list_secrets_for_plans(session))
+        if has_new_secrets:
+            self.has_started = True
+            stage = "plan_with_secrets"
             session = self._deployment.run("plan", needs_all=True, apply_follows=True)
+
         if session.plans.keys() != set(self._deployment.names):
-            raise _Stop(describe_failure(self._deployment, session, action))
+            raise _Stop(describe_failure(self._deployment, session, stage))
         self._planned = session
         return session
 
@@ -189,35 +213,42 @@ class Application:
             return
         if change.network_steps:
             print_wrapped(workflow_message("addresses_first"), "")
-        elif steps := planned.deliver_manual_change(change):
+            return
+        steps = planned.deliver_manual_change(change)
+        if steps:
             raise _Stop(print_manual_steps(self._deployment, steps))
 
     def _print_summary(self, plans: Mapping[str, SavedPlan]) -> None:
-        print_summary(self._deployment, plans, {name for name, _ in self._offered_secrets} if can_ask() else None)
+        offered_secrets = {name for name, _ in self._offered_secrets} if can_ask() else None
+        print_summary(self._deployment, plans, offered_secrets)
 
     def _confirm(self, plans: Mapping[str, SavedPlan]) -> None:
         """Ask whether to apply the plans, unless they are approved or harmless. Raises _Stop without an approval.
 
         An empty plan of a stale clone is not harmless: the nodes would record its description as the current one.
         """
-        stale = self._deployment.get_attribution(plans).explain_stale_clone()
-        if not (_has_changes(plans) or stale):
+        stale_warnings = self._deployment.get_attribution(plans).explain_stale_clone()
+        if not (_has_changes(plans) or stale_warnings):
             return
         print()
-        if stale and self._approval.yes and not self._deployment.request.take_back:
+        if stale_warnings and self._approval.yes and not self._deployment.request.take_back:
             raise _Stop(Outcome(pull_message("stale_apply"), errors.EXIT_FAILURE))
+
         removals = list(dict.fromkeys(change.object for plan in plans.values() for change in plan.removals))
         if self._approval.withholds_removals and removals:
             print_wrapped(workflow_message("removals_withheld", names=join_names(removals)))
-        if not self._approval.options:
-            for warning in stale:
+
+        is_preapproved = bool(self._approval.options)
+        if not is_preapproved:
+            for warning in stale_warnings:
                 print_wrapped(warning)
             self._ask(count_irreversible_removals(plans.values()))
 
     def _ask(self, removal_count: int = 0) -> None:
         """Raise _Stop unless the user approves the changes that were just shown."""
         key = "question_removals" if removal_count else "question"
-        if not ask_yes(workflow_message(key, count=removal_count)):
+        is_approved = ask_yes(workflow_message(key, count=removal_count))
+        if not is_approved:
             key = "declined_further" if self.has_started else "declined"
             raise _Stop(Outcome(workflow_message(key, cluster=self._deployment.cluster.name), errors.EXIT_CHANGES))
 
@@ -245,10 +276,22 @@ class Application:
         if self._approval.withholds_removals:
             # A script makes every removal in its plan, and none without a plan.
             plans = {node: plan for node, plan in plans.items() if not plan.removals}
+
+        session = self._run_apply(plans, checks_plans=checks_plans)
+        self._report_manual_steps(session)
+        if any(session.statuses.get(name) != 0 for name in self._deployment.names):
+            outcome = describe_failure(self._deployment, session, "apply")
+            raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, outdated=()))
+        self._record_apply()
+        return session.parse_receipts()
+
+    def _run_apply(self, plans: Mapping[str, SavedPlan], *, checks_plans: bool) -> Session:
+        """Record the apply as begun, and run the scripts. That record is withdrawn if they cannot start, or refuse."""
         records, request = self._read_records(), self._deployment.request
         with warn_on_failure("not_recorded"):
             records.begin_apply(Path(request.file).parent, request.step)
-        had_started, self.has_started = self.has_started, True
+        had_started = self.has_started
+        self.has_started = True
 
         def withdraw() -> None:
             self.has_started = had_started
@@ -266,12 +309,7 @@ class Application:
             raise _Stop(Outcome(text, errors.EXIT_FAILURE)) from error
         if set(session.statuses.values()) == {REFUSED}:
             withdraw()
-        self._report_manual_steps(session)
-        if any(session.statuses.get(name) != 0 for name in self._deployment.names):
-            outcome = describe_failure(self._deployment, session, "apply")
-            raise _Stop(add_remaining_access(outcome, session, self._deployment.cluster.names, ()))
-        self._record_apply()
-        return session.parse_receipts()
+        return session
 
     def _read_records(self) -> ClusterRecords:
         deployment = self._deployment
@@ -300,6 +338,7 @@ class Application:
         if not tasks or not can_ask():
             return False
         self._offered_secrets |= {(task.name, task.nodes[0].name) for task in tasks}
+
         print_wrapped(workflow_message("secrets_missing"))
         output = ScriptOutput(["--tap"], self._deployment.print_result)
         if self._deployment.request.verbose:

@@ -1,4 +1,10 @@
-"""Says whose changes a description would undo: those made outside pvegen, or those of a recorded apply."""
+"""Says whose changes a description would undo: those made outside pvegen, or those of a recorded apply.
+
+- The nodes' records have the settings of the last applies, and the cluster's state after the last complete one.
+- Drift is a change that was made in the cluster since then, outside pvegen, and that a script would revert.
+- An undo is a described setting that has the value which a recorded apply has replaced.
+- An undo, or a removal at a console, is unseen if this git clone has never had that change. The clone is then stale.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
+from typing import NamedTuple
 
 from pvegen.commands.workflow.records import ClusterRecords, identify_folder, warn_on_failure
 from pvegen.commands.workflow.request import Request
@@ -30,6 +37,14 @@ from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets
 
 
+class _Comparison(NamedTuple):
+    """The applied settings, the cluster after that apply, and the cluster now."""
+
+    applied: Settings
+    then: Snapshot
+    now: Snapshot
+
+
 class Attribution:
     """What the records of some nodes say about a description. The nodes are asked once, and only when needed.
 
@@ -46,10 +61,12 @@ class Attribution:
 
     def explain_plans(self, plans: Collection[SavedPlan]) -> list[str]:
         """Return the lines that follow the summary of these plans."""
-        changes = [change for plan in plans for change in plan.changes]
-        drift = [one for one in self._list_drift({change.step for change in changes}) if not self._is_guest_loss(one)]
-        reverted = [one for one in drift if is_changed_by(changes, one.entry.table, one.entry.name)]
-        undos = [one for one in self._undos if is_undone_by(changes, one)]
+        planned = [change for plan in plans for change in plan.changes]
+        reverted = []
+        for drift in self._list_drift({change.step for change in planned}):
+            if not self._is_guest_loss(drift) and is_changed_by(planned, drift.entry.table, drift.entry.name):
+                reverted.append(drift)
+        undos = [undo for undo in self._undos if is_undone_by(planned, undo)]
         return [*self._format_drift("reverts", reverted), *list_undo_lines(undos), *self.explain_stale_clone()]
 
     def explain_failed_steps(self, steps: Collection[str]) -> list[str]:
@@ -59,7 +76,7 @@ class Attribution:
     def explain_stale_clone(self) -> list[str]:
         """Return a warning if this clone is known to lack an applied change. It names the apply or the removals."""
         if self._unseen_undos:
-            apply = max((one.apply for one in self._unseen_undos), key=lambda one: one.time)
+            apply = max(self._unseen_undos, key=lambda undo: undo.apply.time).apply
             key = "stale_clone" if apply in self.records.history else "stale_clone_unfinished"
             return [pull_message(key, who=apply.who, time=format_time(apply.time))]
         if self._unseen_removals:
@@ -73,24 +90,28 @@ class Attribution:
         """
         if not self._view.undoes_deletions or not self.records.history:
             return []
-        applied, kept = self.records.history[-1].settings, []
+
+        applied = self.records.history[-1].settings
+        kept = []
         for name, entry in list_entries(self._view.description).items():
-            for key in applied.get(entry.table, {}).get(name, {}):
-                found = None if key in entry.values else find_kept_key(self._view, (*entry.path, key))
-                if found and self._may_have_value(name, key):
-                    kept.append(found)
+            applied_keys = applied.get(entry.table, {}).get(name, {})
+            deleted_keys = [key for key in applied_keys if key not in entry.values]
+            for key in deleted_keys:
+                kept_key = find_kept_key(self._view, (*entry.path, key))
+                if kept_key and self._may_have_value(name, key):
+                    kept.append(kept_key)
         return kept
 
     def _may_have_value(self, name: str, key: str) -> bool:
         """Return whether an entry's option is set in the cluster, or the cluster cannot be compared."""
         if self._comparison is None:
             return True
-        present = self._comparison[2].entries.get(name)
+        present = self._comparison.now.entries.get(name)
         return present is not None and key in present.values
 
     def is_colleagues(self, name: str) -> bool:
         """Return whether an object is undescribed only because this clone lacks the change that has added it."""
-        return any(one.value is None and is_part_of(name, one.setting.name) for one in self._unseen_undos)
+        return any(undo.value is None and is_part_of(name, undo.setting.name) for undo in self._unseen_undos)
 
     def is_no_leftover(self, name: str) -> bool:
         """Return whether a node is wrong to report an object as deleted from the description and still active."""
@@ -98,14 +119,23 @@ class Attribution:
 
     def _is_guest_loss(self, change: Change) -> bool:
         """Return whether a change only drops the references to deleted guests. A script does not restore them."""
-        if self._comparison and change.entry.name in self._comparison[2].reading.obsolete:
+        if self._comparison is None:
+            return False
+        now = self._comparison.now
+        if change.entry.name in now.reading.obsolete:
             return True
-        lost = self._comparison[2].lost_guests.get(change.entry.name, set()) if self._comparison else set()
-        pairs = [(change.entry.values.get(key), value) for key, value in change.values.items()]
-        return bool(lost and pairs) and all(
-            isinstance(old, list) and isinstance(new, list) and {str(item) for item in {*old} ^ {*new}} <= lost
-            for old, new in pairs
-        )
+
+        lost_guests = now.lost_guests.get(change.entry.name)
+        if not lost_guests or not change.values:
+            return False
+        for key, present in change.values.items():
+            described = change.entry.values.get(key)
+            if not isinstance(described, list) or not isinstance(present, list):
+                return False
+            differing_items = set(described) ^ set(present)
+            if not all(str(item) in lost_guests for item in differing_items):
+                return False
+        return True
 
     def _has_vanished(self, name: str) -> bool:
         """Return whether an object has been deleted in the cluster. A script knows that only of some kinds."""
@@ -116,13 +146,15 @@ class Attribution:
         return existed and not now.has(name) and name not in now.reading.parts
 
     @cached_property
-    def _comparison(self) -> tuple[Settings, Snapshot, Snapshot] | None:
-        """The applied settings, the cluster after that apply, and the cluster now."""
+    def _comparison(self) -> _Comparison | None:
+        """None if the nodes have stored no usable state, or the cluster cannot be read."""
         with warn_on_failure("not_compared"), suppress(UserError):
-            if found := self.records.find_baseline():
-                _, present = self.records.probe_cluster()
-                then, now = (take_snapshot(facts, self._view, self._targets) for facts in (found[1], present))
-                return found[0].settings, then, now
+            if stored := self.records.find_baseline():
+                baseline, stored_facts = stored
+                _, present_facts = self.records.probe_cluster()
+                then = take_snapshot(stored_facts, self._view, self._targets)
+                now = take_snapshot(present_facts, self._view, self._targets)
+                return _Comparison(baseline.settings, then, now)
         return None
 
     def _list_drift(self, steps: Collection[str]) -> list[Change]:
@@ -130,17 +162,22 @@ class Attribution:
         tables = {table for table in load_rules() for step in steps if is_applied_by(step, table, "")}
         if not (tables or "exclusive" in steps) or self._comparison is None:
             return []
-        found = Differences()
+
+        differences = Differences()
         with warn_on_failure("not_compared"):
-            found = find_differences(self._view, *self._comparison)
-        changes = [*found.changes, *(conflict.change for conflict in found.conflicts)]
-        return [one for one in changes if (one.entry.table in tables or "exclusive" in steps) and self._is_drift(one)]
+            differences = find_differences(self._view, *self._comparison)
+        changes = [*differences.changes, *(conflict.change for conflict in differences.conflicts)]
+        # The step "exclusive" removes undescribed objects of many tables.
+        if "exclusive" not in steps:
+            changes = [change for change in changes if change.entry.table in tables]
+        return [change for change in changes if self._is_drift(change)]
 
     def _is_drift(self, change: Change) -> bool:
         """Return whether a script reverts a change. It leaves most undescribed objects and keys as they are."""
         table = change.entry.table
         if change.kind == "add":
-            exclusive = tuple(f"{one}." for one in self._view.description.exclusive.tables)
+            # A new object is removed only if [exclusive] lists its table, or a parent of that table.
+            exclusive = tuple(f"{name}." for name in self._view.description.exclusive.tables)
             return f"{table}.".removeprefix("node.").startswith(exclusive)
         if change.kind != "set" or table in load_rules()[table].ORDERED:
             return True
@@ -160,17 +197,19 @@ class Attribution:
     @cached_property
     def _unseen_undos(self) -> list[Undo]:
         path = Path(self._request.file)
-        foreign = [one for one in self._undos if identify_folder(path.parent) not in one.folders]
-        return filter_uncommitted(foreign, path, self._view, self._targets)
+        from_other_folders = [undo for undo in self._undos if identify_folder(path.parent) not in undo.folders]
+        return filter_uncommitted(from_other_folders, path, self._view, self._targets)
 
     @cached_property
     def _unseen_removals(self) -> list[ConsoleRemoval]:
         """The removals at a console that the selected steps would undo, and that this clone has never had."""
         path, step = Path(self._request.file), self._request.step
-        selected = [one for one in self.records.list_unseen_removals(path.parent) if not step or one.step == step]
+        selected = [
+            removal for removal in self.records.list_unseen_removals(path.parent) if not step or removal.step == step
+        ]
         return filter_uncommitted_removals(filter_described(selected, self._view), path, self._view, self._targets)
 
     def _format_drift(self, key: str, changes: Sequence[Change]) -> Iterator[str]:
         if changes:
             command = self._request.format_command("pull", nodes=())
-            yield pull_message(key, names=join_names([one.label for one in changes]), command=command)
+            yield pull_message(key, names=join_names([change.label for change in changes]), command=command)

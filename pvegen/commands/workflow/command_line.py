@@ -86,14 +86,16 @@ def load_requested_description(request: Request) -> tuple[View, Targets]:
     from pvegen.describe.load import DEFAULT, load_descriptions
     from pvegen.targets import Targets
 
-    if "only" in click.get_current_context().params:
+    if "only" in click.get_current_context().params:  # the command has --node
         refuse_node_as_file(request.file)
+
     targets = Targets(request.targets)
     (loaded,) = load_descriptions([] if request.file == DEFAULT else [request.file], targets)
     report_diagnostics([loaded], "text", strict=False, stream=sys.stderr)
     if loaded.view is None:
         raise click.exceptions.Exit(errors.EXIT_FAILURE)
     refuse_windows_device_names([loaded])
+
     if loaded.diagnostics:
         print_wrapped(workflow_message("accept_warning", code=loaded.diagnostics[0].code), "", stream=sys.stderr)
     return loaded.view, targets

@@ -32,9 +32,10 @@ from pvegen.remote.session import Session
 from pvegen.remote.ssh import Ssh
 from pvegen.support.wrapping import print_wrapped
 from pvegen.tables.dropped_object import DroppedObject
+from pvegen.tables.fates import Fate
 from pvegen.targets import Targets
 
-_SHOWN_BY_PLAN = ("undone", "removed", "unset", "widened")
+_SHOWN_BY_PLAN = (Fate.UNDONE, Fate.REMOVED, Fate.UNSET, Fate.WIDENED)
 
 
 class UnreachableNodes(UserError):
@@ -48,7 +49,7 @@ class UnreachableNodes(UserError):
 class Deployment:
     """A cluster that has just been built, on whose nodes one command runs several actions.
 
-    `names` are the selected nodes, in run order. `dropped` is what only the previous build has.
+    `names` are the selected nodes, in run order. `dropped` has the objects and keys that only the previous build has.
     """
 
     def __init__(
@@ -63,8 +64,9 @@ class Deployment:
         self.receipt_folder = Path("receipts", self.cluster.name)
         destinations = {node.name: node.ssh.destination for node in self.cluster.nodes}
         self.advice = WorkflowAdvice(destinations, request=request)
+
         self._attribution: Attribution | None = None
-        self._printed: set[tuple[str, str]] = set()
+        self._printed: set[tuple[str, str]] = set()  # (node, text) of each message that the user has seen
         self.finished_nodes: set[str] = set()
         self._changed_steps: dict[str, set[str]] = {name: set() for name in self.names}
 
@@ -120,28 +122,27 @@ class Deployment:
         A node that has one of the `plans` makes no other changes. With `job_warnings`, verify only warns about failed
         jobs and faults of disks. The other options are those of `Session.run`.
         """
-        self.cluster = cluster = self.cluster.prepare_next_run(plans or {})
-        codes = [plan.code for plan in (plans or {}).values()]
+        plans = plans or {}
+        self.cluster = cluster = self.cluster.prepare_next_run(plans)
+        codes = [plan.code for plan in plans.values()]
         monitor = ProgressMonitor(action, cluster.names, self.advice.convert, codes, self._printed)
-        options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
-        options += self.request.overrides if action != "verify" else ["--job-warnings"] * job_warnings
-        if action == "apply":
-            options.append("--verify-follows")
         session = Session(
             cluster,
             cluster.select_nodes(self.names),
             action,
-            options,
+            self._list_script_options(action, job_warnings=job_warnings),
             lambda: prompt_member_password(cluster),
             self.receipt_folder,
             self.advice,
             None if self.request.verbose else monitor,
         )
+
+        # With --only, every node applies a cluster-wide step, and writes its record.
+        jobs = 1 if action == "apply" and self.request.step else len(self.names)
         try:
             with monitor.status_line.show():
                 session.run(
-                    # With --only, every node applies a cluster-wide step, and writes its record.
-                    1 if action == "apply" and self.request.step else len(self.names),
+                    jobs,
                     needs_all=needs_all,
                     checks_plans=checks_plans,
                     may_install=may_install,
@@ -156,11 +157,22 @@ class Deployment:
             self._record_changes(session, monitor)
             if action == "apply":
                 self.finished_nodes = {name for name, status in session.statuses.items() if status == 0}
+
         if action == "verify":
             self._print_warnings(monitor)
         if action != "plan":
             save_receipts(session.receipts, self.receipt_folder, action)
         return session
+
+    def _list_script_options(self, action: str, *, job_warnings: bool) -> list[str]:
+        options = ["--text" if self.request.verbose else "--tap", *self.request.step_options]
+        if action != "verify":
+            options += self.request.overrides
+        elif job_warnings:
+            options.append("--job-warnings")
+        if action == "apply":
+            options.append("--verify-follows")
+        return options
 
     def print_changes(self) -> None:
         """Print the steps that have changed something on each node, if there are any."""
@@ -203,6 +215,7 @@ def build_deployment(
         previous_snippets = open_built_folder(folder).manifest.snippets
     if previous_snippets and request.snippets is None:
         raise workflow_error("snippets_missing", folder=folder, files=", ".join(previous_snippets))
+
     dropped = list_dropped_since_build(folder.parent, view, targets) if reports_dropped else []
     build_clusters(
         [view],
@@ -214,7 +227,8 @@ def build_deployment(
         parts_only=is_built_with_parts_only(folder),
         brief=True,
     )
+
     # The plan shows what is undone or removed, and the nodes know what still gives access.
-    if staying := [one for one in dropped if one.fate not in _SHOWN_BY_PLAN and one.kind not in ACCESS_KINDS]:
+    if staying := [item for item in dropped if item.fate not in _SHOWN_BY_PLAN and item.kind not in ACCESS_KINDS]:
         print(format_dropped_objects_as_text(staying), end="\n\n")
     return Deployment(request, view, targets, folder, dropped)

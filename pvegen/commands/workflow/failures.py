@@ -20,7 +20,9 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
     failed = [name for name, status in session.statuses.items() if status not in session.success_statuses]
     receipts = [receipt for name, receipt in session.parse_receipts().items() if name in failed]
     skipped = [name for name in deployment.names if name not in session.statuses]
-    state = f"failed_{action}_skipped" if skipped else f"failed_{action}"
+    key = f"failed_{action}_skipped" if skipped else f"failed_{action}"
+    text = workflow_message(key, nodes=", ".join(failed), skipped=", ".join(skipped))
+
     if any(map(tasks.is_waiting_for_upgrade, receipts)):
         advice = deployment.advice.convert(workflow_message("next_upgrade"))
     elif any(map(tasks.would_revert_changes, receipts)):
@@ -29,11 +31,13 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
         advice = "\n".join([*pull_advice, workflow_message("next_take_back")])
     else:
         advice = workflow_message("next_repeat")
-    text = workflow_message(state, nodes=", ".join(failed), skipped=", ".join(skipped))
-    lines = [
-        workflow_message("next_revoke", command=replace(deployment.request, step=step).format_command("apply"))
-        for step in dict.fromkeys(step for receipt in receipts for step in tasks.list_revoking_steps(receipt))
-    ]
+
+    # A step that revokes access can run on its own, and should not wait for the fix.
+    revoking_steps = [step for receipt in receipts for step in tasks.list_revoking_steps(receipt)]
+    lines = []
+    for step in dict.fromkeys(revoking_steps):
+        command = replace(deployment.request, step=step).format_command("apply")
+        lines.append(workflow_message("next_revoke", command=command))
     return Outcome("\n".join([*lines, f"{text} {advice}"]), errors.EXIT_FAILURE)
 
 

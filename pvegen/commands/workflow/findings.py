@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from itertools import groupby
 from typing import NamedTuple
 
 from pvegen.commands.workflow import workflow_message
@@ -22,6 +23,19 @@ class _Item(NamedTuple):
 
 def format_findings(transcripts: Mapping[str, Transcript], convert_advice: Callable[[str], str]) -> list[str]:
     """Return the lines for all failures. Advice that consecutive failures share follows only the last of them."""
+    nodes_by_item = _group_nodes_by_item(transcripts, convert_advice)
+    lines = []
+    for advice, items in groupby(nodes_by_item, key=lambda item: item.advice):
+        for item in items:
+            lines.append(f"  {', '.join(nodes_by_item[item])}: {item.title}")
+            lines += [f"      {line}" for line in item.details]
+        lines += [f"      {line}" for line in advice]
+    return [escape_unprintable(line.expandtabs(4)).rstrip() for line in lines]
+
+
+def _group_nodes_by_item(
+    transcripts: Mapping[str, Transcript], convert_advice: Callable[[str], str]
+) -> dict[_Item, list[str]]:
     nodes_by_item: dict[_Item, list[str]] = {}
     for node, transcript in transcripts.items():
         items = [_make_item(finding, convert_advice) for finding in transcript.findings]
@@ -29,27 +43,35 @@ def format_findings(transcripts: Mapping[str, Transcript], convert_advice: Calla
             items.append(_Item(convert_advice(transcript.stop_reason)))
         for item in dict.fromkeys(items):
             nodes_by_item.setdefault(item, []).append(node)
-    lines = []
-    next_advice = [item.advice for item in nodes_by_item][1:]
-    for (item, nodes), following in zip(nodes_by_item.items(), [*next_advice, ()], strict=False):
-        lines.append(f"  {', '.join(nodes)}: {item.title}")
-        lines += [f"      {line}" for line in (*item.details, *(item.advice if item.advice != following else ()))]
-    return [escape_unprintable(line.expandtabs(4)).rstrip() for line in lines]
+    return nodes_by_item
 
 
 def _make_item(finding: Finding, convert_advice: Callable[[str], str]) -> _Item:
     # The text of a failed requirement starts with its step.
     title = finding.text if finding.step == "requirements" else f"{finding.step}: {finding.text}"
-    found = [line for key, lines in finding.details.items() if key not in ("help", "diff") for line in lines]
     advice = [convert_advice(line) for line in finding.details.get("help", ())]
-    # The diff of an outdated plan repeats what was found, with checksums.
-    diff = [] if found else [line for line in finding.details.get("diff", ()) if line.startswith(("-", "+"))]
+    return _Item(convert_advice(title), tuple(_list_details(finding)), tuple(_add_label("help", advice)))
+
+
+def _list_details(finding: Finding) -> list[str]:
+    """Return what the check has observed, or else the start of its diff."""
+    observed = []
+    for key, lines in finding.details.items():
+        if key not in ("help", "diff"):
+            observed += lines
+    # The diff of an outdated plan only repeats these lines, with checksums.
+    if observed:
+        return list(_add_label("found", observed))
+
+    diff = [line for line in finding.details.get("diff", ()) if line.startswith(("-", "+"))]
     if len(diff) > _MAX_DETAIL_LINES:
         diff[_MAX_DETAIL_LINES:] = [workflow_message("more_lines", count=len(diff) - _MAX_DETAIL_LINES)]
-    return _Item(convert_advice(title), (*_add_label("found", found), *diff), tuple(_add_label("help", advice)))
+    return diff
 
 
 def _add_label(key: str, lines: list[str]) -> Iterator[str]:
-    label = workflow_message(f"label_{key}")
-    for number, line in enumerate(lines):
-        yield f"{' ' * len(label) if number else label} {line}"
+    """Put the label before the first line, and align the others with it."""
+    prefix = workflow_message(f"label_{key}")
+    for line in lines:
+        yield f"{prefix} {line}"
+        prefix = " " * len(prefix)

@@ -1,4 +1,8 @@
-"""The stage of `pvegen plan` and `apply` that installs Proxmox VE on plain Debian, before the node scripts can run."""
+"""The stage of `pvegen plan` and `apply` that installs Proxmox VE on plain Debian, before the node scripts can run.
+
+The `markers` of a plan are values from install_pve.sh: "next" is the action that is due, "rename" the host's present
+name if it would change, and "plan" the plan's checksum. An installation that has already begun has no checksum.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ class Installation:
         if failed:
             text = workflow_message("failed_plan", nodes=", ".join(failed))
             return Outcome(f"{text} {workflow_message('next_repeat')}", errors.EXIT_FAILURE)
+
         for name in self._names:
             print(self._format_plan(name))
         print_wrapped(installation_message("rest_follows"))
@@ -90,6 +95,7 @@ class Installation:
                 text = installation_message("failed", node=name)
                 return Outcome(f"{text} {workflow_message('next_repeat')}", errors.EXIT_FAILURE)
             self._installed.append(name)
+
         print()
         if plan_folder:
             command = self._format_plan_command(plan_folder)

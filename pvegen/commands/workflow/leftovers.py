@@ -1,4 +1,7 @@
-"""Reports what has been deleted from the description, but is still there."""
+"""Reports what has been deleted from the description, but is still there.
+
+There are two sources: the comparison with the previous build (`deployment.dropped`), and the nodes' receipts.
+"""
 
 from __future__ import annotations
 
@@ -11,22 +14,23 @@ from pvegen.comparison.dropped_report import format_deleted_access, format_dropp
 from pvegen.comparison.leftovers import describe_deleted_access
 from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote.outcome import Outcome
+from pvegen.tables.fates import Fate
 
 # The fates of what stays, and is not in the nodes' receipts.
-_KNOWN_ONLY_FROM_BUILD = ("keeps-value", "installed", "not-undone")
+_KNOWN_ONLY_FROM_BUILD = (Fate.KEEPS_VALUE, Fate.INSTALLED, Fate.NOT_UNDONE)
 
 
 def print_access_advice(deployment: Deployment, names: Sequence[str]) -> None:
     """Print how to remove these users, tokens and permissions. A plan lists those of exclusive tables instead."""
-    found = describe_deleted_access(names, deployment.view, deployment.targets)
-    if staying := [one for one in found if one.fate == "stays"]:
+    deleted = describe_deleted_access(names, deployment.view, deployment.targets)
+    if staying := [access for access in deleted if access.fate == Fate.STAYS]:
         print("", format_deleted_access(staying), "", sep="\n")
 
 
 def print_kept_keys(deployment: Deployment, attribution: Attribution) -> None:
     """Print the deleted keys that keep their values, unless the build has shown them."""
-    shown = {one.name for one in deployment.dropped}
-    if kept := [one for one in attribution.list_kept_keys() if one.name not in shown]:
+    shown = {dropped.name for dropped in deployment.dropped}
+    if kept := [key for key in attribution.list_kept_keys() if key.name not in shown]:
         print(format_dropped_objects_as_text(kept), end="\n\n")
         deployment.dropped = [*deployment.dropped, *kept]
 
@@ -35,7 +39,7 @@ def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Seque
     """Make the last line count what stays without giving access. The build or the plan has named it."""
     attribution = deployment.get_attribution([receipt.node for receipt in receipts])
     names = {name for receipt in receipts for name in receipt.leftovers if not attribution.is_no_leftover(name)}
-    names |= {one.name for one in deployment.dropped if one.fate in _KNOWN_ONLY_FROM_BUILD}
+    names |= {dropped.name for dropped in deployment.dropped if dropped.fate in _KNOWN_ONLY_FROM_BUILD}
     if not names:
         return outcome
     names |= {name for receipt in receipts for name in receipt.blocked_removals}

@@ -20,7 +20,10 @@ def find_blocking_change(deployment: Deployment, planned: Session) -> ManualChan
     # Without a failed requirement, the script has not got far enough to know that it is on the right machine.
     if deployment.request.step or not all(name in receipts and receipts[name].failures for name in refused):
         return None
-    change = None if any(map(tasks.would_revert_changes, receipts.values())) else planned.find_manual_change()
+    if any(map(tasks.would_revert_changes, receipts.values())):
+        return None
+
+    change = planned.find_manual_change()
     if change is None or not change.blocks_apply:
         return None
     # Any other refusal can hide that the description is outdated, and only lacks the nodes that have joined since.

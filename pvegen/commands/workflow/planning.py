@@ -20,7 +20,7 @@ from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
-from pvegen.remote.session import CHANGES_PENDING, InstallationNeeded
+from pvegen.remote.session import CHANGES_PENDING, InstallationNeeded, Session
 from pvegen.support.wrapping import print_wrapped
 
 
@@ -30,23 +30,35 @@ def save_new_plans(deployment: Deployment, folder: Path) -> Outcome:
         session = deployment.run("plan", may_install=deployment.allows_installation)
     except InstallationNeeded as needed:
         installation = Installation(deployment, needed.nodes)
-        return installation.plan() or installation.save_plans(folder)
-    if set(deployment.names) - session.plans.keys() - session.unreachable:
+        refusal = installation.plan()
+        if refusal:
+            return refusal
+        return installation.save_plans(folder)
+
+    failed_nodes = set(deployment.names) - session.plans.keys() - session.unreachable
+    if failed_nodes:
         if find_blocking_change(deployment, session):
             command = deployment.request.format_command("apply")
             return Outcome(workflow_message("plan_manual_steps", command=command), errors.EXIT_CHANGES)
         return describe_failure(deployment, session, "plan")
+
     plan_files.save_plans(session.plans, folder)
     for name in session.plans:
         get_installation_plan_file(folder, name).unlink(missing_ok=True)
     print_summary(deployment, session.plans)
     print()
+    return _describe_saved_plans(deployment, session, folder)
+
+
+def _describe_saved_plans(deployment: Deployment, session: Session, folder: Path) -> Outcome:
+    """Return the last line, with the next command. Warn if the folder keeps an older plan of an unreachable node."""
     if session.unreachable:
         earlier = [plan_files.get_plan_file(folder, name) for name in sorted(session.unreachable)]
         if files := [str(path) for path in earlier if path.exists()]:
             print_wrapped(run_message("plans_not_updated", files=", ".join(files)))
         lines = advise_without_absent_nodes(deployment, session, list(session.plans), "--plan", str(folder))
         return Outcome("\n".join(lines), errors.EXIT_FAILURE)
+
     command = deployment.request.format_command("apply", "--plan", str(folder))
     step = deployment.request.step
     if find_blocking_change(deployment, session):
@@ -68,10 +80,12 @@ def print_summary(
     attribution = deployment.get_attribution(plans)
     print_kept_keys(deployment, attribution)
     shown = [hide_dropped_names(plan, attribution.is_no_leftover) for plan in shown]
+
     summary = summarize_plans(shown, deployment.build)
     summary = summary._replace(missing_nodes=[name for name in summary.missing_nodes if name in deployment.names])
     if offered_secrets is not None:
         summary = separate_prompted_secrets(summary, offered_secrets)
+
     verbose = request.verbose or request.show_hidden
     remarks = attribution.explain_plans(plans.values())
     convert = deployment.advice.convert

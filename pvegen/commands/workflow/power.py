@@ -1,4 +1,8 @@
-"""The sequence and the output of `pvegen stop` and `pvegen start`. One call of update.sh does all the work."""
+"""The sequence and the output of `pvegen stop` and `pvegen start`. One call of update.sh does all the work.
+
+The script reports each finished stage: "guests" when they are off, "detach" when the rest continues without this login,
+and "stop" when the nodes are powering off. The marker "option" labels another way to go on.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ class PowerProgress(UpdatePrinter):
             self.finished.add(text)
             shown.append(power_message("guests_off") if text == "guests" else format_guests(self.transcript.guests))
             self.transcript.guests.clear()
+
         if self.advice.request.verbose:
             super().add_line(node, line)
             return
@@ -71,7 +76,8 @@ def stop_nodes(cluster: Cluster, advice: WorkflowAdvice, name: str | None) -> Ou
     """Power off the node with this name, or with None all nodes. Raises UserError if there is no login."""
     run = create_update_run(cluster, ["--all"] if name is None else ["--node", name])
     nodes = cluster.nodes if name is None else cluster.select_nodes([name])
-    if failure := _run_action(nodes, run, PowerProgress("stop", advice)):
+    failure = _run_action(nodes, run, PowerProgress("stop", advice))
+    if failure:
         return failure
     return Outcome(advice.convert(power_message("cluster_stopped" if name is None else "node_stopped", node=name)), 0)
 
@@ -98,6 +104,7 @@ def _run_action(nodes: Sequence[Node], run: UpdateRun, progress: PowerProgress) 
             status = run_update_script(node, run, progress.action, progress).status
     except KeyboardInterrupt:
         return describe("detached" if "detach" in progress.finished else "interrupted", errors.EXIT_INTERRUPTED)
+
     # A shutdown may also kill the script before it exits.
     is_lost = status == LOST or status > 128
     if status == 0 or (is_lost and "stop" in progress.finished):

@@ -32,14 +32,14 @@ class ProgressMonitor:
         self._action, self._convert_advice = action, convert_advice
         self._plan_codes, self._printed = plan_codes, printed
         self._finished: set[str] = set()
-        self._latest = ""
+        self._latest_node = ""
         self._start = time.monotonic()
 
     def add_output(self, node: str, text: str) -> None:
         """Take lines of a node's script, or a message of pvegen about that node."""
         if isinstance(text, RoutineMessage):
             return
-        self._latest = node
+        self._latest_node = node
         if isinstance(text, ProgressMessage):
             self.transcripts[node].activity = text
             return
@@ -78,11 +78,12 @@ class ProgressMonitor:
 
     def _format_status(self) -> str:
         """Return what the node that has reported last is doing. There is no status yet while a prompt may be open."""
-        started = [node for node, one in self.transcripts.items() if one.step or one.activity]
+        started = [node for node, transcript in self.transcripts.items() if transcript.step or transcript.activity]
         running = [node for node in started if node not in self._finished]
         if not running:
             return ""
-        node = self._latest if self._latest in running else running[0]
+
+        node = self._latest_node if self._latest_node in running else running[0]
         transcript = self.transcripts[node]
         activity = ": ".join(filter(None, (transcript.step, transcript.activity)))
         seconds = round(time.monotonic() - self._start)

@@ -1,4 +1,8 @@
-"""The sequence of `pvegen pull`: compare, show the diff, ask, write, and plan."""
+"""The sequence of `pvegen pull`: compare, show the diff, ask, write, and plan.
+
+The facts are a node's present settings, and a snapshot is their translation into entries of a description. The nodes'
+record has the facts after the last apply, which show whether the cluster or the description has changed since.
+"""
 
 from __future__ import annotations
 
@@ -51,18 +55,26 @@ class Pull:
             # ShellCheck takes long, and these scripts are not applied.
             deployment = build_deployment(self._request, self._view, self._targets, lints=False)
             differences = self._compare_with_record(deployment)
-        offered = len(differences.changes)
-        if not (proposal := self._review(differences)):
+
+        offered_count = len(differences.changes)
+        proposal = self._review(differences)
+        if not proposal:
             return Outcome("\n" + pull_message("declined" if can_ask() else "no_terminal"), errors.EXIT_CHANGES)
-        edited = [str(self._files.folder / name) for name in self._files.list_edited(proposal.texts)]
-        self._files.write(proposal.texts)
-        print_wrapped("", pull_message("written", files=", ".join(edited)) if edited else pull_message("unchanged"))
+        skipped_count = offered_count - len(differences.changes)
+        self._write(proposal)
+
         key = self._plan(deployment, proposal) if deployment else "next_offline"
         text = pull_message(key, apply=self._request.format_command("apply"), plan=self._request.format_command("plan"))
         not_taken = [*differences.conflicts, *differences.secret, *differences.undescribable, *proposal.rejected]
-        if count := len(not_taken) + len(differences.missing) + offered - len(differences.changes):
+        count = len(not_taken) + len(differences.missing) + skipped_count
+        if count:
             return Outcome(f"{pull_message('not_taken', count=count)} {text}", errors.EXIT_CHANGES)
         return Outcome(text, 0)
+
+    def _write(self, proposal: Proposal) -> None:
+        edited = [str(self._files.folder / name) for name in self._files.list_edited(proposal.texts)]
+        self._files.write(proposal.texts)
+        print_wrapped("", pull_message("written", files=", ".join(edited)) if edited else pull_message("unchanged"))
 
     def _review(self, differences: Differences) -> Proposal | None:
         """Return the edits that the user approves, or None. Changes that the user skips leave `differences`."""
@@ -77,7 +89,7 @@ class Pull:
             answer = ask_for_word(pull_message("question"), ["yes", "each"])
             if answer != "each":
                 return proposal if answer == "yes" else None
-            differences.changes = list(filter(_is_accepted, differences.changes))
+            differences.changes = _ask_for_each(differences.changes)
 
     def _compare_with_record(self, deployment: Deployment) -> Differences:
         logins = log_in_to_nodes(deployment.cluster.nodes, needs_all=False)
@@ -85,13 +97,18 @@ class Pull:
         attribution = deployment.get_attribution(self._reachable)
         if stale := attribution.explain_stale_clone():
             raise errors.UserError("\n".join([pull_message("stale_refusal"), *stale]))
+
         records = attribution.records
-        for problem in (*(login.error for login in logins.values() if login.error), *records.problems):
+        login_errors = [login.error for login in logins.values() if login.error]
+        for problem in login_errors + records.problems:
             errors.print_error(problem)
-        now = self._take_present_snapshot(records.probe_cluster()[1])
-        if not (found := records.find_baseline()):
+
+        _, present_facts = records.probe_cluster()
+        now = self._take_present_snapshot(present_facts)
+        stored = records.find_baseline()
+        if not stored:
             return self._offer_values(now)
-        baseline, facts = found
+        baseline, facts = stored
         print_wrapped(pull_message("since", who=baseline.who, time=format_time(baseline.time)), pull_message("scope"))
         then = take_snapshot(facts, self._view, self._targets)
         return find_differences(self._view, baseline.settings, then, now, self._patterns)
@@ -100,8 +117,10 @@ class Pull:
         """Raises UserError if the facts are not of this cluster, or if a pattern matches nothing in them."""
         cluster, names = self._view.description.cluster.name, [node.name for node in self._view.nodes]
         member_of = parse_corosync_conf(facts.lines["corosync"]).name
-        if facts.node not in names or not (member_of == cluster or (not member_of and facts.node == names[0])):
+        is_standalone_first_node = not member_of and facts.node == names[0]
+        if facts.node not in names or not (member_of == cluster or is_standalone_first_node):
             raise pull_error("other_cluster", source=facts.source, node=facts.node, cluster=cluster)
+
         now = take_snapshot(facts, self._view, self._targets)
         for pattern in self._patterns:
             if not any(matches_any_pattern(name, [pattern]) for name in (*now.entries, *now.reading.existing)):
@@ -114,7 +133,7 @@ class Pull:
             raise errors.UserError(f"{pull_message('no_record')} {pull_message('needs_terminal')}")
         print_wrapped(f"{pull_message('no_record')} {pull_message('offers')}", pull_message("scope"))
         differences = find_differing_values(self._view, now, self._patterns)
-        differences.changes = list(filter(_is_accepted, differences.changes))
+        differences.changes = _ask_for_each(differences.changes)
         return differences
 
     def _show(self, differences: Differences, proposal: Proposal) -> None:
@@ -136,13 +155,17 @@ class Pull:
         except errors.UserError as error:
             errors.print_error(str(error))
             return "next_unplanned"
-        if is_pending := any(plan.changes or plan.manual_actions for plan in plans.values()):
+
+        is_pending = any(plan.changes or plan.manual_actions for plan in plans.values())
+        if is_pending:
             print()
             print_summary(deployment, plans)
             print()
         if plans.keys() != set(before.names):
             return "next_unplanned"
-        return "next_pending" if is_pending else "next_apply" if proposal.texts != self._files.texts else "next_nothing"
+        if is_pending:
+            return "next_pending"
+        return "next_apply" if proposal.texts != self._files.texts else "next_nothing"
 
 
 def _load_facts(path: Path) -> Facts:
@@ -152,6 +175,12 @@ def _load_facts(path: Path) -> Facts:
         return parse_complete_facts(str(path), stream.read(MAX_SIZE + 1))
 
 
-def _is_accepted(change: Change) -> bool:
-    print("", format_offer(change), sep="\n")
-    return read_answer(pull_message("offer_question")) in ("y", "yes")
+def _ask_for_each(changes: Sequence[Change]) -> list[Change]:
+    """Show each change, and return those that the user accepts."""
+    accepted = []
+    for change in changes:
+        print("", format_offer(change), sep="\n")
+        answer = read_answer(pull_message("offer_question"))
+        if answer in ("y", "yes"):
+            accepted.append(change)
+    return accepted

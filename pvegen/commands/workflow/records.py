@@ -1,4 +1,12 @@
-"""Reads and updates the record of the last applies on the nodes of one cluster."""
+"""Reads and updates the record of the last applies on the nodes of one cluster.
+
+Each node has its own copy of the record (pull/record.py), with:
+
+- `history`: the applies that have changed the settings, each with the IDs of the working folders that have made it;
+- `baseline`: the last apply of all steps, with the facts, which are the cluster's settings as the probe read them then;
+- `unfinished`: an apply that has begun, and is not known to have ended;
+- `seen_removals`: for each object that was removed at a console, the working folders that have applied since.
+"""
 
 from __future__ import annotations
 
@@ -34,19 +42,25 @@ class ClusterRecords:
     def __init__(self, view: View, nodes: Sequence[Node]) -> None:
         self._view, self._cluster = view, view.description.cluster.name
         self._nodes = [replace(node, ssh=node.ssh.renew()) for node in nodes]
-        self._stored: dict[str, StoredRecord] = {}
-        self._records: dict[str, Record] = {}
+        self._stored: dict[str, StoredRecord] = {}  # as downloaded, by node
+        self._records: dict[str, Record] = {}  # parsed, by node
         self._begun: Apply | None = None
         self.problems: list[str] = []
         self._run_on_nodes(self._download)
-        self.history = merge_histories(one for name in sorted(self._records) for one in self._records[name].history)
+        self.history = merge_histories(apply for name in sorted(self._records) for apply in self._records[name].history)
 
     def find_baseline(self) -> tuple[Baseline, Facts] | None:
         """Return the latest stored facts, unless the first node that has them has applied another script since."""
-        stored = [(node.name, one) for node in self._nodes if (one := self._records.get(node.name, Record()).baseline)]
-        if not stored:
+        baselines = {}
+        for node in self._nodes:
+            record = self._records.get(node.name)
+            if record and record.baseline:
+                baselines[node.name] = record.baseline
+        if not baselines:
             return None
-        name, baseline = max(stored, key=lambda pair: pair[1].time)
+
+        name = max(baselines, key=lambda name: baselines[name].time)
+        baseline = baselines[name]
         with suppress(UserError):
             if baseline.script == self._stored[name].last_script:
                 return baseline, _parse_output(name, baseline.facts)
@@ -55,15 +69,15 @@ class ClusterRecords:
     def find_unfinished_apply(self) -> Apply | None:
         """Return the latest apply that has not finished, unless any node knows of a complete one since."""
         records = self._records.values()
-        completed = max((one.baseline.time for one in records if one.baseline), default=-1)
-        later = [one.unfinished for one in records if one.unfinished and one.unfinished.time > completed]
-        return max(later, key=lambda one: one.time, default=None)
+        completed = max((record.baseline.time for record in records if record.baseline), default=-1)
+        later = [record.unfinished for record in records if record.unfinished and record.unfinished.time > completed]
+        return max(later, key=lambda apply: apply.time, default=None)
 
     def list_unseen_removals(self, folder: Path) -> list[ConsoleRemoval]:
         """Return the removals at a console that no later apply from a folder has kept or undone."""
-        removals = {one for stored in self._stored.values() for one in stored.removals}
-        own = identify_folder(folder)
-        return sorted(one for one in removals if own not in self._list_folders_since(one))
+        removals = {removal for stored in self._stored.values() for removal in stored.removals}
+        folder_id = identify_folder(folder)
+        return sorted(removal for removal in removals if folder_id not in self._list_folders_since(removal))
 
     def probe_cluster(self) -> tuple[str, Facts]:
         """Return the probe's output and the facts of the first node that has complete ones. Raises UserError."""
@@ -81,8 +95,10 @@ class ClusterRecords:
         # After a first record of only one step, the next apply would seem to add all other settings.
         if not self._records or (step and not self.history):
             return
-        settings, who, facts = list_settings(self._view.description), _name_user(folder), ""
-        time = self._choose_time()
+
+        settings = list_settings(self._view.description)
+        who, time = _name_user(folder), self._choose_time()
+        facts = ""
         if step:
             settings = add_step_settings(self.history[-1].settings, settings, step)
         elif self._nodes[0].name == self._view.nodes[0].name:
@@ -91,7 +107,9 @@ class ClusterRecords:
                 facts, _ = self.probe_cluster()
             except UserError as error:
                 self.problems += str(error).splitlines()
+
         history = merge_histories([*self.history, Apply(who, time, [identify_folder(folder)], settings)])
+        # A single step ends an unfinished apply only if it leads to the same settings.
         unfinished = self.find_unfinished_apply() if step else None
         if unfinished and unfinished.settings == settings:
             unfinished = None
@@ -106,7 +124,7 @@ class ClusterRecords:
         self._run_on_nodes(upload)
 
     def begin_apply(self, folder: Path, step: str | None) -> None:
-        """Record such an apply as unfinished before it starts, because the workstation may not see its end."""
+        """Record an apply as unfinished before it starts, because the workstation may not see its end."""
         if not self.history:
             return
         last = self.find_unfinished_apply() or self.history[-1]
@@ -153,17 +171,21 @@ class ClusterRecords:
 
     def _choose_time(self) -> int:
         """Return a time after that of all recorded applies, whose order must not depend on the nodes' clocks."""
-        earlier = [one.time for one in self.history]
+        earlier = [apply.time for apply in self.history]
         for record in self._records.values():
-            earlier += [one.time for one in (record.baseline, record.unfinished) if one]
-        return max(min(one.time for one in self._stored.values()), max(earlier, default=0) + 1)
+            earlier += [apply.time for apply in (record.baseline, record.unfinished) if apply]
+        slowest_clock = min(stored.time for stored in self._stored.values())
+        return max(slowest_clock, max(earlier, default=0) + 1)
 
     def _download(self, node: Node) -> None:
-        if stored := download_record(node, self._cluster):
-            try:
-                self._records[node.name], self._stored[node.name] = parse_record(stored.text), stored
-            except NewerRecord:
-                self.problems.append(pull_message("newer_record", node=node.name))
+        stored = download_record(node, self._cluster)
+        if stored is None:
+            return
+        try:
+            self._records[node.name] = parse_record(stored.text)
+            self._stored[node.name] = stored
+        except NewerRecord:
+            self.problems.append(pull_message("newer_record", node=node.name))
 
     def _run_on_nodes(self, work: Callable[[Node], None]) -> None:
         def run(node: Node) -> bool:

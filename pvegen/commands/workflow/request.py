@@ -53,25 +53,38 @@ class Request:
 
     def format_command(self, name: str, *extra: str, nodes: Sequence[str] | None = None) -> str:
         """Return the command `pvegen NAME` for the same description and nodes, or for other `nodes`."""
-        words = [
-            *([] if self.file == DEFAULT else ["--description"] * (name == "secret") + [self.file]),
-            *(["--snippets", str(self.snippets)] if self.snippets else []),
-            *(["--targets", self.targets] if self.targets else []),
-            *["--no-lint"] * self.no_lint,
-            *list_login_options(self.hosts, self.user),
-            *(["--medium", self.medium] if self.medium and name == "update" else []),
-            *(word for node in (self.only if nodes is None else nodes) for word in ("--node", node)),
-            *(self.step_options if name in _CHANGING_COMMANDS else []),
-            *(option for option in self.overrides if name in _CHANGING_COMMANDS and option not in extra),
-            *extra,
-        ]
+        words = self._list_build_arguments(name) + list_login_options(self.hosts, self.user)
+        if self.medium and name == "update":
+            words += ["--medium", self.medium]
+
+        selected = self.only if nodes is None else nodes
+        for node in selected:
+            words += ["--node", node]
+        if name in _CHANGING_COMMANDS:
+            words += self.step_options
+            words += [option for option in self.overrides if option not in extra]
+        words += extra
         return f"pvegen {name}{format_options(words)}"
+
+    def _list_build_arguments(self, command: str) -> list[str]:
+        """Return the arguments with which a command builds the same scripts."""
+        words = []
+        if self.file != DEFAULT:
+            words += ["--description", self.file] if command == "secret" else [self.file]
+        if self.snippets:
+            words += ["--snippets", str(self.snippets)]
+        if self.targets:
+            words += ["--targets", self.targets]
+        if self.no_lint:
+            words.append("--no-lint")
+        return words
 
 
 @dataclass(frozen=True)
 class WorkflowAdvice(Advice):
     """Advises the commands that start from the description, in place of the actions of `pvegen run`."""
 
+    # The commands in a message that get this request's options. `pvegen check` connects to no node.
     COMMAND = re.compile(
         r"\bpvegen (?:run |(?!check))(?P<action>check|plan|apply|verify|pull|status|update|stop|start|secret)(?![\w-])"
     )
@@ -85,10 +98,16 @@ class WorkflowAdvice(Advice):
 
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
         """Return the command that runs a script's action, or "" if only the script has these options."""
-        names = [option[0] for option in options if option[0] not in ("--plan", "--text", "--only")]
-        if not set(names) <= set(OVERRIDES):
-            return ""
-        step = next((word for option in options if option[0] == "--only" for word in option[1:]), None)
+        overrides, steps = [], []
+        for name, *value in options:
+            if name in OVERRIDES:
+                overrides.append(name)
+            elif name == "--only":
+                steps += value
+            elif name not in ("--plan", "--text"):
+                return ""
+
+        step = steps[0] if steps else None
         # Other nodes may lack the step, and --only makes any node apply a cluster-wide one.
         request = replace(self.request, step=step, only=[node] if step else self.request.only)
-        return request.format_command("plan" if action == "check" else action, *names)
+        return request.format_command("plan" if action == "check" else action, *overrides)

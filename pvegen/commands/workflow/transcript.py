@@ -1,4 +1,20 @@
-"""Reads the TAP output of a node script while it arrives. snippets/engine/output/tap.runtime.sh writes that output."""
+"""Reads the TAP output of a node script while it arrives. snippets/engine/output/tap.runtime.sh writes that output.
+
+Each step is a subtest. A marker line, "# progress" or "# warning", applies to the line after it.
+
+    # Subtest: STEP
+        # + COMMAND
+        # ... ANNOUNCEMENT
+        # also: NOTE
+        ok 1 - changed: TEXT
+        not ok 2 - TEXT
+          ---
+          help: |2
+            DETAIL
+          ...
+        1..2
+    not ok 1 - STEP
+"""
 
 from __future__ import annotations
 
@@ -43,6 +59,7 @@ class Transcript:
         self.warnings: list[str] = []
         self._is_in_steps = False
         self._previous_line = ""
+        # These are parts of the latest finding, which thus gets the details that follow it.
         self._details: dict[str, list[str]] = {}
         self._detail_lines: list[str] = []
 
@@ -53,20 +70,23 @@ class Transcript:
             self.activity = line.lstrip("# ").removeprefix("... ")
         elif line.startswith(_DETAIL_MARGIN):
             self._detail_lines.append(line.removeprefix(_DETAIL_MARGIN))
-        elif found := _DETAIL_KEY.fullmatch(line):
-            self._detail_lines = self._details.setdefault(found["key"], [])
-        elif found := _POINT.fullmatch(line):
-            self._read_point(found)
+        elif heading := _DETAIL_KEY.fullmatch(line):
+            self._detail_lines = self._details.setdefault(heading["key"], [])
+        elif point := _POINT.fullmatch(line):
+            self._read_point(point)
         elif line.startswith("    # "):
             return self._read_note(line.removeprefix("    # "), is_warning=previous == _WARNING_MARKER)
         elif line.startswith("# Subtest: "):
-            self.step, self.activity, self._is_in_steps = line.removeprefix("# Subtest: "), "", True
+            self.step = line.removeprefix("# Subtest: ")
+            self.activity = ""
+            self._is_in_steps = True
         elif line.startswith("#"):
             # The remarks before and after the steps are a heading and advice for the node's console. Indented ones
             # repeat the failures.
             return line[2:] if self._is_in_steps and not line.startswith("#  ") else ""
         elif line.startswith("Bail out! "):
-            self.stop_reason, self._is_in_steps = line.removeprefix("Bail out! "), False
+            self.stop_reason = line.removeprefix("Bail out! ")
+            self._is_in_steps = False
         elif line.startswith("TAP version ") or _STEPS_END.fullmatch(line):
             self._is_in_steps = False
         elif not _STRUCTURE.fullmatch(line):
@@ -76,7 +96,8 @@ class Transcript:
     def _read_point(self, point: re.Match[str]) -> None:
         self.activity, self._details = "", {}
         if point["failure"] and not point["directive"]:
-            self.findings.append(Finding(self.step, re.sub(r"\\([\\#])", r"\1", point["text"]), self._details))
+            unescaped_text = re.sub(r"\\([\\#])", r"\1", point["text"])
+            self.findings.append(Finding(self.step, unescaped_text, self._details))
         elif not point["failure"] and point["text"].startswith("changed: "):
             self.change_count += 1
             self.changed_steps.add(self.step)

@@ -1,8 +1,12 @@
-"""Verifies the nodes, and states the result in one line with the next command."""
+"""Verifies the nodes, and states the result in one line with the next command.
+
+A receipt is the result of one node's run. It is complete if all steps have passed, and has a `bail` if the script has
+stopped early. The messages left_* say what is left to do.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from pvegen.commands.workflow import workflow_message
 from pvegen.commands.workflow.deployment import Deployment
@@ -33,48 +37,66 @@ def verify_nodes(deployment: Deployment, applied: Mapping[str, Receipt] | None =
     """
     session = deployment.run("verify", job_warnings=applied is not None)
     receipts = session.parse_receipts()
-    unverified = [name for name in deployment.names if name not in receipts or receipts[name].bail]
-    summary = summarize_receipts(list(receipts.values()), deployment.build) if receipts else None
-    if summary:
-        _print_cluster_findings(deployment, summary)
-    if any(map(tasks.is_waiting_for_start, receipts.values())):
-        text = deployment.advice.convert(power_message("in_progress"))
-        outcome = Outcome(text, errors.EXIT_FAILURE if unverified else errors.EXIT_CHANGES)
-    elif summary is None or unverified:
-        text = workflow_message("failed_verify", nodes=", ".join(unverified))
-        advice = workflow_message("next_verify", command=deployment.request.format_command("verify"))
-        outcome = Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
-    elif (step := deployment.request.step) and not _list_failed_receipts(deployment, receipts):
-        nodes, command = ", ".join(deployment.names), deployment.request.format_command("verify", nodes=())
-        outcome = Outcome(workflow_message("healthy_step", step=step, nodes=nodes, command=command), 0)
-    elif summary.complete:
-        outcome = Outcome(format_verdict(summary), 0)
-    elif all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
-        outcome = _describe_healthy_nodes(deployment, summary)
-    else:
-        _print_unreported_tasks(deployment, summary)
-        outcome = _describe_incomplete_cluster(deployment, receipts, applied)
+    outcome = _report_results(deployment, receipts, applied)
     if outcome.status == 0 and deployment.is_description_edited():
         file, command = deployment.request.file, deployment.request.format_command("apply")
         outcome = Outcome(workflow_message("left_edit", file=file, command=command), errors.EXIT_CHANGES)
     outcome = add_leftover_count(outcome, deployment, [*receipts.values(), *(applied or {}).values()])
     outcome = _add_remaining_access(outcome, deployment, receipts, applied or {})
-    deleted = list_deleted_access(receipts)
+
+    deleted_access = list_deleted_access(receipts)
     attribution = deployment.get_attribution(receipts)
     handled = {name for receipt in receipts.values() for name in tasks.list_undescribed_objects(receipt)}
-    unhandled = [name for name in deleted if name not in handled and not attribution.is_colleagues(name)]
+    unhandled = [name for name in deleted_access if name not in handled and not attribution.is_colleagues(name)]
     print_access_advice(deployment, unhandled)
-    failed_steps = {step for one in receipts.values() for step, state in one.steps.items() if state == "failed"}
-    if applied is None and (failed_steps or deleted):
+
+    failed_steps = _find_steps_in_state(receipts.values(), "failed")
+    if applied is None and (failed_steps or deleted_access):
         for line in attribution.explain_failed_steps(failed_steps):
             print_wrapped(f"  {line}")
-    return add_deleted_access(outcome, deleted)
+    return add_deleted_access(outcome, deleted_access)
+
+
+def _report_results(
+    deployment: Deployment, receipts: Mapping[str, Receipt], applied: Mapping[str, Receipt] | None
+) -> Outcome:
+    """Print what the failed checks do not show, and return the outcome that follows from the receipts."""
+    request = deployment.request
+    unverified = [name for name in deployment.names if name not in receipts or receipts[name].bail]
+    summary = summarize_receipts(list(receipts.values()), deployment.build) if receipts else None
+    if summary:
+        _print_cluster_findings(deployment, summary)
+
+    if any(map(tasks.is_waiting_for_start, receipts.values())):
+        text = deployment.advice.convert(power_message("in_progress"))
+        return Outcome(text, errors.EXIT_FAILURE if unverified else errors.EXIT_CHANGES)
+    if summary is None or unverified:
+        text = workflow_message("failed_verify", nodes=", ".join(unverified))
+        advice = workflow_message("next_verify", command=request.format_command("verify"))
+        return Outcome(f"{text} {advice}", errors.EXIT_FAILURE)
+
+    if request.step and not _list_failed_receipts(deployment, receipts):
+        nodes, command = ", ".join(deployment.names), request.format_command("verify", nodes=())
+        return Outcome(workflow_message("healthy_step", step=request.step, nodes=nodes, command=command), 0)
+    if summary.complete:
+        return Outcome(format_verdict(summary), 0)
+    if all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
+        return _describe_healthy_nodes(deployment, summary)
+
+    _print_unreported_tasks(deployment, summary)
+    return _describe_incomplete_cluster(deployment, receipts, applied)
+
+
+def _find_steps_in_state(receipts: Iterable[Receipt], state: str) -> set[str]:
+    """Return the steps that have this state on any of the nodes."""
+    return {step for receipt in receipts for step in receipt.steps if receipt.steps[step] == state}
 
 
 def _list_failed_receipts(deployment: Deployment, receipts: Mapping[str, Receipt]) -> list[Receipt]:
     """Return the receipts of the nodes that have not passed all selected steps."""
-    step = deployment.request.step
-    return [receipt for receipt in receipts.values() if not (receipt.has_passed(step) if step else receipt.complete)]
+    if step := deployment.request.step:
+        return [receipt for receipt in receipts.values() if not receipt.has_passed(step)]
+    return [receipt for receipt in receipts.values() if not receipt.complete]
 
 
 def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
@@ -88,10 +110,12 @@ def _print_cluster_findings(deployment: Deployment, summary: Summary) -> None:
 def _print_unreported_tasks(deployment: Deployment, summary: Summary) -> None:
     """Print what keeps a node from being complete, apart from its failed checks, which are already printed."""
     failed = _list_failed_receipts(deployment, summary.latest)
-    silent = [one.node for one in failed if not one.failures]
-    manual = [task for one in failed for task in one.manual]
+    unexplained_nodes = [receipt.node for receipt in failed if not receipt.failures]
+    manual_tasks = [task for receipt in failed for task in receipt.manual]
     remarks = [
-        one for one in summary.next_actions if one.facts.get("node") in silent or one.facts.get("what") in manual
+        action
+        for action in summary.next_actions
+        if action.facts.get("node") in unexplained_nodes or action.facts.get("what") in manual_tasks
     ]
     for remark in format_remarks(remarks, summary):
         print_wrapped(f"  {deployment.advice.convert(remark)}")
@@ -101,9 +125,12 @@ def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome
     """Return the outcome if the verified nodes have passed, but the cluster cannot be called complete."""
     if others := [name for name in summary.nodes if name not in deployment.names]:
         faults = format_warned_faults(summary)
-        key, nodes = "part_with_faults" if faults else "healthy_part", ", ".join(deployment.names)
+        key = "part_with_faults" if faults else "healthy_part"
+        nodes = ", ".join(deployment.names)
         return Outcome(workflow_message(key, nodes=nodes, faults=faults, others=", ".join(others)), 0)
-    for remark in format_remarks([one for one in summary.next_actions if one.code not in ACCESS_REMOVALS], summary):
+
+    actions = [action for action in summary.next_actions if action.code not in ACCESS_REMOVALS]
+    for remark in format_remarks(actions, summary):
         print_wrapped(f"  {deployment.advice.convert(remark)}")
     return Outcome(format_verdict(summary), errors.EXIT_CHANGES)
 
@@ -114,7 +141,8 @@ def _describe_incomplete_cluster(
     """Return the outcome if some checks have failed. After apply, a failure that it has not foreseen is an error."""
     failed = _list_failed_receipts(deployment, receipts)
     offline = sorted({name for receipt in receipts.values() for name in tasks.list_offline_members(receipt)})
-    done = list((applied or {}).values())
+    apply_receipts = list((applied or {}).values())
+
     command, status = deployment.request.format_command("apply"), errors.EXIT_CHANGES
     if any(map(tasks.is_waiting_for_upgrade, failed)):
         key = "left_upgrade"
@@ -128,20 +156,22 @@ def _describe_incomplete_cluster(
         key = "left_blocked"
     elif applied is None:
         key = "left_differences" if failed else "left_tasks"
-    elif _has_unforeseen_failure(failed, done):
+    elif _has_unforeseen_failure(failed, apply_receipts):
         key, status = "left_unhealthy", errors.EXIT_FAILURE
-    elif any(receipt.removals for receipt in done):
+    elif any(receipt.removals for receipt in apply_receipts):
         key = "left_removals"
-    elif any(receipt.missing_secrets for receipt in done):
+    elif any(receipt.missing_secrets for receipt in apply_receipts):
         key = "left_secrets"
     else:
         key = "left_tasks"
+
     nodes = ", ".join(offline or [receipt.node for receipt in failed])
-    blocked = len({name for receipt in failed for name in receipt.blocked_removals})
-    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command, count=blocked)
+    blocked_count = len({name for receipt in failed for name in receipt.blocked_removals})
+    text = workflow_message(key, cluster=deployment.cluster.name, nodes=nodes, command=command, count=blocked_count)
     outcome = Outcome(deployment.advice.convert(text), status)
-    if blocked and key != "left_blocked":
-        outcome = outcome.start_last_line(workflow_message("left_blocked", count=blocked))
+
+    if blocked_count and key != "left_blocked":
+        outcome = outcome.start_last_line(workflow_message("left_blocked", count=blocked_count))
     with_tasks = [receipt.node for receipt in failed if receipt.manual]
     if with_tasks and key != "left_reboot" and any(receipt.failures for receipt in failed):
         return outcome.start_last_line(workflow_message("also_tasks", nodes=", ".join(with_tasks)))
@@ -155,8 +185,7 @@ def _has_unforeseen_failure(verified: list[Receipt], applied: list[Receipt]) -> 
     """
     if any(map(tasks.is_of_other_build, verified)):
         return False
-    waiting = {step for receipt in applied for step, state in receipt.steps.items() if state == "waits"}
-    return any(state == "failed" and step not in waiting for one in verified for step, state in one.steps.items())
+    return bool(_find_steps_in_state(verified, "failed") - _find_steps_in_state(applied, "waits"))
 
 
 def _add_remaining_access(
@@ -165,11 +194,15 @@ def _add_remaining_access(
     """Say where someone who has left the description may still log in. Such a command never ends with 0."""
     nodes = deployment.cluster.names
     outdated = list_outdated_nodes(deployment.cluster, deployment.names, deployment.receipt_folder)
-    absent, found = list_members_left_behind(applied, outdated), list_nodes_with_access(verified, nodes)
+    absent = list_members_left_behind(applied, outdated)
+    with_access = list_nodes_with_access(verified, nodes)
+    if not absent and not with_access:
+        return outcome
+
     lines = describe_absent_nodes(nodes, absent, deployment.names) if absent else []
-    if found:
-        names = ", ".join(name for name in nodes if name in (*found, *absent))
+    if with_access:
+        names = ", ".join(name for name in nodes if name in (*with_access, *absent))
         lines.append(f"{run_message('access_remains', nodes=names)} {outcome.text}")
     else:
         lines.append(outcome.text)
-    return Outcome("\n".join(lines), outcome.status or (errors.EXIT_CHANGES if absent or found else 0))
+    return Outcome("\n".join(lines), outcome.status or errors.EXIT_CHANGES)

@@ -12,6 +12,7 @@ from pvegen.remote.update_protocol import NodeState
 from pvegen.remote.update_script import UpdateRun, run_update_script
 
 _MAX_PACKAGES = 12
+# Packages with these prefixes are named first.
 _MAIN_PACKAGES = ("proxmox-", "pve-", "kernel-", "qemu", "ceph", "corosync")
 
 
@@ -38,11 +39,13 @@ def describe_update(nodes: Sequence[Node], run: UpdateRun, states: Mapping[str, 
         guests[node.name] = update_message("guests_unplanned") if outcome.status else format_guests(transcript.guests)
         return True
 
-    run_parallel(preview, pending, len(pending), lambda: None)
+    run_parallel(preview, pending, len(pending), stop=lambda: None)
+
     if packages:
         names = sorted(packages, key=lambda name: (not name.startswith(_MAIN_PACKAGES), name))
         key = "packages_more" if len(names) > _MAX_PACKAGES else "packages"
         yield update_message(key, names=", ".join(names[:_MAX_PACKAGES]), count=len(names) - _MAX_PACKAGES)
+
     if rebooting := [node.name for node in pending if states[node.name].may_reboot]:
         yield update_message("may_reboot", nodes=", ".join(rebooting))
         yield from (f"  {node}: {guests[node] or update_message('guests_none')}" for node in rebooting)

@@ -1,4 +1,8 @@
-"""Follows a rolling update, and prints its overview, its stages, and every question and warning."""
+"""Follows a rolling update, and prints its overview, its stages, and every question and warning.
+
+A survey is the report of update.sh on all nodes. A node's turn consists of actions, of which "guests" moves its guests
+away. Notices are the remarks after a node's state, such as held packages.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ class UpdateProgress(UpdatePrinter):
         self.rebooted: list[str] = []
         self._has_started = self.is_upgrade = False
         self.status_line = StatusLine(self._format_status, is_logged=True, log_interval=_LOG_INTERVAL)
+
         self._describe_update, self._convert_advice, self._verbose = describe_update, convert_advice, verbose
         self._transcript = UpdateTranscript()
         self._shown_states: dict[str, NodeState] = {}
@@ -60,6 +65,7 @@ class UpdateProgress(UpdatePrinter):
             self._record_state(line)
             self._print_script_lines(transcript.read_line(line))
         self._print_script_lines(transcript.refusal)
+
         self.node, self._stage = "", "survey"
         if not self._has_started:
             self._print_states(self.states)
@@ -81,11 +87,13 @@ class UpdateProgress(UpdatePrinter):
         if self._verbose:
             super().add_line(node, line)
         self._record_state(line)
+
         # The script asks Proxmox VE many times in a node's turn, and may get the same warning each time.
         block = tuple(f"{node}: {text}" for text in self._transcript.read_line(line))
         if block not in self._shown_blocks:
             self._shown_blocks.add(block)
             self._print_script_lines(block)
+
         marker, stage = split_marker(line)
         if marker == "done":
             self._finish_stage(node, stage)

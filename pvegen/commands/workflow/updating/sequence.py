@@ -40,17 +40,19 @@ def update_cluster(cluster: Cluster, advice: WorkflowAdvice) -> int:
     except errors.UserError:
         print_stop()  # the error names the cause and the way to go on
         raise
+
     if status:
         print_stop()
-        progress.print_lines([_CONSOLE_COMMAND.sub("pvegen update", progress.advice) or update_message("next_repeat")])
+        next_step = _CONSOLE_COMMAND.sub("pvegen update", progress.advice)
+        progress.print_lines([next_step or update_message("next_repeat")])
     else:
         progress.print_lines([_describe_success(progress)])
     return status
 
 
 def _describe_success(progress: UpdateProgress) -> str:
-    noticed = ", ".join(node for node, state in progress.states.items() if state.notices)
-    sentences = [update_message("end_notices" if noticed else "end_current", nodes=noticed)]
+    with_notices = ", ".join(node for node, state in progress.states.items() if state.notices)
+    sentences = [update_message("end_notices" if with_notices else "end_current", nodes=with_notices)]
     if rebooted := dict.fromkeys(progress.rebooted):
         sentences.append(update_message("end_rebooted", nodes=", ".join(rebooted)))
     if progress.is_upgrade:

@@ -1,4 +1,8 @@
-"""Reads the output of one call of update.sh while it arrives, and selects the lines that the user must see."""
+"""Reads the output of one call of update.sh while it arrives, and selects the lines that the user must see.
+
+The markers "begin" and "end" enclose the output of a command such as apt-get. Only its warnings are shown, and after
+the marker "failed" also its last lines.
+"""
 
 from __future__ import annotations
 
