@@ -99,7 +99,8 @@ def _is_set(table: Table, path: str) -> bool:
     name, _, rest = path.partition(".")
     key, value = table.KEYS[name], getattr(table, name)
     if rest:
-        return any(_is_set(inner, rest) for inner in (value if key.many else [value]))
+        entries = value if key.many else [value]
+        return any(_is_set(entry, rest) for entry in entries)
     if isinstance(value, Table):
         return any(_is_set(value, inner) for inner in value.KEYS)
     return bool(value != key.default)
@@ -108,4 +109,6 @@ def _is_set(table: Table, path: str) -> bool:
 def list_undo_steps() -> list[str]:
     """Returns the steps that undo deleted entries, in the order of undoing: the reverse of their order in a script."""
     steps = [step for table in TABLES for step in table.OUTLINE.undo_steps]
-    return [step.name for stage in get_args(Stage) for step in steps if step.stage == stage][::-1]
+    stages = get_args(Stage)
+    steps.sort(key=lambda step: stages.index(step.stage))
+    return [step.name for step in reversed(steps)]

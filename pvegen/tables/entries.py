@@ -1,8 +1,11 @@
-"""Lists the entries that a node gets from a key of a host table."""
+"""Lists the entries that a node gets from a key of a host table.
+
+A host table configures the system below Proxmox VE. Its entries are the tables of an array, such as [[file]], or the
+items of a list, such as `packages.install`.
+"""
 
 from __future__ import annotations
 
-from functools import reduce
 from typing import Any
 
 from pvegen.describe.model.declarations import Table
@@ -18,16 +21,23 @@ def list_node_entries(deletion: Deletion, description: Description, node: Node) 
 
     A key of [[node]] with a single value is one entry. Its identity is the key with hyphens, and it needs no name.
     """
-    key = deletion.key.removeprefix("node.")
-    if key != deletion.key and key in Node.KEYS and isinstance(Node.KEYS[key].kind, Kind):
-        return [] if getattr(node, key) is None else [(key.replace("_", "-"), "")]
+    if deletion.key.startswith("node."):
+        key = deletion.key.removeprefix("node.")
+        has_single_value = key in Node.KEYS and isinstance(Node.KEYS[key].kind, Kind)
+        if has_single_value:
+            return [] if getattr(node, key) is None else [(key.replace("_", "-"), "")]
+
     value = _look_up(description, deletion.key)
-    if isinstance(value, tuple) and value and isinstance(value[0], Table):
-        identifier = value[0].ID_KEY
-        items = [str(getattr(entry, identifier)) for entry in select_node_entries(value, node.name, identifier)]
+    is_array_of_tables = isinstance(value, tuple) and value and isinstance(value[0], Table)
+    if is_array_of_tables:
+        id_key = value[0].ID_KEY
+        items = [str(getattr(entry, id_key)) for entry in select_node_entries(value, node.name, id_key)]
     else:
         items = list_node_items(deletion.key, description, node)
-    return [deletion.name_item(item) if deletion.name_item else (item, item) for item in items]
+
+    if deletion.name_item:
+        return [deletion.name_item(item) for item in items]
+    return [(item, item) for item in items]
 
 
 def list_node_items(path: str, description: Description, node: Node) -> list[str]:
@@ -43,4 +53,7 @@ def list_node_items(path: str, description: Description, node: Node) -> list[str
 
 def _look_up(table: object, path: str) -> Any:
     """Returns the value at a dotted path, or an empty tuple if the table has none."""
-    return reduce(lambda value, name: getattr(value, name, None), path.split("."), table) or ()
+    value = table
+    for name in path.split("."):
+        value = getattr(value, name, None)
+    return value or ()

@@ -1,4 +1,8 @@
-"""The part of a table's declaration that `pvegen pull` needs: how its objects are read, compared and written."""
+"""The part of a table's declaration that `pvegen pull` needs: how its objects are read, compared and written.
+
+`pvegen pull` copies changes that were made in the cluster into the description. "Facts" are the probe's output from a
+node, and a "dialog" is a form of the Proxmox VE web interface.
+"""
 
 from __future__ import annotations
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from itertools import product
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.kinds_cluster import NEVER
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.pve import access as known
+from pvegen.pve import access as pve_access
 from pvegen.pve.versions import get_version_range, parse_version
 from pvegen.tables.access.model import Acl, Pool, Realm, User
 from pvegen.tables.access.realm_subjects import find_creating_realm
@@ -35,13 +36,13 @@ def check_access_control(context: CheckContext) -> None:
 
 def _check_nested_resource_pool(context: CheckContext, here: Path, pool: Pool) -> None:
     """Check that a nested resource pool's parent is described, and that the Proxmox VE version supports nesting."""
-    outer, path = pool.name.rpartition("/")[0], (*here, "name")
-    if not outer or not context.is_valid(path):
+    parent, path = pool.name.rpartition("/")[0], (*here, "name")
+    if not parent or not context.is_valid(path):
         return
-    if context.target_lacks_feature(known.NESTED_SINCE):
-        context.report("target_lacks_option", path, key=pool.name, since=known.NESTED_SINCE)
-    elif outer not in {one.name for one in context.description.pool}:
-        context.report_undescribed_object(path, "pool", outer)
+    if context.target_lacks_feature(pve_access.NESTED_SINCE):
+        context.report("target_lacks_option", path, key=pool.name, since=pve_access.NESTED_SINCE)
+    elif parent not in {other.name for other in context.description.pool}:
+        context.report_undescribed_object(path, "pool", parent)
 
 
 def warn_about_undescribed_names(
@@ -69,31 +70,47 @@ def _check_realm(context: CheckContext, here: Path, realm: Realm) -> None:
     """
     if not context.is_valid((*here, "type")):
         return
-    kind = known.REALMS[realm.type]
-    takes = {"name", "type", "comment", "default", *kind.needs, *kind.takes}
-    for name in realm.list_explicit_keys():
-        if name not in takes:
-            shown = [key for key in (*kind.needs, *kind.takes, "comment", "default") if key]
-            context.report("key_of_other_realm_type", (*here, name), "key", key=name, type=realm.type, takes=shown)
-    missing = [
-        name for name in kind.needs if name not in realm.list_explicit_keys() and context.is_valid((*here, name))
-    ]
+    _check_realm_keys(context, here, realm)
+
+    # The built-in realms pam and pve are each the only realm of their type.
+    is_built_in = realm.name in ("pam", "pve") or realm.type in ("pam", "pve")
+    if is_built_in and realm.name != realm.type and context.is_valid((*here, "name")):
+        context.report("built_in_realm_redefined", (*here, "name"), value=realm.name, type=realm.type)
+
+    _check_realm_support(context, here, realm)
+
+
+def _check_realm_keys(context: CheckContext, here: Path, realm: Realm) -> None:
+    realm_type = pve_access.REALMS[realm.type]
+    explicit_keys = realm.list_explicit_keys()
+    allowed = [key for key in (*realm_type.needs, *realm_type.takes, "comment", "default") if key]
+    for name in explicit_keys:
+        if name not in ("name", "type", *allowed):
+            context.report("key_of_other_realm_type", (*here, name), "key", key=name, type=realm.type, takes=allowed)
+
+    missing = [name for name in realm_type.needs if name not in explicit_keys and context.is_valid((*here, name))]
     if missing:
         context.report("missing_realm_keys", here, "key", type=realm.type, keys=missing)
-    for name in known.SYNC[1:]:
+
+    for name in pve_access.SYNC:
         if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
             context.report("sync_option_without_sync_time", (*here, name), "key", key=name)
-    # The built-in realms pam and pve are each the only realm of their type.
-    own = {"pam", "pve"} & {realm.name, realm.type}
-    if own and realm.name != realm.type and context.is_valid((*here, "name")):
-        context.report("built_in_realm_redefined", (*here, "name"), value=realm.name, type=realm.type)
-    if context.target_lacks_feature(kind.since):
-        context.report("target_lacks_realm_type", (*here, "type"), value=realm.type, since=kind.since)
+
+
+def _check_realm_support(context: CheckContext, here: Path, realm: Realm) -> None:
+    type_since = pve_access.REALMS[realm.type].since
+    if context.target_lacks_feature(type_since):
+        context.report("target_lacks_realm_type", (*here, "type"), value=realm.type, since=type_since)
         return
+
     for name in realm.list_explicit_keys():
-        if context.target_lacks_feature(since := known.get_realm_setting_min_version(realm, name)):
-            part, key = ("value", realm.mode) if name == "mode" else ("key", name)
-            context.report("target_lacks_option", (*here, name), part, key=key, since=since)
+        since = pve_access.get_realm_setting_min_version(realm, name)
+        if not context.target_lacks_feature(since):
+            continue
+        if name == "mode":
+            context.report("target_lacks_option", (*here, name), key=realm.mode, since=since)
+        else:
+            context.report("target_lacks_option", (*here, name), "key", key=name, since=since)
 
 
 def _check_single_default_realm(context: CheckContext) -> None:
@@ -111,13 +128,13 @@ def _check_roles(context: CheckContext) -> None:
     """Check that custom roles use no reserved names, and only privileges that the Proxmox VE version has."""
     for number, role in enumerate(context.description.role):
         here: Path = ("role", number)
-        if context.is_valid((*here, "name")) and (role.name in known.ROLES or role.name.upper().startswith("PVE")):
+        if context.is_valid((*here, "name")) and (role.name in pve_access.ROLES or role.name.upper().startswith("PVE")):
             context.report("reserved_role_name", (*here, "name"), value=role.name)
         for index, privilege in enumerate(role.privileges):
             path = (*here, "privileges", index)
             if not context.is_valid(path):
                 continue
-            since, gone = known.PRIVILEGES[privilege]
+            since, gone = pve_access.PRIVILEGES[privilege]
             if context.target_lacks_feature(since):
                 context.report("target_lacks_option", path, key=privilege, since=since)
             elif context.target_lacks_feature(since, gone):
@@ -134,6 +151,7 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
         return
     if user.name == "root@pam" and (user.groups or user.enable is False or user.expire not in (None, NEVER)):
         context.report("groups_or_expiry_for_root", (*here, "name"))
+
     realm = user.name.rpartition("@")[2]
     if realm not in _list_known_realms(context) and context.is_valid(("realm",)):
         context.report(
@@ -145,15 +163,17 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
         )
     if user.needs_password is not None and realm != "pve":
         context.report("needs_password_in_other_realm", (*here, "needs_password"), "key", value=user.name)
-    insensitive = {one.name for one in context.description.realm if one.case_sensitive is False}
+
+    insensitive = {other.name for other in context.description.realm if other.case_sensitive is False}
     if (
         realm in insensitive
         and context.target
-        and get_version_range(context.target)[0] < parse_version(known.CASE_SINCE)
+        and get_version_range(context.target)[0] < parse_version(pve_access.CASE_SINCE)
     ):
         context.report(
-            "user_in_case_insensitive_realm", (*here, "name"), value=user.name, realm=realm, since=known.CASE_SINCE
+            "user_in_case_insensitive_realm", (*here, "name"), value=user.name, realm=realm, since=pve_access.CASE_SINCE
         )
+
     groups = {group.name for group in context.description.group}
     warn_about_undescribed_names(context, (*here, "groups"), user.groups or (), groups, "group")
     _check_keys_that_realms_set(context, here, user)
@@ -167,16 +187,17 @@ def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -
     if not context.is_valid(("realm",), (*here, "groups"), (*here, "expire")):
         return
     for realm in context.description.realm:
-        is_own = user.name.endswith(f"@{realm.name}")
+        is_users_realm = user.name.endswith(f"@{realm.name}")
         # A realm without a sync job can still be synced manually.
         fills_groups = realm.type in ("ad", "ldap") or bool(realm.groups_claim)
-        is_filled = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
-        if is_filled or (is_own and user.groups is not None and realm.overwrites_groups):
+        has_realm_group = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
+        if has_realm_group or (is_users_realm and user.groups is not None and realm.overwrites_groups):
             context.report(
                 "key_overwritten_by_realm", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name
             )
-        is_dropped = realm.removes_properties and user.expire != NEVER
-        if is_own and user.expire is not None and (is_dropped or "expire" in realm.synced_properties):
+
+        sync_drops_expiry = realm.removes_properties and user.expire != NEVER
+        if is_users_realm and user.expire is not None and (sync_drops_expiry or "expire" in realm.synced_properties):
             context.report(
                 "key_overwritten_by_realm", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name
             )
@@ -189,26 +210,34 @@ def _check_api_tokens(context: CheckContext) -> None:
     users = {*described, "root@pam"}
     for number, token in enumerate(context.description.token):
         here: Path = ("token", number)
-        if context.target_lacks_feature(known.TOKENS_SINCE):
-            context.report("target_lacks_api_tokens", here, "key", since=known.TOKENS_SINCE)
+        if context.target_lacks_feature(pve_access.TOKENS_SINCE):
+            context.report("target_lacks_api_tokens", here, "key", since=pve_access.TOKENS_SINCE)
             continue
         if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
         if token.user not in users:
             _report_undescribed_name(context, (*here, "user"), "user", token.user)
+
         name = f"{token.user}!{token.name}"
-        own = [acl for acl in acls if name in acl.tokens]
-        if token.privsep is not False and not own:
+        token_acls = [acl for acl in acls if name in acl.tokens]
+        has_privilege_separation = token.privsep is not False
+        if has_privilege_separation and not token_acls:
             context.report("token_without_permissions", here, "key", value=name)
         elif token.user in described and token.user != "root@pam":
-            user = described[token.user]
-            user_acls = [acl for acl in acls if user.name in acl.users or set(user.groups or ()) & set(acl.groups)]
-            if not (
-                any(_do_acl_paths_overlap(a, b) for a in own for b in user_acls)
-                if token.privsep is not False
-                else user_acls
-            ):
+            # A token never has more permissions than its user.
+            user_acls = _select_user_acls(described[token.user], acls)
+            if has_privilege_separation:
+                has_access = any(_do_acl_paths_overlap(*pair) for pair in product(token_acls, user_acls))
+            else:
+                has_access = bool(user_acls)
+            if not has_access:
                 context.report("token_user_without_permissions", here, "key", value=name, user=token.user)
+
+
+def _select_user_acls(user: User, acls: Iterable[Acl]) -> list[Acl]:
+    """Return the ACLs of a user and of the user's groups."""
+    groups = set(user.groups or ())
+    return [acl for acl in acls if user.name in acl.users or groups.intersection(acl.groups)]
 
 
 def _grants_access(acl: Acl) -> bool:
@@ -216,9 +245,9 @@ def _grants_access(acl: Acl) -> bool:
     return "NoAccess" not in acl.roles
 
 
-def _do_acl_paths_overlap(one: Acl, other: Acl) -> bool:
+def _do_acl_paths_overlap(first: Acl, second: Acl) -> bool:
     """Return whether two ACLs apply to at least one common path."""
-    upper, lower = sorted((one, other), key=lambda acl: len(acl.path))
+    upper, lower = sorted((first, second), key=lambda acl: len(acl.path))
     below = lower.path.startswith(upper.path.rstrip("/") + "/")
     return upper.path == lower.path or (below and upper.propagate is not False)
 
@@ -231,23 +260,28 @@ def _iter_acl_subjects(acl: Acl) -> Iterator[tuple[str, int, str]]:
 
 def _check_acl_propagation_conflicts(context: CheckContext) -> None:
     """Report ACLs that give the same subject the same role on a path with different propagate settings."""
-    first: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
+    first_grants: dict[tuple[str, str, str, str], tuple[bool, Path]] = {}
     for number, acl in enumerate(context.description.acl):
-        here = ("acl", number, "propagate")
+        here = ("acl", number)
+        propagates = acl.propagate is not False
         for key, _, name in _iter_acl_subjects(acl):
             for role in acl.roles:
-                below, path = first.setdefault((acl.path, key, name, role), (acl.propagate is not False, here))
-                if below != (acl.propagate is not False) and context.is_valid(here, path):
-                    facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(path[:-1])}
-                    context.report("conflicting_propagate", here[:-1], "key", **facts)
+                first_propagates, first_acl = first_grants.setdefault((acl.path, key, name, role), (propagates, here))
+                if propagates != first_propagates and context.is_valid((*here, "propagate"), (*first_acl, "propagate")):
+                    facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(first_acl)}
+                    context.report("conflicting_propagate", here, "key", **facts)
 
 
 def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
     """Check that the Proxmox VE version supports permissions on the ACL's path."""
     target, path = context.target, (*here, "path")
-    if target is None or not context.is_valid(path) or get_version_range(target)[0] < parse_version(known.PATHS_SINCE):
+    if (
+        target is None
+        or not context.is_valid(path)
+        or get_version_range(target)[0] < parse_version(pve_access.PATHS_SINCE)
+    ):
         return
-    since, gone = known.get_acl_path_versions(acl.path)
+    since, gone = pve_access.get_acl_path_versions(acl.path)
     if context.target_lacks_feature(since):
         context.report("target_lacks_option", path, key=acl.path, since=since)
     elif context.target_lacks_feature(since, gone):
@@ -257,30 +291,37 @@ def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
 def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
     """Check that an ACL has at least one subject, and that its subjects and roles exist."""
     _check_acl_path(context, here, acl)
-    if not any(True for _ in _iter_acl_subjects(acl)) and context.is_valid(
-        *((*here, key) for key in ("groups", "users", "tokens"))
-    ):
+    _check_acl_subjects(context, here, acl)
+    _check_acl_roles(context, here, acl)
+
+
+def _check_acl_subjects(context: CheckContext, here: Path, acl: Acl) -> None:
+    has_subjects = acl.groups or acl.users or acl.tokens
+    if not has_subjects and context.is_valid((*here, "groups"), (*here, "users"), (*here, "tokens")):
         context.report("permission_without_holders", here, "key", where=acl.path)
     for key, number, name in _iter_acl_subjects(acl):
         # Root's tokens are allowed: with privilege separation, a token has only its own permissions.
         if name == "root@pam":
             context.report("permission_for_root", (*here, key, number), value=name)
+
     description = context.description
     groups = {group.name for group in description.group}
     groups |= {name for name in acl.groups if find_creating_realm(description, "group", name)}
     warn_about_undescribed_names(context, (*here, "groups"), acl.groups, groups, "group")
-    warn_about_undescribed_names(
-        context, (*here, "users"), acl.users, {user.name for user in description.user} | {"root@pam"}, "user"
-    )
+    users = {user.name for user in description.user} | {"root@pam"}
+    warn_about_undescribed_names(context, (*here, "users"), acl.users, users, "user")
     tokens = {f"{token.user}!{token.name}" for token in description.token}
     warn_about_undescribed_names(context, (*here, "tokens"), acl.tokens, tokens, "token")
-    own = {role.name for role in description.role}
+
+
+def _check_acl_roles(context: CheckContext, here: Path, acl: Acl) -> None:
+    custom_roles = {role.name for role in context.description.role}
     for number, role in enumerate(acl.roles):
         path = (*here, "roles", number)
-        since = known.ROLES.get(role, "")
+        since = pve_access.ROLES.get(role, "")
         if not context.is_valid(path, ("role",)):
             continue
-        if not since and role not in own:
-            context.report("unknown_role", path, value=role, known=[*sorted(own), *known.ROLES])
+        if not since and role not in custom_roles:
+            context.report("unknown_role", path, value=role, known=[*sorted(custom_roles), *pve_access.ROLES])
         elif since and context.target_lacks_feature(since):
             context.report("target_lacks_option", path, key=role, since=since)

@@ -32,37 +32,45 @@ _Roles = dict[_Holder, dict[str, _Role]]
 def _split_entries(old: Sequence[Acl], new: Sequence[Acl]) -> tuple[Parts, Parts]:
     """Returns one part for each path and holder, or one for each of its roles if they differ in `propagate`."""
     before, after = _collect_roles(old), _collect_roles(new)
-    mixed = {
+    split_by_role = {
         holder
         for holder, roles in (*before.items(), *after.items())
         if len({role.propagate for role in roles.values()}) > 1
     }
-    return _build_parts(before, mixed), _build_parts(after, mixed)
+    return _build_parts(before, split_by_role), _build_parts(after, split_by_role)
 
 
 def _collect_roles(entries: Sequence[Acl]) -> _Roles:
-    found: _Roles = {}
+    """Returns each holder's roles. A repeated role replaces the earlier one only if its entry sets `propagate`."""
+    roles_by_holder: _Roles = {}
     for position, acl in enumerate(entries):
         for key in ("groups", "users", "tokens"):
             for name in getattr(acl, key):
-                roles = found.setdefault(_Holder(acl.path, key, name), {})
-                stated = [role for role in acl.roles if role not in roles or acl.propagate is not None]
-                roles |= dict.fromkeys(stated, _Role(position, acl.propagate))
-    return found
+                roles = roles_by_holder.setdefault(_Holder(acl.path, key, name), {})
+                for role in acl.roles:
+                    if role not in roles or acl.propagate is not None:
+                        roles[role] = _Role(position, acl.propagate)
+    return roles_by_holder
 
 
-def _build_parts(found: _Roles, mixed: set[_Holder]) -> Parts:
+def _build_parts(roles_by_holder: _Roles, split_by_role: set[_Holder]) -> Parts:
+    """Returns a part for each holder, or for each role of the holders in `split_by_role`."""
     parts: Parts = {}
-    for holder, roles in found.items():
-        name = f"{holder.path} {holder.name}"
-        groups = {f"{name} {role}": [role] for role in roles} if holder in mixed else {name: list(roles)}
-        for identity, names in groups.items():
-            position, propagate = roles[names[0]]
-            entry = Acl(
-                path=holder.path, roles=tuple(sorted(names)), propagate=propagate, **{holder.key: (holder.name,)}
-            )
-            parts[identity] = EntryPart(position, entry)
+    for holder, roles in roles_by_holder.items():
+        identity = f"{holder.path} {holder.name}"
+        if holder in split_by_role:
+            for name, role in roles.items():
+                parts[f"{identity} {name}"] = _build_part(holder, {name: role})
+        else:
+            parts[identity] = _build_part(holder, roles)
     return parts
+
+
+def _build_part(holder: _Holder, roles: dict[str, _Role]) -> EntryPart:
+    """Returns an [[acl]] with this holder alone, at the position of its first role. The roles agree in `propagate`."""
+    position, propagate = next(iter(roles.values()))
+    entry = Acl(path=holder.path, roles=tuple(sorted(roles)), propagate=propagate, **{holder.key: (holder.name,)})
+    return EntryPart(position, entry)
 
 
 def _name_entry(acl: Acl) -> str:
@@ -70,12 +78,15 @@ def _name_entry(acl: Acl) -> str:
 
 
 def _only_drops(edit: Edit) -> bool | None:
-    """Dropping an [[acl]] may revoke roles."""
+    """Returns False for an [[acl]], because dropping it may also revoke roles. None selects the general rule."""
     return False if edit.path[0] == "acl" else None
 
 
 def _refine_risk(edit: Edit) -> dict[str, str]:
-    """Every key changes access, unless it is known not to."""
+    """Every key changes access, unless it is known not to.
+
+    The result maps the step's usual risk, a change of cluster-wide settings, to the one that replaces it.
+    """
     key = edit.path[-1]
     if key in ("comment", "firstname", "lastname", "email", "default", "sync_time", "needs_password"):
         return {}

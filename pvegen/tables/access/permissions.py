@@ -21,6 +21,7 @@ def find_permission_changes(old: Description, new: Description, dropped: dict[st
     before, after = _list_grants(old), _list_grants(new)
     gained = [grant for grant in after if grant not in before]
     lost = [grant for grant in before if grant not in after]
+
     old_members, new_members = _list_memberships(old), _list_memberships(new)
     gained += _inherit_grants(after, [member for member in new_members if member not in old_members])
     lost += _inherit_grants(before, [member for member in old_members if member not in new_members])
@@ -31,16 +32,19 @@ def find_permission_changes(old: Description, new: Description, dropped: dict[st
 
 
 def _list_grants(description: Description) -> dict[Grant, None]:
+    """Returns the direct grants. The dictionary serves as an ordered set."""
     return dict.fromkeys(
         Grant(holder, role, acl.path) for acl in description.acl for holder in list_holders(acl) for role in acl.roles
     )
 
 
 def _list_memberships(description: Description) -> dict[tuple[str, str], None]:
+    """Returns an ordered set of (user, group)."""
     return dict.fromkeys((user.name, group) for user in description.user for group in user.groups or ())
 
 
 def _inherit_grants(grants: dict[Grant, None], memberships: list[tuple[str, str]]) -> list[Grant]:
+    """Returns the grants that users have through these memberships."""
     by_holder: dict[str, list[Grant]] = {}
     for grant in grants:
         by_holder.setdefault(grant.holder, []).append(grant)

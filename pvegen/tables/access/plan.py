@@ -1,19 +1,25 @@
-"""Template values for the `access` step: realms, roles, groups, users, tokens, pools and ACLs."""
+"""Template values for the `access` step: realms, roles, groups, users, tokens, pools and ACLs.
+
+- `maker`: the node that applies the step for the whole cluster.
+- `has`, `words`: an object's options. KEY=VALUE sets one, KEY+=VALUE adds to a list, and KEY?=VALUE is for creation.
+- `fixed`: options that cannot be changed after the object is created.
+- `realm_subjects`: the undescribed users and groups that a realm's sync or login creates.
+"""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Container, Iterator
+from typing import Any, Literal
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.kinds_cluster import parse_epoch_seconds
-from pvegen.pve import access as known
+from pvegen.pve import access as pve_access
 from pvegen.pve.options import format_options
 from pvegen.pve.text import escape_non_ascii, format_option_value
 from pvegen.pve.versions import get_min_version_to_check_on_node, get_version_range, parse_version, target_lacks_feature
 from pvegen.script import Step
-from pvegen.tables.access.model import Acl, Realm, User
+from pvegen.tables.access.model import Acl, Realm, Role, User
 from pvegen.tables.access.realm_subjects import find_creating_realm, plan_realm_subjects
 from pvegen.targets import Target
 
@@ -46,31 +52,37 @@ def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
         "secrets": [f"realm/{realm.name}" for realm in description.realm if realm.bind_dn],
         "client_keys": [f"realm/{realm.name}" for realm in description.realm if realm.type == "openid"],
         "syncs": [_plan_realm_sync(realm) for realm in description.realm if realm.sync_time],
-        "roles": [{"name": one.name, "has": [f"privs={','.join(sorted(one.privileges))}"]} for one in description.role],
-        "groups": [{"name": one.name, "has": _list_pve_options(one)} for one in description.group],
+        "roles": [_plan_role(role) for role in description.role],
+        "groups": [{"name": group.name, "has": _list_pve_options(group)} for group in description.group],
         "undescribed_groups": _list_undescribed_groups(view),
         "realm_subjects": [{"name": name, "sync": command} for name, command in realm_subjects.items()],
-        "users": [
-            {
-                "name": escape_non_ascii(one.name),
-                "has": _list_user_options(view, one),
-                "is_external": _is_external(one),
-                "has_realm_group": any(f"group/{group}" in realm_subjects for group in one.groups or ()),
-                "secret": get_password_requirement(view, one),
-            }
-            for one in description.user
-        ],
+        "users": [_plan_user(view, user, realm_subjects) for user in description.user],
         "pam_accounts": _list_undescribed_pam_accounts(view),
         "tokens": [
-            {"user": escape_non_ascii(one.user), "name": one.name, "has": _list_pve_options(one, "user")}
-            for one in description.token
+            {"user": escape_non_ascii(token.user), "name": token.name, "has": _list_pve_options(token, "user")}
+            for token in description.token
         ],
         "pools": [
-            {"name": one.name, "has": _list_pve_options(one, "storages"), "storages": sorted(one.storages)}
+            {"name": pool.name, "has": _list_pve_options(pool, "storages"), "storages": sorted(pool.storages)}
             # A nested pool is created after its parent.
-            for one in sorted(description.pool, key=lambda pool: pool.name.count("/"))
+            for pool in sorted(description.pool, key=lambda pool: pool.name.count("/"))
         ],
         "rights": _plan_acl_entries(description.acl),
+    }
+
+
+def _plan_role(role: Role) -> dict[str, Any]:
+    privileges = ",".join(sorted(role.privileges))
+    return {"name": role.name, "has": [f"privs={privileges}"]}
+
+
+def _plan_user(view: View, user: User, realm_subjects: Container[str]) -> dict[str, Any]:
+    return {
+        "name": escape_non_ascii(user.name),
+        "has": _list_user_options(view, user),
+        "is_external": _is_external(user),
+        "has_realm_group": any(f"group/{group}" in realm_subjects for group in user.groups or ()),
+        "secret": get_password_requirement(view, user),
     }
 
 
@@ -93,7 +105,7 @@ def _list_undescribed_pam_accounts(view: View) -> list[str]:
     return [escape_non_ascii(name.removesuffix("@pam")) for name in names if name.endswith("@pam")]
 
 
-def get_password_requirement(view: View, user: User) -> str:
+def get_password_requirement(view: View, user: User) -> Literal["needed", "optional", ""]:
     """Return whether a Proxmox VE user needs a password.
 
     - "needed": the user needs a password.
@@ -112,12 +124,14 @@ def _list_pve_options(table: Any, *excluded: str) -> list[str]:
 
     The object's name, unspecified settings and excluded settings are left out.
     """
-    stated = {name: getattr(table, name) for name in table.KEYS if name not in ("name", *excluded)}
-    return [
-        f"{name}={parse_epoch_seconds(value) if name == 'expire' else format_option_value(table, name)}"
-        for name, value in stated.items()
-        if value is not None
-    ]
+    options = []
+    for name in table.KEYS:
+        value = getattr(table, name)
+        if value is None or name == "name" or name in excluded:
+            continue
+        text = parse_epoch_seconds(value) if name == "expire" else format_option_value(table, name)
+        options.append(f"{name}={text}")
+    return options
 
 
 def _list_user_options(view: View, user: User) -> list[str]:
@@ -125,8 +139,11 @@ def _list_user_options(view: View, user: User) -> list[str]:
     options = _list_pve_options(user, "needs_password")
     if "group" not in view.description.exclusive.tables:
         return options
-    # An empty list still removes the groups of a realm that have been deleted from it.
-    return [re.sub("^groups=", "groups+=", one) for one in options if one != "groups=" or _is_external(user)]
+
+    # For an external user, an empty list still removes the realm's groups that have been deleted from the list.
+    if not _is_external(user):
+        options = [option for option in options if option != "groups="]
+    return [re.sub("^groups=", "groups+=", option) for option in options]
 
 
 def _is_external(user: User) -> bool:
@@ -135,29 +152,38 @@ def _is_external(user: User) -> bool:
 
 
 def _plan_realm(realm: Realm, target: Target) -> dict[str, Any]:
-    fixed = known.REALMS[realm.type].fixed
-    stated = {
-        name: getattr(realm, name) for name in realm.KEYS if name not in ("name", "type", *known.SYNC, *realm.OPTIONS)
-    }
-    words = {
-        known.to_realm_option_name(name): format_option_value(realm, name)
-        for name, value in stated.items()
-        if value is not None
-    }
-    if realm.mode and target_lacks_feature(target, known.MODE_SINCE):
-        words["secure"] = str(int(words.pop("mode") == "ldaps"))
+    fixed_options, changeable_options = [], []
+    for name, value in _convert_realm_keys(realm, target).items():
+        if name.replace("-", "_") in pve_access.REALMS[realm.type].fixed:
+            fixed_options.append(f"{name}={value}")
+        else:
+            changeable_options.append(f"{name}={value}")
+
     change = f"pvesh set /access/domains/{realm.name}"
     create = f"pvesh create /access/domains --realm {realm.name} --type {realm.type}"
+    is_built_in = realm.name in ("pam", "pve")
     return {
         "type": realm.type,
         "name": realm.name,
-        # These two realms are built in.
-        "create": change if realm.name in ("pam", "pve") else create,
+        "create": change if is_built_in else create,
         "change": change,
-        "fixed": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") in fixed],
-        "has": [f"{name}={value}" for name, value in words.items() if name.replace("-", "_") not in fixed]
-        + format_options("realm", realm),
+        "fixed": fixed_options,
+        "has": changeable_options + format_options("realm", realm),
     }
+
+
+def _convert_realm_keys(realm: Realm, target: Target) -> dict[str, str]:
+    """Return a realm's Proxmox VE options, without those of its sync job and those that pve/options.toml declares."""
+    excluded = ("name", "type", *pve_access.SYNC, *realm.OPTIONS)
+    options = {}
+    for key in realm.KEYS:
+        if key not in excluded and getattr(realm, key) is not None:
+            options[pve_access.to_realm_option_name(key)] = format_option_value(realm, key)
+
+    if realm.mode and target_lacks_feature(target, pve_access.MODE_SINCE):
+        mode = options.pop("mode")
+        options["secure"] = "1" if mode == "ldaps" else "0"
+    return options
 
 
 def _plan_realm_sync(realm: Realm) -> dict[str, Any]:
@@ -176,23 +202,25 @@ def _plan_acl_entries(acls: tuple[Acl, ...]) -> list[dict[str, Any]]:
     - `roles`: the roles as they are created, with "ROLE=0" for a role that does not propagate.
     - `stated`: the same, but with "ROLE=1" where the description explicitly enables propagation.
     """
-    found: dict[tuple[str, str, str], dict[str, str]] = {}
+    roles_by_holder: dict[tuple[str, str, str], dict[str, str]] = {}
     for acl in acls:
         propagation = "" if acl.propagate is None else f"={int(acl.propagate)}"
-        for of in ("groups", "users", "tokens"):
-            for who in getattr(acl, of):
-                roles = found.setdefault((acl.path, of, who), {})
-                roles.update({role: propagation or roles.get(role, "") for role in acl.roles})
+        for holder_key in ("groups", "users", "tokens"):
+            for holder in getattr(acl, holder_key):
+                roles = roles_by_holder.setdefault((acl.path, holder_key, holder), {})
+                for role in acl.roles:
+                    roles[role] = propagation or roles.get(role, "")
+
     return [
         {
             "path": path,
             "is_on_guest": bool(re.fullmatch(r"/vms/\d+", path)),
-            "of": of,
-            "who": escape_non_ascii(who),
+            "of": holder_key,
+            "who": escape_non_ascii(holder),
             "roles": [role + propagation.removesuffix("=1") for role, propagation in sorted(roles.items())],
             "stated": [role + propagation for role, propagation in sorted(roles.items())],
         }
-        for (path, of, who), roles in found.items()
+        for (path, holder_key, holder), roles in roles_by_holder.items()
     ]
 
 
@@ -200,29 +228,33 @@ def _list_removed_privileges(view: View, target: Target) -> Iterator[dict[str, s
     """Yield the privileges in the description that were removed in a newer Proxmox VE version for the nodes' OS."""
     for role in view.description.role:
         for name in role.privileges:
-            gone = known.PRIVILEGES[name][1]
+            _since, gone = pve_access.PRIVILEGES[name]
             if gone and parse_version(gone) <= get_version_range(target)[1]:
                 yield {"role": role.name, "privilege": name, "gone": gone}
 
 
 def _list_version_requirements(view: View, target: Target) -> Iterator[dict[str, str]]:
     """Yield the minimum Proxmox VE version for each access control feature that the nodes may be too old for."""
-    found: dict[str, str] = {}
+    min_versions: dict[str, str] = {}
     for realm in view.description.realm:
-        since = [known.get_realm_setting_min_version(realm, name) for name in realm.list_explicit_keys()]
+        versions = [pve_access.get_realm_setting_min_version(realm, name) for name in realm.list_explicit_keys()]
         # Targets without the "mode" option get the older "secure" option, which has no minimum version.
-        if realm.mode and not target_lacks_feature(target, known.MODE_SINCE):
-            since.append(known.MODE_SINCE)
-        found[f"realm {realm.name}"] = max(since, key=parse_version)
+        if realm.mode and not target_lacks_feature(target, pve_access.MODE_SINCE):
+            versions.append(pve_access.MODE_SINCE)
+        min_versions[f"realm {realm.name}"] = max(versions, key=parse_version)
     for role in view.description.role:
-        found[f"role {role.name}"] = max((known.PRIVILEGES[name][0] for name in role.privileges), key=parse_version)
+        min_versions[f"role {role.name}"] = max(
+            (pve_access.PRIVILEGES[name][0] for name in role.privileges), key=parse_version
+        )
+
     for acl in view.description.acl:
-        found |= {f"role {role}": known.ROLES[role] for role in acl.roles if role in known.ROLES}
-        if get_version_range(target)[0] >= parse_version(known.PATHS_SINCE):
-            found[f"permissions on {acl.path}"] = known.get_acl_path_versions(acl.path)[0]
-    found |= {f"pool {pool.name}": known.NESTED_SINCE for pool in view.description.pool if "/" in pool.name}
+        min_versions |= {f"role {role}": pve_access.ROLES[role] for role in acl.roles if role in pve_access.ROLES}
+        if get_version_range(target)[0] >= parse_version(pve_access.PATHS_SINCE):
+            min_versions[f"permissions on {acl.path}"] = pve_access.get_acl_path_versions(acl.path)[0]
+    min_versions |= {f"pool {pool.name}": pve_access.NESTED_SINCE for pool in view.description.pool if "/" in pool.name}
     if view.description.token:
-        found["tokens"] = known.TOKENS_SINCE
-    for what, introduced in found.items():
-        if since_ := get_min_version_to_check_on_node(target, introduced):
-            yield {"what": what, "since": since_}
+        min_versions["tokens"] = pve_access.TOKENS_SINCE
+
+    for feature, introduced in min_versions.items():
+        if version := get_min_version_to_check_on_node(target, introduced):
+            yield {"what": feature, "since": version}

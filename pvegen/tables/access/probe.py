@@ -14,19 +14,22 @@ from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes
 from pvegen.probe.options import import_declared_option
 from pvegen.probe.sections import ImportedTable, add_imported_tables, import_option, parse_config_sections
-from pvegen.pve import access as known
+from pvegen.pve import access as pve_access
 from pvegen.tables.access.model import Realm
 from pvegen.tables.access.realm_sources import RealmSource, is_filled_by_realm, read_realm_sources
 
 Tables = dict[str, list[dict[str, Any]]]
+"""The entries of [[user]], [[group]] and the other arrays, by the array's name."""
+_MAX_FIELDS = 8
 
 
 def import_table(context: ImportContext) -> Notes:
     """Add the realms with their sync jobs, and the objects of user.cfg."""
     lines = context.nodes[0].lines
-    found, others = import_realms(lines["realm"])
-    import_realm_sync_jobs(lines["job"], found)
-    realm_notes = add_imported_tables("realm", found, others, context.data)
+    realm_tables, unsupported = import_realms(lines["realm"])
+    import_realm_sync_jobs(lines["job"], realm_tables)
+    realm_notes = add_imported_tables("realm", realm_tables, unsupported, context.data)
+
     realms = read_realm_sources(lines["realm"], lines["job"])
     tables, notes = import_user_config(lines["account"], realms, with_all_users=context.is_exclusive)
     mark_users_without_password(tables, lines["no-password"])
@@ -39,46 +42,61 @@ def import_realms(lines: Sequence[str], *, with_built_in: bool = False) -> tuple
 
     Return the tables, and the realms whose type pvegen does not know.
     """
-    found, others = [], []
+    realms, unsupported = [], []
     for section in parse_config_sections("domains.cfg", lines):
-        if section.type not in known.REALMS:
-            others.append(f"{section.type}: {section.id}")
-        elif with_built_in or section.type not in ("pam", "pve") or "tfa" in dict(section.options):
-            kind = known.REALMS[section.type]
-            names = {known.to_realm_option_name(key): key for key in ("comment", "default", *kind.needs, *kind.takes)}
-            one = ImportedTable({"name": section.id, "type": section.type}, [])
-            for option, value in section.options:
-                if option == "secure":
-                    one.table.setdefault("mode", "ldaps" if value == "1" else "ldap")
-                elif not import_declared_option(one, "realm", option, value):
-                    import_option(one, Realm.KEYS, names, option, value)
-            found.append(one)
-    return found, others
+        if section.type not in pve_access.REALMS:
+            unsupported.append(f"{section.type}: {section.id}")
+            continue
+        is_plain_built_in = section.type in ("pam", "pve") and "tfa" not in dict(section.options)
+        if is_plain_built_in and not with_built_in:
+            continue
+
+        realm_type = pve_access.REALMS[section.type]
+        keys = ("comment", "default", *realm_type.needs, *realm_type.takes)
+        keys_by_option = {pve_access.to_realm_option_name(key): key for key in keys}
+        realm = ImportedTable({"name": section.id, "type": section.type}, [])
+        for option, value in section.options:
+            if option == "secure":
+                realm.table.setdefault("mode", "ldaps" if value == "1" else "ldap")
+                continue
+            is_imported = import_declared_option(realm, "realm", option, value)
+            if not is_imported:
+                import_option(realm, Realm.KEYS, keys_by_option, option, value)
+        realms.append(realm)
+    return realms, unsupported
 
 
 def import_realm_sync_jobs(lines: Sequence[str], realms: Sequence[ImportedTable]) -> set[str]:
     """Add the daily sync jobs in jobs.cfg to their [[realm]] tables, and return the IDs of those jobs."""
-    told = {"realm", "schedule", "scope"}
-    taken = set()
-    for section in parse_config_sections("jobs.cfg", lines):
-        words = dict(section.options)
-        one = next((one for one in realms if one.table["name"] == words.get("realm")), None)
-        if section.type != "realm-sync" or one is None or "sync_time" in one.table:
+    imported_ids = set()
+    for job in parse_config_sections("jobs.cfg", lines):
+        options = dict(job.options)
+        realm = next((realm for realm in realms if realm.table["name"] == options.get("realm")), None)
+        if job.type != "realm-sync" or realm is None or "sync_time" in realm.table:
             continue
-        daily = re.fullmatch("[0-9]{2}:[0-9]{2}", words.get("schedule", ""))
-        # A node script would change a job with any other schedule or options.
-        if not daily or not told <= words.keys():
+
+        # A node script would change a job with any other schedule, or without a scope.
+        is_daily = re.fullmatch("[0-9]{2}:[0-9]{2}", options.get("schedule", ""))
+        if is_daily and "scope" in options:
+            _import_sync_options(realm, options)
+            imported_ids.add(job.id)
+    return imported_ids
+
+
+def _import_sync_options(realm: ImportedTable, options: Mapping[str, str]) -> None:
+    """Add the options of a sync job to its realm's table, and note those that are left out."""
+    removes = sorted(word for word in options.get("remove-vanished", "none").split(";") if word != "none")
+    realm.table.update(
+        _drop_empty_values(sync_time=options["schedule"], sync_scope=options["scope"], sync_removes=removes)
+    )
+
+    for option in sorted(options.keys() - {"realm", "schedule", "scope", "remove-vanished"}):
+        is_default = option in ("enabled", "enable-new") and options[option] == "1"
+        if is_default:
             continue
-        removes = sorted(word for word in words.get("remove-vanished", "none").split(";") if word != "none")
-        one.table.update(
-            _drop_empty_values(sync_time=words["schedule"], sync_scope=words["scope"], sync_removes=removes)
-        )
-        for option in sorted(words.keys() - told - {"remove-vanished"}):
-            is_default = option in ("enabled", "enable-new") and words[option] == "1"
-            if not is_default and not import_declared_option(one, "sync", option, words[option]):
-                one.left.append(f"{section.type} {option}")
-        taken.add(section.id)
-    return taken
+        is_imported = import_declared_option(realm, "sync", option, options[option])
+        if not is_imported:
+            realm.left.append(f"realm-sync {option}")
 
 
 def import_user_config(
@@ -88,41 +106,46 @@ def import_user_config(
 
     `with_all_users` keeps the users of unsynced LDAP and Active Directory realms that nothing refers to.
     """
-    made: Tables = {name: [] for name in ("role", "group", "user", "token", "pool", "acl")}
-    groups: dict[str, list[str]] = {}
+    tables, groups_by_user = _parse_user_config(lines)
+    for user in tables["user"]:
+        # root@pam has all permissions anyway.
+        if user["name"] in groups_by_user and user["name"] != "root@pam":
+            user["groups"] = groups_by_user[user["name"]]
+    tables["user"] = [user for user in tables["user"] if user != {"name": "root@pam"}]
+
+    notes = _drop_unreferenced_ldap_accounts(tables, realms, with_all_users=with_all_users)
+    notes |= _drop_settings_of_realms(tables["user"], realms, groups_by_user)
+    return {kind: entries for kind, entries in tables.items() if entries}, notes
+
+
+def _parse_user_config(lines: Sequence[str]) -> tuple[Tables, dict[str, list[str]]]:
+    """Return a table for each line "KIND:FIELD:FIELD...", and the groups of each user."""
+    tables: Tables = {kind: [] for kind in ("role", "group", "user", "token", "pool", "acl")}
+    groups_by_user: dict[str, list[str]] = {}
     for line in lines:
-        kind, *fields = [*line.split(":"), *[""] * 9][:9]
+        kind, *fields = line.split(":")
+        fields += [""] * (_MAX_FIELDS - len(fields))
         if not _has_identity(kind, fields):
             continue
+
         if kind == "group":
-            made[kind].append(_drop_empty_values(name=fields[0], comment=unquote(fields[2])))
-            for user in split_list(fields[1]):
-                groups.setdefault(user, []).append(fields[0])
+            name, members, comment, *_ = fields
+            tables[kind].append(_drop_empty_values(name=name, comment=unquote(comment)))
+            for user in split_list(members):
+                groups_by_user.setdefault(user, []).append(name)
         elif kind == "user":
-            made[kind].append(_parse_user(fields))
+            tables[kind].append(_parse_user(fields))
         elif kind == "token":
-            user, _, name = fields[0].partition("!")
-            own = {"privsep": False} if fields[2] == "0" else {}
-            made[kind].append(
-                _drop_empty_values(user=user, name=name, expire=_format_expiry(fields[1]), comment=unquote(fields[3]))
-                | own
-            )
+            tables[kind].append(_parse_token(fields))
         elif kind == "role":
-            made[kind].append({"name": fields[0], "privileges": split_list(fields[1])})
+            name, privileges, *_ = fields
+            tables[kind].append({"name": name, "privileges": split_list(privileges)})
         elif kind == "pool":
-            made[kind].append(
-                _drop_empty_values(name=fields[0], comment=unquote(fields[1]), storages=split_list(fields[3]))
-            )
+            name, comment, _guests, storages, *_ = fields
+            tables[kind].append(_drop_empty_values(name=name, comment=unquote(comment), storages=split_list(storages)))
         elif kind == "acl":
-            made[kind].append(_parse_acl(fields))
-    for table in made["user"]:
-        # root@pam has all permissions anyway.
-        if table["name"] in groups and table["name"] != "root@pam":
-            table["groups"] = groups[table["name"]]
-    made["user"] = [table for table in made["user"] if table != {"name": "root@pam"}]
-    notes = _drop_unreferenced_ldap_accounts(made, realms, with_all_users=with_all_users)
-    notes |= _drop_settings_of_realms(made["user"], realms, groups)
-    return {name: tables for name, tables in made.items() if tables}, notes
+            tables[kind].append(_parse_acl(fields))
+    return tables, groups_by_user
 
 
 def mark_users_without_password(tables: Tables, names: Sequence[str]) -> None:
@@ -133,31 +156,39 @@ def mark_users_without_password(tables: Tables, names: Sequence[str]) -> None:
             user["needs_password"] = False
 
 
-def _drop_unreferenced_ldap_accounts(made: Tables, realms: Mapping[str, RealmSource], *, with_all_users: bool) -> Notes:
+def _drop_unreferenced_ldap_accounts(
+    tables: Tables, realms: Mapping[str, RealmSource], *, with_all_users: bool
+) -> Notes:
     """Remove imported LDAP and Active Directory users and groups that no ACL, token or local group refers to.
 
     A comment says how many were removed.
     """
-    synced = tuple(f"-{name}" for name, realm in realms.items() if realm.is_synced)
+    synced_suffixes = tuple(f"-{name}" for name, realm in realms.items() if realm.is_synced)
     directories = {name for name, realm in realms.items() if realm.is_synced or (realm.is_ldap and not with_all_users)}
-    named = {name for acl in made["acl"] for key in ("users", "groups") for name in acl.get(key, ())}
-    named |= {token["user"] for token in made["token"]}
+    referenced = {name for acl in tables["acl"] for key in ("users", "groups") for name in acl.get(key, ())}
+    referenced |= {token["user"] for token in tables["token"]}
     notes: Notes = {}
-    users, others = [], Counter[str]()
-    for user in made["user"]:
+
+    users, dropped_users = [], Counter[str]()
+    for user in tables["user"]:
         realm = user["name"].rpartition("@")[2]
-        own = [group for group in user.get("groups", ()) if not group.endswith(synced)]
-        if realm not in directories or user["name"] in named or own:
+        local_groups = [group for group in user.get("groups", ()) if not group.endswith(synced_suffixes)]
+        if realm not in directories or user["name"] in referenced or local_groups:
             users.append(user)
         else:
-            others[realm] += 1
-    made["user"] = users
-    groups = [group for group in made["group"] if group["name"] in named or not group["name"].endswith(synced)]
-    if left := len(made["group"]) - len(groups):
-        notes["group",] = [import_message("synced_groups", count=left)]
-    made["group"] = groups
-    if others:
-        notes["user",] = [import_message("users_of_realm", realm=realm, count=count) for realm, count in others.items()]
+            dropped_users[realm] += 1
+    tables["user"] = users
+
+    groups = [
+        group for group in tables["group"] if group["name"] in referenced or not group["name"].endswith(synced_suffixes)
+    ]
+    if dropped_groups := len(tables["group"]) - len(groups):
+        notes["group",] = [import_message("synced_groups", count=dropped_groups)]
+    tables["group"] = groups
+    if dropped_users:
+        notes["user",] = [
+            import_message("users_of_realm", realm=realm, count=count) for realm, count in dropped_users.items()
+        ]
     return notes
 
 
@@ -172,18 +203,39 @@ def _drop_settings_of_realms(
     filled = {group for names in groups.values() for group in names if is_filled_by_realm(group, realms)}
     notes: Notes = {}
     for number, user in enumerate(users):
-        name = user["name"].rpartition("@")[2]
-        realm, own = realms.get(name, RealmSource()), user.get("groups", [])
+        realm_name = user["name"].rpartition("@")[2]
+        realm = realms.get(realm_name, RealmSource())
         for key in realm.user_keys:
             user.pop(key, None)
-        if own and (realm.has_claim or filled.intersection(own) or any(one.endswith(f"-{name}") for one in filled)):
-            notes["user", number] = [import_message("in_groups", groups=", ".join(user.pop("groups")))]
+
+        user_groups = user.get("groups")
+        if not user_groups:
+            continue
+        realm_fills_groups = realm.has_claim or any(group.endswith(f"-{realm_name}") for group in filled)
+        if realm_fills_groups or filled.intersection(user_groups):
+            del user["groups"]
+            notes["user", number] = [import_message("in_groups", groups=", ".join(user_groups))]
     return notes
 
 
 def _has_identity(kind: str, fields: Sequence[str]) -> bool:
     """Return whether a line names its object. Any other is ignored (parse_user_config in PVE::AccessControl)."""
-    return all({"acl": fields[1:4], "token": fields[0].partition("!")}.get(kind, fields[:1]))
+    if kind == "acl":
+        _propagate, path, holders, roles, *_ = fields
+        return bool(path and holders and roles)
+    if kind == "token":
+        user, _separator, name = fields[0].partition("!")
+        return bool(user and name)
+    return bool(fields[0])
+
+
+def _parse_token(fields: Sequence[str]) -> dict[str, Any]:
+    token_id, expire, privsep, comment = fields[:4]
+    user, _, name = token_id.partition("!")
+    table = _drop_empty_values(user=user, name=name, expire=_format_expiry(expire), comment=unquote(comment))
+    if privsep == "0":
+        table["privsep"] = False
+    return table
 
 
 def _parse_user(fields: Sequence[str]) -> dict[str, Any]:
@@ -197,15 +249,18 @@ def _parse_user(fields: Sequence[str]) -> dict[str, Any]:
 
 def _parse_acl(fields: Sequence[str]) -> dict[str, Any]:
     """Convert an ACL line, which may name several users and groups: "1:/vms:@admins,anna@pve:PVEAdmin,Ops"."""
-    who = split_list(fields[2])
+    propagate, path, holder_list, roles, *_ = fields
+    holders = split_list(holder_list)
     table = _drop_empty_values(
-        path=fields[1],
-        roles=split_list(fields[3]),
-        groups=[one[1:] for one in who if one.startswith("@")],
-        users=[one for one in who if "!" not in one and not one.startswith("@")],
-        tokens=[one for one in who if "!" in one],
+        path=path,
+        roles=split_list(roles),
+        groups=[holder.removeprefix("@") for holder in holders if holder.startswith("@")],
+        users=[holder for holder in holders if "!" not in holder and not holder.startswith("@")],
+        tokens=[holder for holder in holders if "!" in holder],
     )
-    return table | ({"propagate": False} if fields[0] == "0" else {})
+    if propagate == "0":
+        table["propagate"] = False
+    return table
 
 
 def _drop_empty_values(**values: Any) -> dict[str, Any]:

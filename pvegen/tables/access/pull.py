@@ -1,8 +1,13 @@
-"""How `pvegen pull` treats realms, users and permissions."""
+"""How `pvegen pull` treats realms, users and permissions.
+
+`PullRules` documents the methods. Objects are named as in plans, such as "user/anna@pve". Pull never adds a "foreign"
+object, which a realm or another tool maintains, and adds a "doubtful" one only on request.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from itertools import product
 from typing import ClassVar
 
 from pvegen.describe.derivation.cluster_objects import is_excepted, list_cluster_objects
@@ -13,7 +18,7 @@ from pvegen.describe.model.kinds_cluster import MOMENT, parse_epoch_seconds
 from pvegen.messages.catalogue import format_message
 from pvegen.probe.facts import Facts
 from pvegen.probe.sections import parse_config_sections
-from pvegen.pve import access as known
+from pvegen.pve import access as pve_access
 from pvegen.pve.options import load_options
 from pvegen.pve.removal import ClusterObject, get_holder_kind, load_removal_kinds
 from pvegen.pve.text import escape_non_ascii
@@ -25,7 +30,7 @@ from pvegen.targets import Target
 
 _DAY = 86400
 _ROOT = "root@pam"
-_SYNC_KEYS = (*known.SYNC, *load_options()["sync"])
+_SYNC_KEYS = (*pve_access.SYNC, *load_options()["sync"])
 # The record names a membership or a role by its entry, one of these separators, and the list item.
 _PART_SEPARATORS = {"user": {"groups": "/group/"}, "acl": {"roles": ":", NOT_PROPAGATED: ":"}}
 
@@ -49,17 +54,14 @@ class AccessRules(PullRules):
         # Without realms, the import leaves out nobody.
         tables, _ = probe.import_user_config(facts.lines["account"], {}, with_all_users=True)
         probe.mark_users_without_password(tables, facts.lines["no-password"])
-        if not any(user["name"] == _ROOT for user in tables.setdefault("user", [])):
-            tables["user"].append({"name": _ROOT})
+        users = tables.setdefault("user", [])
+        if not any(user["name"] == _ROOT for user in users):
+            users.append({"name": _ROOT})
         reading.data |= tables | {"acl": list(_list_permissions(tables, view))}
         reading.built_in |= {f"user/{_ROOT}", "realm/pam", "realm/pve"}
-        for token in tables.get("token", ()):
-            one = ClusterObject(load_removal_kinds()["token"], f"{token['user']}!{token['name']}")
-            if is_excepted(one, view.description):
-                reading.foreign.add(one.name)
-        for name, guest in (line.partition(" ")[::2] for line in facts.lines["lost-guest"] if line.startswith("acl/")):
-            reading.obsolete.add(name)
-            reading.notes[name] = format_message("pull", "permission_without_guest", name=name, guest=guest)
+
+        _mark_excepted_tokens(tables.get("token", ()), view.description, reading)
+        _mark_permissions_of_deleted_guests(facts, reading)
         _read_realms(facts, reading)
         _leave_accounts_to_realms(facts, view.description, reading)
 
@@ -74,7 +76,9 @@ class AccessRules(PullRules):
         yield from split_permissions(entry for entry in entries if entry.table == "acl")
 
     def is_side_effect(self, key: str, old: Values, new: Values) -> bool:
-        if key != "expire" or not all(key in one and is_valid_for_value_type(MOMENT, one[key]) for one in (old, new)):
+        if key != "expire":
+            return False
+        if not all(key in values and is_valid_for_value_type(MOMENT, values[key]) for values in (old, new)):
             return False
         # A dialog moves the expiry to the start of its day, in the time zone of the browser.
         return 0 <= int(parse_epoch_seconds(old[key])) - int(parse_epoch_seconds(new[key])) < _DAY
@@ -86,11 +90,17 @@ class AccessRules(PullRules):
         values = dict(entry.values)
         if entry.table == "realm" and "sync_time" not in described and _name_sync_job(values["name"]) in recorded:
             return {key: value for key, value in values.items() if key not in _SYNC_KEYS}
+
         for key, separator in _PART_SEPARATORS.get(entry.table, {}).items():
-            if items := values.get(key):
-                kept = described.get("roles" if key == NOT_PROPAGATED else key, ())
-                values[key] = [one for one in items if one in kept or f"{entry.name}{separator}{one}" not in recorded]
-        return {} if values.get("roles") == [] and not described else values
+            if not values.get(key):
+                continue
+            described_items = described.get("roles" if key == NOT_PROPAGATED else key, ())
+            applied_items = {item for item in values[key] if f"{entry.name}{separator}{item}" in recorded}
+            deleted_items = applied_items.difference(described_items)
+            values[key] = [item for item in values[key] if item not in deleted_items]
+
+        is_emptied_permission = values.get("roles") == [] and not described
+        return {} if is_emptied_permission else values
 
     def regroup(self, tables: Sequence[Values], wanted: Mapping[str, Values]) -> list[list[Values]]:
         return regroup_permissions(tables, wanted)
@@ -106,16 +116,33 @@ def _name_sync_job(realm: str) -> str:
     return f"sync/sync-{realm.replace('.', '-')}"
 
 
+def _mark_excepted_tokens(tokens: Iterable[Values], description: Description, reading: Reading) -> None:
+    """Mark the tokens that `except` in [exclusive] leaves to others."""
+    for table in tokens:
+        token = ClusterObject(load_removal_kinds()["token"], f"{table['user']}!{table['name']}")
+        if is_excepted(token, description):
+            reading.foreign.add(token.name)
+
+
+def _mark_permissions_of_deleted_guests(facts: Facts, reading: Reading) -> None:
+    for line in facts.lines["lost-guest"]:
+        name, _, guest = line.partition(" ")
+        if name.startswith("acl/"):
+            reading.obsolete.add(name)
+            reading.notes[name] = format_message("pull", "permission_without_guest", name=name, guest=guest)
+
+
 def _read_realms(facts: Facts, reading: Reading) -> None:
     realms, _ = probe.import_realms(facts.lines["realm"], with_built_in=True)
     probe.import_realm_sync_jobs(facts.lines["job"], realms)
-    reading.data["realm"] = [one.table for one in realms]
+    reading.data["realm"] = [imported.table for imported in realms]
     for section in parse_config_sections("domains.cfg", facts.lines["realm"]):
         reading.add_existing(f"realm/{section.id}", section.options)
-    with_job = {dict(job.options).get("realm") for job in parse_config_sections("jobs.cfg", facts.lines["job"])}
-    reading.parts |= {_name_sync_job(name) for name in with_job if name}
+
+    realms_with_job = {dict(job.options).get("realm") for job in parse_config_sections("jobs.cfg", facts.lines["job"])}
+    reading.parts |= {_name_sync_job(name) for name in realms_with_job if name}
     for realm in reading.data["realm"]:
-        if realm["name"] in with_job and "sync_time" not in realm:
+        if realm["name"] in realms_with_job and "sync_time" not in realm:
             reading.unknown_keys[f"realm/{realm['name']}"] = _SYNC_KEYS
 
 
@@ -126,6 +153,7 @@ def _leave_accounts_to_realms(facts: Facts, description: Description, reading: R
     described_groups = {user.name: user.groups or () for user in description.user}
     groups = [group["name"] for group in reading.data.get("group", ())]
     reading.foreign |= {f"group/{group}" for group in groups if is_filled_by_realm(group, sources)}
+
     for user in reading.data["user"]:
         name, realm = f"user/{escape_non_ascii(user['name'])}", user["name"].rpartition("@")[2]
         source = sources.get(realm, RealmSource())
@@ -133,12 +161,12 @@ def _leave_accounts_to_realms(facts: Facts, description: Description, reading: R
             reading.foreign.add(name)
         elif source.is_ldap:
             reading.doubtful.add(name)
-        reading.unknown_keys[name] = (*source.user_keys, *["groups"] * source.overwrites_groups)
+        reading.unknown_keys[name] = (*source.user_keys, "groups") if source.overwrites_groups else source.user_keys
+
         if realm in sources:
-            local = [group for group in user.get("groups", ()) if not group.endswith(f"-{realm}")]
-            user["groups"] = local + [
-                one for one in described_groups.get(user["name"], ()) if one.endswith(f"-{realm}")
-            ]
+            local_groups = [group for group in user.get("groups", ()) if not group.endswith(f"-{realm}")]
+            realm_groups = [group for group in described_groups.get(user["name"], ()) if group.endswith(f"-{realm}")]
+            user["groups"] = local_groups + realm_groups
 
 
 def _list_permissions(tables: probe.Tables, view: View) -> Iterator[Values]:
@@ -146,14 +174,18 @@ def _list_permissions(tables: probe.Tables, view: View) -> Iterator[Values]:
 
     The permissions of a deleted token or role stay in user.cfg until its next change, but have no effect.
     """
-    described = {one.name for one in list_cluster_objects(view)}
+    described = {cluster_object.name for cluster_object in list_cluster_objects(view)}
     tokens = {f"{token['user']}!{token['name']}" for token in tables.get("token", ())}
-    roles = {*known.ROLES, *(role["name"] for role in tables.get("role", ()))}
+    roles = {*pve_access.ROLES, *(role["name"] for role in tables.get("role", ()))}
+
     for acl in tables.get("acl", ()):
         common = {key: acl[key] for key in ("path", "propagate") if key in acl}
-        for holder, role in ((holder, role) for holder in list_holders(acl) for role in acl.get("roles", ())):
-            one = ClusterObject(load_removal_kinds()["acl"], f"{acl['path']}:{holder}:{role}")
+        for holder, role in product(list_holders(acl), acl.get("roles", ())):
+            permission = ClusterObject(load_removal_kinds()["acl"], f"{acl['path']}:{holder}:{role}")
             kind = get_holder_kind(holder)
-            is_valid = (kind != "token" or holder in tokens) and (role in roles or role.startswith("PVE"))
-            if is_valid and (one.name in described or not is_excepted(one, view.description)):
+            is_token_deleted = kind == "token" and holder not in tokens
+            is_role_deleted = role not in roles and not role.startswith("PVE")
+            if is_token_deleted or is_role_deleted:
+                continue
+            if permission.name in described or not is_excepted(permission, view.description):
                 yield common | {"roles": [role], f"{kind}s": [holder.removeprefix("@")]}

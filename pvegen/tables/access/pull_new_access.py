@@ -12,13 +12,15 @@ from pvegen.tables.pull_rules import Entry, Values
 
 _format = partial(format_message, "pull")
 _NO_ACCESS = "NoAccess"
+# By table, the key whose items give access.
 _GRANTING_LISTS = {"user": "groups", "role": "privileges", "pool": "storages"}
 
 
 def list_new_access(old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Iterator[str]:
     """Yield a line for each new login, membership, privilege and permission."""
     for name, entry in {**new, **old}.items():
-        before, after = (one[name].values if name in one else {} for one in (old, new))
+        before = old[name].values if name in old else {}
+        after = new[name].values if name in new else {}
         if entry.table == "acl":
             yield from _list_new_roles(entry, before, after)
         elif after and entry.table in ("user", "token", "realm"):
@@ -26,33 +28,52 @@ def list_new_access(old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Itera
                 yield _format("access_new", name=name)
             elif keys := _list_loosened_keys(entry.table, before, after):
                 yield _format("access_changed", name=name, keys=", ".join(keys))
-        if (key := _GRANTING_LISTS.get(entry.table)) and (items := _list_added(key, before, after)):
-            yield _format("access_items", name=name, key=key, items=", ".join(items))
+
+        if entry.table in _GRANTING_LISTS:
+            key = _GRANTING_LISTS[entry.table]
+            items = _list_added(key, before, after)
+            if items:
+                yield _format("access_items", name=name, key=key, items=", ".join(items))
 
 
 def _list_added(key: str, before: Values, after: Values) -> list[str]:
     return [item for item in after.get(key, ()) if item not in before.get(key, ())]
 
 
+def _list_removed(key: str, before: Values, after: Values) -> list[str]:
+    return [item for item in before.get(key, ()) if item not in after.get(key, ())]
+
+
 def _list_new_roles(entry: Entry, before: Values, after: Values) -> Iterator[str]:
+    """Yield a line for each role that is new or now reaches the paths below, and for a NoAccess that blocks less."""
     place = {"holder": entry.values["holder"], "path": entry.values["path"]}
-    now_propagated = [role for role in _list_added(NOT_PROPAGATED, after, before) if role in after.get("roles", ())]
-    for key, roles in (("access_role", _list_added("roles", before, after)), ("access_below", now_propagated)):
-        yield from (_format(key, role=role, **place) for role in roles if role != _NO_ACCESS)
-    now_limited = [role for role in _list_added(NOT_PROPAGATED, before, after) if role in before.get("roles", ())]
-    if _NO_ACCESS in (*_list_added("roles", after, before), *now_limited):
+    for role in _list_added("roles", before, after):
+        if role != _NO_ACCESS:
+            yield _format("access_role", role=role, **place)
+
+    for role in _list_removed(NOT_PROPAGATED, before, after):
+        if role != _NO_ACCESS and role in after.get("roles", ()):
+            yield _format("access_below", role=role, **place)
+
+    was_blocked = _NO_ACCESS in before.get("roles", ())
+    is_lifted = _NO_ACCESS not in after.get("roles", ())
+    stops_propagating = _NO_ACCESS in _list_added(NOT_PROPAGATED, before, after)
+    if was_blocked and (is_lifted or stops_propagating):
         yield _format("access_unblocked", role=_NO_ACCESS, **place)
 
 
 def _list_loosened_keys(table: str, before: Values, after: Values) -> list[str]:
+    """Return the changed keys of a user, token or realm that may allow more than before."""
     changed = [key for key in before | after if before.get(key) != after.get(key)]
     if table == "realm":
         return [key for key in changed if key not in ("comment", "default", "sync_time")]
-    old_end, new_end = (int(parse_epoch_seconds(one["expire"])) if "expire" in one else 0 for one in (before, after))
-    # An expiry that was not described may have been earlier.
-    is_loosened = {
-        "enable": after.get("enable"),
-        "privsep": not after.get("privsep"),
-        "expire": not 0 < new_end < old_end,
-    }
+
+    # Any other change of the expiry may extend it: an expiry that was not described may have been earlier.
+    expires_earlier = 0 < _parse_expiry(after) < _parse_expiry(before)
+    is_loosened = {"enable": after.get("enable"), "privsep": not after.get("privsep"), "expire": not expires_earlier}
     return [key for key in changed if is_loosened.get(key)]
+
+
+def _parse_expiry(values: Values) -> int:
+    """Return the expiry in seconds since 1970, or 0 if there is none."""
+    return int(parse_epoch_seconds(values["expire"])) if "expire" in values else 0

@@ -1,9 +1,14 @@
-"""Splits [[acl]] tables into one entry for each path and holder, and edits the tables for changed entries."""
+"""Splits [[acl]] tables into one entry for each path and holder, and edits the tables for changed entries.
+
+A holder is a group ("@ops"), a user ("anna@pve") or a token ("anna@pve!backup"). One table can give its roles to
+several holders. An entry is named "acl/PATH:HOLDER", and has the values `path`, `holder`, `roles` and `not_propagated`.
+"""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 from pvegen.pve.removal import get_holder_kind
 from pvegen.pve.text import escape_non_ascii
@@ -16,9 +21,17 @@ _Grant = tuple[str, frozenset[str], bool]
 """The path, the roles and `propagate` of a table."""
 
 
+class _Draft(NamedTuple):
+    """A table that is being edited, with the roles that it is to give each of its holders."""
+
+    table: Values
+    roles_by_holder: dict[str, list[str]]
+
+
 def list_holders(table: Values) -> list[str]:
     """Return the groups, users and tokens of a table, as plans write them."""
-    return ["@" * (key == "groups") + name for key in _HOLDER_KEYS for name in table.get(key, ())]
+    groups = [f"@{group}" for group in table.get("groups", ())]
+    return [*groups, *table.get("users", ()), *table.get("tokens", ())]
 
 
 def name_holder(holder: str) -> str:
@@ -32,75 +45,132 @@ def _name_permission(path: str, holder: str) -> str:
 
 def split_permissions(tables: Iterable[Entry]) -> Iterable[Entry]:
     """Return an entry with all roles of each holder on each path."""
-    found: dict[str, Entry] = {}
+    entries: dict[str, Entry] = {}
     for table in tables:
         path, roles = table.values["path"], table.values["roles"]
         for holder in list_holders(table.values):
             name = _name_permission(path, holder)
-            owners = (name_holder(holder.partition("!")[0]), name_holder(holder), path.removeprefix("/"))
-            entry = table._replace(name=name, values={"path": path, "holder": holder}, owners=owners)
-            values = found.setdefault(name, entry).values
-            for key in ("roles", NOT_PROPAGATED) if table.values.get("propagate") is False else ("roles",):
-                values[key] = sorted({*values.get(key, ()), *roles})
-    return found.values()
+            if name not in entries:
+                # A permission ends with a token's user, with its holder, or with an object such as "pool/web".
+                token_user = holder.partition("!")[0]
+                owners = (name_holder(token_user), name_holder(holder), path.removeprefix("/"))
+                entries[name] = table._replace(name=name, values={"path": path, "holder": holder}, owners=owners)
+
+            values = entries[name].values
+            values["roles"] = sorted({*values.get("roles", ()), *roles})
+            if table.values.get("propagate") is False:
+                values[NOT_PROPAGATED] = sorted({*values.get(NOT_PROPAGATED, ()), *roles})
+    return entries.values()
 
 
 def regroup_permissions(tables: Sequence[Values], wanted: Mapping[str, Values]) -> list[list[Values]]:
-    """Do the work of `PullRules.regroup`. A holder leaves its table only if its roles differ from the others'."""
-    # For each table, the roles that it is to give each holder.
-    grants = [{holder: list(table["roles"]) for holder in list_holders(table)} for table in tables]
+    """Return, for each table, the tables that replace it, and last a list of the new tables.
+
+    `wanted` has the new values of the changed entries. A holder leaves its table only if its roles differ from the
+    others'.
+    """
+    drafts = [_start_draft(table) for table in tables]
+    new_tables = _edit_drafts(drafts, wanted)
+    replacements = [_split_draft(draft) for draft in drafts]
+    appended = _place_tables(new_tables, tables, replacements)
+    return [*replacements, appended]
+
+
+def _start_draft(table: Values) -> _Draft:
+    return _Draft(table, {holder: list(table["roles"]) for holder in list_holders(table)})
+
+
+def _edit_drafts(drafts: Iterable[_Draft], wanted: Mapping[str, Values]) -> list[Values]:
+    """Give the holders in the drafts their wanted roles. Return new tables for the roles that fit into no draft."""
+    # The drafts' own lists, by the entry's name and `propagate`.
     role_lists: dict[tuple[str, bool], list[list[str]]] = defaultdict(list)
-    for table, by_holder in zip(tables, grants, strict=True):
-        for holder, given in by_holder.items():
-            role_lists[_name_permission(table["path"], holder), table.get("propagate", True)].append(given)
-    added: dict[_Grant, tuple[Values, list[str]]] = {}
+    for table, roles_by_holder in drafts:
+        for holder, roles in roles_by_holder.items():
+            role_lists[_name_permission(table["path"], holder), table.get("propagate", True)].append(roles)
+
+    new_tables: dict[_Grant, Values] = {}
     for name, values in wanted.items():
-        for propagates in (True, False):
-            roles = [role for role in values.get("roles", ()) if (role in values.get(NOT_PROPAGATED, ())) != propagates]
-            places = role_lists[name, propagates]
-            for given in places:
-                given[:] = [role for role in given if role in roles]
-            missing = [role for role in roles if not any(role in given for given in places)]
-            if places:
-                min(places, key=len).extend(missing)
-            elif missing:
-                table = {"path": values["path"], "roles": missing} | ({} if propagates else {"propagate": False})
-                added.setdefault(_identify_grant(table), (table, []))[1].append(values["holder"])
-    result = [_split_table(table, by_holder) for table, by_holder in zip(tables, grants, strict=True)] + [[]]
-    _place_tables([_set_holders(table, holders) for table, holders in added.values()], tables, result)
-    return result
+        for propagates, roles in _group_roles_by_propagation(values).items():
+            if role_lists[name, propagates]:
+                _edit_role_lists(role_lists[name, propagates], roles)
+            elif roles:
+                table = {"path": values["path"], "roles": roles}
+                if not propagates:
+                    table["propagate"] = False
+                shared_table = new_tables.setdefault(_identify_grant(table), table)
+                _add_holder(shared_table, values["holder"])
+    return list(new_tables.values())
+
+
+def _group_roles_by_propagation(values: Values) -> dict[bool, list[str]]:
+    roles: dict[bool, list[str]] = {True: [], False: []}
+    for role in values.get("roles", ()):
+        propagates = role not in values.get(NOT_PROPAGATED, ())
+        roles[propagates].append(role)
+    return roles
+
+
+def _edit_role_lists(role_lists: list[list[str]], wanted_roles: list[str]) -> None:
+    """Edit the lists in place, so that together they have exactly the wanted roles. The shortest gets the new ones."""
+    present: set[str] = set()
+    for roles in role_lists:
+        roles[:] = [role for role in roles if role in wanted_roles]
+        present.update(roles)
+
+    shortest = min(role_lists, key=len)
+    shortest.extend(role for role in wanted_roles if role not in present)
 
 
 def _identify_grant(table: Values) -> _Grant:
     return table["path"], frozenset(table["roles"]), table.get("propagate", True)
 
 
-def _split_table(table: Values, grants: Mapping[str, list[str]]) -> list[Values]:
+def _split_draft(draft: _Draft) -> list[Values]:
     """Return one table for each set of roles. That with the unchanged roles comes first."""
-    holders: dict[tuple[str, ...], list[str]] = {tuple(table["roles"]): []}
-    for holder, roles in grants.items():
-        holders.setdefault(tuple(roles), []).append(holder)
-    return [_set_holders(table | {"roles": list(roles)}, those) for roles, those in holders.items() if roles and those]
+    holders_by_roles: dict[tuple[str, ...], list[str]] = {tuple(draft.table["roles"]): []}
+    for holder, roles in draft.roles_by_holder.items():
+        holders_by_roles.setdefault(tuple(roles), []).append(holder)
+    return [
+        _set_holders(draft.table | {"roles": list(roles)}, holders)
+        for roles, holders in holders_by_roles.items()
+        if roles and holders
+    ]
 
 
-def _place_tables(added: Iterable[Values], tables: Sequence[Values], result: list[list[Values]]) -> None:
-    """Add holders to a table with the same path and roles, or else in place of an emptied one, or else at the end."""
-    by_grant = {_identify_grant(table): table for replacements in result for table in replacements}
-    emptied: dict[str, list[list[Values]]] = defaultdict(list)
-    for table, replacements in zip(tables, result, strict=False):
-        if not replacements:
-            emptied[table["path"]].append(replacements)
-    for new in added:
-        if same := by_grant.get(_identify_grant(new)):
-            same |= _set_holders(same, [*list_holders(same), *list_holders(new)])
-        elif emptied[new["path"]]:
-            emptied[new["path"]].pop(0).append(new)
+def _place_tables(
+    new_tables: Iterable[Values], tables: Sequence[Values], replacements: list[list[Values]]
+) -> list[Values]:
+    """Merge each new table into a replacement with the same path and roles, or put it in place of an emptied table.
+
+    Return the new tables for which neither is possible.
+    """
+    by_grant = {_identify_grant(table): table for replacement in replacements for table in replacement}
+    emptied_positions: dict[str, list[int]] = defaultdict(list)
+    for position, table in enumerate(tables):
+        if not replacements[position]:
+            emptied_positions[table["path"]].append(position)
+
+    unplaced = []
+    for table in new_tables:
+        matching = by_grant.get(_identify_grant(table))
+        if matching:
+            for holder in list_holders(table):
+                _add_holder(matching, holder)
+        elif emptied_positions[table["path"]]:
+            position = emptied_positions[table["path"]].pop(0)
+            replacements[position].append(table)
         else:
-            result[-1].append(new)
+            unplaced.append(table)
+    return unplaced
 
 
 def _set_holders(table: Values, holders: Sequence[str]) -> Values:
-    found = {key: value for key, value in table.items() if key not in _HOLDER_KEYS}
+    """Return a copy of the table that has exactly these holders."""
+    copy = {key: value for key, value in table.items() if key not in _HOLDER_KEYS}
     for holder in holders:
-        found.setdefault(f"{get_holder_kind(holder)}s", []).append(holder.removeprefix("@"))
-    return found
+        _add_holder(copy, holder)
+    return copy
+
+
+def _add_holder(table: Values, holder: str) -> None:
+    table.setdefault(f"{get_holder_kind(holder)}s", []).append(holder.removeprefix("@"))

@@ -28,19 +28,21 @@ class RealmSource(NamedTuple):
 def read_realm_sources(realms: Sequence[str], jobs: Sequence[str]) -> dict[str, RealmSource]:
     """Return what each realm maintains, from the lines of domains.cfg and jobs.cfg."""
     sections = parse_config_sections("jobs.cfg", jobs)
-    with_job = {dict(job.options).get("realm") for job in sections if job.type == "realm-sync"}
-    found = {}
+    realms_with_job = {dict(job.options).get("realm") for job in sections if job.type == "realm-sync"}
+
+    sources = {}
     for realm in parse_config_sections("domains.cfg", realms):
         options = dict(realm.options)
         if realm.type in ("ad", "ldap"):
-            is_synced = realm.id in with_job or "sync-defaults-options" in options
-            mapped = {pair.partition("=")[0] for pair in options.get("sync_attributes", "").split(",")}
-            keys = [*("firstname", "lastname", "email", "comment") * is_synced, *sorted(mapped & {"enable", "expire"})]
-            found[realm.id] = RealmSource(is_ldap=True, is_synced=is_synced, user_keys=tuple(keys))
+            is_synced = realm.id in realms_with_job or "sync-defaults-options" in options
+            mapped_keys = {pair.partition("=")[0] for pair in options.get("sync_attributes", "").split(",")}
+            keys = ["firstname", "lastname", "email", "comment"] if is_synced else []
+            keys += sorted(mapped_keys & {"enable", "expire"})
+            sources[realm.id] = RealmSource(is_ldap=True, is_synced=is_synced, user_keys=tuple(keys))
         elif "groups-claim" in options:
             overwrites = options.get("groups-overwrite", "0").lower() not in ("0", "no", "off", "false")
-            found[realm.id] = RealmSource(has_claim=True, overwrites_groups=overwrites)
-    return found
+            sources[realm.id] = RealmSource(has_claim=True, overwrites_groups=overwrites)
+    return sources
 
 
 def is_filled_by_realm(group: str, realms: Mapping[str, RealmSource]) -> bool:

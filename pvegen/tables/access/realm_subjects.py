@@ -19,7 +19,7 @@ def find_creating_realm(description: Description, kind: str, name: str) -> Realm
 
 
 def plan_realm_subjects(description: Description, target: Target) -> dict[str, str]:
-    """Return the sync command for each such object, by its name in plans. It is "" if no sync would create it."""
+    """Return the sync command for each undescribed "user/NAME" or "group/NAME" of a realm; "" if none creates it."""
     groups = {group for user in description.user for group in user.groups or ()}
     groups |= {group for acl in description.acl for group in acl.groups}
     users = {token.user for token in description.token} | {user for acl in description.acl for user in acl.users}
@@ -27,12 +27,14 @@ def plan_realm_subjects(description: Description, target: Target) -> dict[str, s
         "group": groups - {group.name for group in description.group},
         "user": users - {user.name for user in description.user},
     }
-    return {
-        f"{kind}/{escape_non_ascii(name)}": _format_sync_command(realm, kind, target)
-        for kind, names in undescribed.items()
-        for name in sorted(names)
-        if (realm := find_creating_realm(description, kind, name))
-    }
+
+    commands = {}
+    for kind, names in undescribed.items():
+        for name in sorted(names):
+            realm = find_creating_realm(description, kind, name)
+            if realm:
+                commands[f"{kind}/{escape_non_ascii(name)}"] = _format_sync_command(realm, kind, target)
+    return commands
 
 
 def _format_sync_command(realm: Realm, kind: str, target: Target) -> str:

@@ -9,7 +9,7 @@ from pvegen.describe.checks.trust import is_valid_public_key
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.document.source import Path
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts
-from pvegen.tables.accounts.key_options import find_invalid_option, parse_key_options
+from pvegen.tables.accounts.key_options import find_invalid_option, has_forced_command
 from pvegen.tables.accounts.model import SYSTEM_ACCOUNTS, split_key_options
 
 
@@ -27,8 +27,11 @@ def check_accounts(context: CheckContext) -> None:
 
 def check_public_keys(context: CheckContext, path: Path, keys: Sequence[str]) -> None:
     """Report invalid options, damaged keys and duplicates in a list of SSH public keys."""
+    if not context.is_valid(path):
+        return
+
     first: dict[str, Path] = {}
-    for number, key in enumerate(keys if context.is_valid(path) else ()):
+    for number, key in enumerate(keys):
         options, public_key = split_key_options(key)
         if option := find_invalid_option(options):
             context.report("invalid_login_key_option", (*path, number), name=option)
@@ -52,7 +55,10 @@ def _check_uids(context: CheckContext) -> None:
 def _check_groups(context: CheckContext) -> None:
     """Check that the groups of each node have their own GIDs, and do not take an account's name."""
     groups = context.description.linux_group
-    for node in context.view.nodes if groups else ():
+    if not groups:
+        return
+
+    for node in context.view.nodes:
         accounts = {account.name for account in list_node_accounts(context.description, node.name)}
         first: dict[int, Path] = {}
         for group in select_node_entries(groups, node.name, "name"):
@@ -68,26 +74,31 @@ def _check_groups(context: CheckContext) -> None:
 def _check_remaining_logins(context: CheckContext) -> None:
     """Report nodes that accept no passwords and have no described key."""
     description = context.description
-    keys: list[Path] = [("account", number, "keys") for number in range(len(description.account))]
-    if not context.is_valid(("ssh", "root_keys"), ("account",), *keys) or _has_shell_key(description.ssh.root_keys):
+    key_paths: list[Path] = [("account", number, "keys") for number in range(len(description.account))]
+    if not context.is_valid(("ssh", "root_keys"), ("account",), *key_paths) or _has_shell_key(
+        description.ssh.root_keys
+    ):
         return
-    closed = [
+
+    locked_nodes = [
         node
         for node in context.view.nodes
         if are_passwords_disabled(description, node.node)
         and not any(_has_shell_key(account.keys) for account in list_node_accounts(description, node.name))
     ]
-    if not closed:
+    if not locked_nodes:
         return
-    table: Path = (*closed[0].path, "ssh") if closed[0].node.ssh.disable_password_login else ("ssh",)
+
+    table: Path = (*locked_nodes[0].path, "ssh") if locked_nodes[0].node.ssh.disable_password_login else ("ssh",)
+    # Undescribed keys may still work, unless [exclusive] removes all of them.
     is_certain = "ssh.root_keys" in description.exclusive.tables and not description.exclusive.exceptions
     context.report(
         "no_ssh_login_remains" if is_certain else "passwords_disabled_without_key",
         (*table, "disable_password_login"),
-        nodes=truncate_names(closed),
+        nodes=truncate_names(locked_nodes),
     )
 
 
 def _has_shell_key(keys: Sequence[str]) -> bool:
     """Return whether one of the keys is not limited to a fixed command."""
-    return any("command" not in dict(parse_key_options(split_key_options(key)[0])) for key in keys)
+    return any(not has_forced_command(key) for key in keys)

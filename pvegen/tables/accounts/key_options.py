@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable
 from datetime import datetime
 
-from pvegen.tables.accounts.model import KEY_OPTION
+from pvegen.tables.accounts.model import KEY_OPTION, split_key_options
 
 _FEATURES = ("agent-forwarding", "port-forwarding", "pty", "user-rc", "x11-forwarding")
 _FLAGS = {"restrict", "no-touch-required", "verify-required", *_FEATURES, *(f"no-{name}" for name in _FEATURES)}
@@ -39,8 +39,8 @@ def _is_time(text: str) -> bool:
 
 def _is_endpoint(text: str, host: str) -> bool:
     """Return whether the text is a host that matches the regular expression, and a port (handle_permit in OpenSSH)."""
-    found = re.fullmatch(rf"{host}(\*|[1-9][0-9]{{0,4}})", text)
-    return found is not None and (found[1] == "*" or int(found[1]) < 65536)
+    match = re.fullmatch(rf"{host}(?P<port>\*|[1-9][0-9]{{0,4}})", text)
+    return match is not None and (match["port"] == "*" or int(match["port"]) < 65536)
 
 
 _VALUE_TESTS: dict[str, Callable[[str], bool]] = {
@@ -58,12 +58,24 @@ def parse_key_options(options: str) -> list[tuple[str, str | None]]:
     return [(name.lower(), quoted[1:-1] if quoted else None) for name, _, quoted in parts]
 
 
+def has_forced_command(key: str) -> bool:
+    """Return whether a line of authorized_keys limits its key to a fixed command."""
+    options, _ = split_key_options(key)
+    return "command" in dict(parse_key_options(options))
+
+
+def _is_valid_option(name: str, value: str | None) -> bool:
+    if value is None:
+        return name in _FLAGS
+    return name in _VALUE_TESTS and _VALUE_TESTS[name](value)
+
+
 def find_invalid_option(options: str) -> str | None:
     """Return the name of the first option that is unknown, repeated or has a wrong value."""
     seen: set[str] = set()
     for name, value in parse_key_options(options):
-        is_valid = name in _FLAGS if value is None else name in _VALUE_TESTS and _VALUE_TESTS[name](value)
-        if not is_valid or name in seen - _REPEATABLE:
+        is_repeated = name in seen and name not in _REPEATABLE
+        if is_repeated or not _is_valid_option(name, value):
             return name
         seen.add(name)
     return None

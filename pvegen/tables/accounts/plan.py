@@ -1,4 +1,8 @@
-"""The steps that decide who can log in to a node: accounts, root's keys and password logins."""
+"""The steps that decide who can log in to a node: accounts, root's keys and password logins.
+
+The store is a node's record of the changes that scripts have made. The template value `kept` lists what is still
+described, and must therefore be neither undone nor removed. `maker` is the node that edits cluster-wide files.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ from pvegen.pve.removal import HOST_KINDS
 from pvegen.pve.removal_patterns import can_match_host_kind
 from pvegen.script import Step
 from pvegen.tables.accounts.derivation import are_passwords_disabled, list_node_accounts, needs_password
-from pvegen.tables.accounts.key_options import parse_key_options
+from pvegen.tables.accounts.key_options import has_forced_command
 from pvegen.tables.accounts.model import Account, compute_fingerprint, split_key_options
 from pvegen.targets import Target
 
@@ -21,6 +25,7 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the node's steps for logins. Passwords are disabled last, when the keys are in place."""
     description = view.description
     accounts = list_node_accounts(description, node.name)
+
     steps = []
     if groups := select_node_entries(description.linux_group, node.name, "name"):
         # A free GID is chosen only after the described ones are taken.
@@ -40,7 +45,7 @@ def _list_login_keys(description: Description, accounts: list[Account]) -> list[
     """Return "OWNER=FINGERPRINT" for each described key, or nothing if the description itself forces a command."""
     keys = [("root", key) for key in description.ssh.root_keys]
     keys += [(account.name, key) for account in accounts for key in account.keys]
-    if any("command" in dict(parse_key_options(split_key_options(key)[0])) for _, key in keys):
+    if any(has_forced_command(key) for _, key in keys):
         return []
     return [f"{owner}={compute_fingerprint(key)}" for owner, key in keys]
 
@@ -59,7 +64,7 @@ def _plan_accounts(description: Description, target: Target, accounts: list[Acco
             "uid": str(account.uid or ""),
             "shell": account.shell or "",
             "comment": account.comment or "",
-            "groups": list(dict.fromkeys([*account.groups, *["wheel"] * (is_alt and account.sudo)])),
+            "groups": _list_groups(account, sudo_needs_wheel=is_alt),
             "ssh_keys": _plan_keys(account.keys),
             "sudo": account.sudo,
             "needs_password": needs_password(description, account),
@@ -74,10 +79,19 @@ def _plan_accounts(description: Description, target: Target, accounts: list[Acco
     }
 
 
+def _list_groups(account: Account, *, sudo_needs_wheel: bool) -> list[str]:
+    groups = list(account.groups)
+    if account.sudo and sudo_needs_wheel:
+        groups.append("wheel")
+    return list(dict.fromkeys(groups))
+
+
 def _list_store_entries(account: dict[str, Any]) -> list[str]:
     """Return the entries that the store may have for a described account (see `undo_accounts`)."""
     parts = [
-        *("-s", "-c"),
+        # The shell and the comment are recorded under their options of usermod.
+        "-s",
+        "-c",
         *(f"group/{group}" for group in account["groups"]),
         *(f"key/{key['fingerprint']}" for key in account["ssh_keys"]),
     ]
@@ -103,6 +117,7 @@ def _plan_keys(keys: Iterable[str]) -> list[dict[str, str]]:
 
 
 def _plan_exclusive(description: Description, table: str) -> dict[str, Any]:
+    """Return whether [exclusive] removes the table's undescribed entries, and the patterns that exempt some of them."""
     is_exclusive = table in description.exclusive.tables
     patterns = description.exclusive.exceptions if is_exclusive else ()
     return {

@@ -17,6 +17,7 @@ from pvegen.tables.accounts.model import ACCOUNT_NAME, GROUP_NAME, SHELL, SYSTEM
 from pvegen.tables.accounts.probe_root_keys import convert_keys
 
 AccountFacts = dict[str, list[str]]
+"""The values of one account's facts "linux-account NAME KIND VALUE", by kind. probe.sh prints them."""
 
 
 def import_table(context: ImportContext) -> Notes:
@@ -25,6 +26,7 @@ def import_table(context: ImportContext) -> Notes:
     tables: dict[str, list[dict[str, Any]]] = {facts.node: [] for facts in nodes}
     notes: list[str] = []
     users = {user["name"] for user in data.get("user", ())}
+
     for facts in nodes:
         for name, values in _group_facts(facts).items():
             if values["expired"]:
@@ -32,11 +34,13 @@ def import_table(context: ImportContext) -> Notes:
             elif name in SYSTEM_ACCOUNTS or not is_valid_for_value_type(ACCOUNT_NAME, name):
                 notes.append(import_message("account_skipped", name=name))
             else:
-                table = _build_account(name, values, {other.get("uid", 0) for other in tables[facts.node]})
+                used_uids = {other.get("uid", 0) for other in tables[facts.node]}
+                table = _build_account(name, values, used_uids)
                 if f"{name}@pam" in users and not values["password"]:
                     table["needs_password"] = False
                 tables[facts.node].append(table)
                 notes += _list_skipped_settings(table, values)
+
     add_node_entries("account", tables, data)
     return {("account",): list(dict.fromkeys(notes))}
 
@@ -50,7 +54,8 @@ def _group_facts(facts: Facts) -> dict[str, AccountFacts]:
     accounts: dict[str, AccountFacts] = defaultdict(lambda: defaultdict(list))
     # A recorded account is printed twice if all accounts were requested.
     for line in dict.fromkeys(facts.lines["linux-account"]):
-        name, kind, value = [*line.split(" ", 2), "", ""][:3]
+        name, _, rest = line.partition(" ")
+        kind, _, value = rest.partition(" ")
         accounts[name][kind].append(value)
     return accounts
 
@@ -64,25 +69,28 @@ def _build_account(name: str, values: AccountFacts, uids: set[int]) -> dict[str,
         "shell": next((shell for shell in values["shell"] if is_valid_for_value_type(SHELL, shell)), None),
         "groups": sorted({group for group in values["group"] if is_valid_for_value_type(GROUP_NAME, group)}),
         "sudo": bool(values["sudo"]),
-        "keys": convert_keys(values["key"])[0],
+        "keys": convert_keys(values["key"]).keys,
     }
     return {key: value for key, value in table.items() if value}
 
 
 def _list_skipped_settings(table: dict[str, Any], values: AccountFacts) -> Iterator[str]:
     """Yields a comment for each kind of setting that the account has, and that its table lacks."""
-    skipped = {
-        "keys_skipped": convert_keys(values["key"])[1],
+    settings = []
+    for key in ("uid", "shell"):
+        if key not in table:
+            settings += [f"{key} {value}" for value in values[key] if value]
+    settings += [f"group {group}" for group in values["group"] if group not in table.get("groups", ())]
+    settings += [import_message("account_expiry") for _ in values["expires"]]
+
+    names_by_message = {
+        "keys_skipped": convert_keys(values["key"]).skipped,
         "keys_shared": [record.partition(" ")[0] for record in values["shared"]],
         "keys_unseen": values["unseen"],
         "account_sudoers": values["sudoers"],
-        "account_settings": [
-            *(f"{key} {value}" for key in ("uid", "shell") if key not in table for value in values[key] if value),
-            *(f"group {group}" for group in values["group"] if group not in table.get("groups", ())),
-            *(import_message("account_expiry") for _ in values["expires"]),
-        ],
+        "account_settings": settings,
     }
-    for message, names in skipped.items():
+    for message, names in names_by_message.items():
         if names:
             yield import_message(message, owner=table["name"], names=", ".join(names))
 

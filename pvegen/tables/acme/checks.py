@@ -18,7 +18,8 @@ def check_acme(context: CheckContext) -> None:
             context.report("reserved_acme_plugin_id", ("acme", "plugin", number, "id"))
         _check_dns_api(context, ("acme", "plugin", number, "api"), plugin.api)
     for node in context.view.nodes:
-        if _check_node_support(context, node):
+        has_supported_domains = _check_node_support(context, node)
+        if has_supported_domains:
             _check_node_domains(context, node)
             _check_node_references(context, node)
 
@@ -26,16 +27,17 @@ def check_acme(context: CheckContext) -> None:
 def _check_dns_api(context: CheckContext, path: Path, name: str) -> None:
     if name in acme.DNS_APIS or not context.is_valid(path):
         return
-    plain = name.lower().replace("-", "_").removeprefix("dns_")
-    if (right := acme.DNS_API_OF_PROVIDER.get(plain, plain)) in acme.DNS_APIS:
-        context.report("synonym_of_dns_api", path, value=name, right=right)
+    normalized = name.lower().replace("-", "_").removeprefix("dns_")
+    suggestion = acme.DNS_API_OF_PROVIDER.get(normalized, normalized)
+    if suggestion in acme.DNS_APIS:
+        context.report("synonym_of_dns_api", path, value=name, right=suggestion)
     else:
         context.report("unknown_dns_api", path, value=name)
 
 
 def _check_accounts(context: CheckContext) -> None:
-    accounts = [(("acme", "account", number), one) for number, one in enumerate(context.description.acme.account)]
-    for path, account in accounts:
+    for number, account in enumerate(context.description.acme.account):
+        path = ("acme", "account", number)
         missing = [key for key in ("directory", "contact") if not getattr(account, key)]
         if context.target_lacks_feature(acme.SINCE):
             context.report("target_lacks_option", path, "key", key="[[acme.account]]", since=acme.SINCE)
@@ -73,6 +75,7 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
     for path, domain in zip(paths, list_acme_domains(node.node), strict=True):
         if context.is_valid(path):
             context.check_unique(seen, domain, path, "duplicate_acme_domain")
+
     if len(node.node.acmedomain) > acme.MAX_DOMAIN_ENTRIES:
         path = (*node.path, "acmedomain", acme.MAX_DOMAIN_ENTRIES)
         context.report("too_many_acme_domains", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
@@ -91,16 +94,17 @@ def _check_node_references(context: CheckContext, node: NodeView) -> None:
     """Warns about an account or plugin that is not described, and reports an alias without a DNS plugin."""
     described = context.description.acme
     account, path = node.node.acme.account_name, (*node.path, "acme", "account")
-    if context.is_valid(path) and account not in {one.name for one in described.account}:
+    if context.is_valid(path) and account not in {other.name for other in described.account}:
         place = path if context.is_written(path) else _list_domain_paths(node)[0]
         context.report(
             "reference_to_undescribed_object", place, value=f"The ACME account {account}", table="acme.account", hint=""
         )
+
     for number, entry in enumerate(node.node.acmedomain):
         here: Path = (*node.path, "acmedomain", number)
         if not context.is_valid((*here, "plugin")):
             continue
         if entry.plugin == acme.STANDALONE and entry.alias:
             context.report("acme_alias_without_plugin", (*here, "alias"))
-        elif entry.plugin not in {acme.STANDALONE, *(one.id for one in described.plugin)}:
+        elif entry.plugin not in {acme.STANDALONE, *(plugin.id for plugin in described.plugin)}:
             context.report_undescribed_object((*here, "plugin"), "acme.plugin", entry.plugin)

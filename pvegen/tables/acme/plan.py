@@ -1,4 +1,8 @@
-"""The ACME steps: trusting private servers, the cluster's accounts and plugins, and a node's own certificate."""
+"""The ACME steps: trusting private servers, the cluster's accounts and plugins, and a node's own certificate.
+
+In the template values, `maker` is the node that sets up the cluster's accounts and plugins. `needs` and `since` have
+the minimum Proxmox VE versions that the script must check.
+"""
 
 from __future__ import annotations
 
@@ -66,24 +70,28 @@ def _plan_accounts_and_plugins(view: View, target: Target) -> dict[str, Any]:
 
 
 def _plan_certificate(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    stated = node.node.acme
+    settings = node.node.acme
     accounts = view.description.acme.account
     return {
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, acme.PLUGINS_SINCE if node.node.acmedomain else acme.SINCE),
         "settings": "".join(f"{line}\n" for line in _format_node_settings(node.node)),
         "timer": target.services["renewal_timer"] or f"{_RENEWAL_UNIT}.timer",
-        "order": stated.should_order,
+        "order": settings.should_order,
         "address": node.host_address or node.name,
-        "directory": [one.directory for one in accounts if one.name == stated.account_name and one.directory],
+        "directory": [
+            account.directory for account in accounts if account.name == settings.account_name and account.directory
+        ],
     }
 
 
 def _format_node_settings(node: Node) -> Iterator[str]:
     """Yields the ACME lines of a node's configuration file (write_node_config in PVE::NodeConfig)."""
-    yield f"acme: account={node.acme.account_name}" + (
-        f",domains={';'.join(node.acme.domains)}" if node.acme.domains else ""
-    )
+    line = f"acme: account={node.acme.account_name}"
+    if node.acme.domains:
+        line += f",domains={';'.join(node.acme.domains)}"
+    yield line
+
     for number, entry in enumerate(node.acmedomain):
         options = [f",{key}={getattr(entry, key)}" for key in entry.list_explicit_keys() if key != "domain"]
         yield f"acmedomain{number}: {entry.domain}{''.join(options)}"

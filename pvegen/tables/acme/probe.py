@@ -1,4 +1,12 @@
-"""Imports ACME accounts and each node's ACME domains from the "acme" lines of the facts. Plugins are a collection."""
+"""Imports ACME accounts and each node's ACME domains from the "acme" lines of the facts. Plugins are a collection.
+
+After "acme", a line has one of these forms:
+
+- "account NAME [KEY VALUE]": an account, or one of its settings.
+- "ca NAME LINE": a line of the CA certificate that the node trusts for an account.
+- "config LINE": an ACME line of the node's configuration.
+- "name DOMAIN": a name in the node's present certificate.
+"""
 
 from __future__ import annotations
 
@@ -26,15 +34,16 @@ def import_table(context: ImportContext) -> Notes:
     return import_acme(context.nodes, context.data)
 
 
-def import_acme(ordered: Sequence[Facts], data: Table) -> dict[Path, list[str]]:
+def import_acme(nodes: Sequence[Facts], data: Table) -> dict[Path, list[str]]:
     """Adds the accounts, and the domains of each node in `data`. Returns comments by path."""
     notes: dict[Path, list[str]] = {}
-    for number, (account, hidden) in enumerate(read_accounts(ordered)):
+    for number, (account, hidden) in enumerate(read_accounts(nodes)):
         data.setdefault("acme", {}).setdefault("account", []).append(account)
         notes["acme", "account", number] = [import_message("hidden", option=key) for key in hidden]
         if "directory" in account and "ca" not in account and not _PUBLIC_SERVER.match(account["directory"]):
             notes["acme", "account", number].append(import_message("acme_no_ca"))
-    for number, facts in enumerate(ordered):
+
+    for number, facts in enumerate(nodes):
         lines = _select_lines(facts, "config")
         tables = parse_node_settings(lines)
         if tables is None:
@@ -51,24 +60,25 @@ def _select_lines(facts: Facts, topic: str) -> list[str]:
     return [line.removeprefix(f"{topic} ") for line in facts.lines["acme"] if line.startswith(f"{topic} ")]
 
 
-def read_accounts(ordered: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
-    """Reads "account NAME [KEY VALUE]" and "ca NAME LINE". A CA is imported only if all nodes have the same.
+def read_accounts(nodes: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
+    """Reads the accounts. A CA is imported only if all nodes have the same.
 
     Returns each account's table, and the keys that it lacks because their values are not harmless.
     """
     accounts = []
-    for name in dict.fromkeys(line.split()[0] for line in _select_lines(ordered[0], "account")):
+    for name in dict.fromkeys(line.split()[0] for line in _select_lines(nodes[0], "account")):
         account: Table = {"name": name}
         hidden = []
         for key, stored in (("directory", "directory"), ("contact", "mailto"), ("tos_url", "tos")):
-            values = _select_lines(ordered[0], f"account {name} {stored}")
+            values = _select_lines(nodes[0], f"account {name} {stored}")
             if not all(is_harmless("priv/acme", stored, value) for value in values):
                 hidden.append(key)
             elif values:
                 account[key] = values if key == "contact" else values[0]
-        cas = {"\n".join(_select_lines(facts, f"ca {name}")) for facts in ordered}
-        if len(cas) == 1 and (ca := cas.pop()):
-            account["ca"] = ca
+
+        certificates = ["\n".join(_select_lines(facts, f"ca {name}")) for facts in nodes]
+        if certificates[0] and len(set(certificates)) == 1:
+            account["ca"] = certificates[0]
         accounts.append((account, hidden))
     return accounts
 
@@ -78,28 +88,49 @@ def parse_node_settings(lines: Sequence[str]) -> Table | None:
 
     Returns None unless they can be described completely, because a script removes the domains that are not described.
     """
-    stored = {found[1]: _parse_properties(found[2]) for found in map(_OPTION.fullmatch, lines) if found}
-    if not stored:
+    options = {}
+    for line in lines:
+        if match := _OPTION.fullmatch(line):
+            option, properties = match.groups()
+            options[option] = _parse_properties(properties)
+    if not options:
         return {}
-    main = stored.pop("acme", {})
+
+    main = options.pop("acme", {})
     account = main.get("account", acme.DEFAULT_ACCOUNT)
     domains = [domain.lower() for domain in main.get("domains", "").split(";") if domain]
-    entries = [_convert_domain_entry(stored[option]) for option in sorted(stored)]
-    names = [*domains, *(entry["domain"] for entry in entries)]
-    values = [(CONFIG_ID, account), *((DOMAIN, name) for name in names)]
-    values += [
-        (kind, one[key]) for one in entries for key, kind in (("plugin", CONFIG_ID), ("alias", ALIAS)) if key in one
-    ]
-    if not names or len(set(names)) < len(names) or not all(is_valid_for_value_type(*value) for value in values):
+    entries = [_convert_domain_entry(options[option]) for option in sorted(options)]
+    if not _is_describable(account, domains, entries):
         return None
-    own = {"account": account if account != acme.DEFAULT_ACCOUNT else "", "domains": domains}
-    return _drop_empty({"acme": _drop_empty(own), "acmedomain": entries})
+
+    table = {"account": account if account != acme.DEFAULT_ACCOUNT else "", "domains": domains}
+    return _drop_empty({"acme": _drop_empty(table), "acmedomain": entries})
+
+
+def _is_describable(account: str, domains: list[str], entries: list[Table]) -> bool:
+    """Returns whether there is a domain, none is repeated, and all values are valid in a description."""
+    names = domains + [entry["domain"] for entry in entries]
+    if not names or len(set(names)) < len(names):
+        return False
+
+    typed_values = [(CONFIG_ID, account)]
+    typed_values += [(DOMAIN, name) for name in names]
+    typed_values += [(CONFIG_ID, entry["plugin"]) for entry in entries if "plugin" in entry]
+    typed_values += [(ALIAS, entry["alias"]) for entry in entries if "alias" in entry]
+    return all(is_valid_for_value_type(kind, value) for kind, value in typed_values)
 
 
 def _parse_properties(text: str) -> dict[str, str]:
     """Parses a property string such as "web.example.org,plugin=zone", whose default key is `domain`."""
-    parts = [part.partition("=") for part in "".join(text.split()).split(",") if part]
-    return dict((key, value) if equals else ("domain", key) for key, equals, value in parts)
+    properties = {}
+    without_spaces = "".join(text.split())
+    for part in without_spaces.split(","):
+        key, equals, value = part.partition("=")
+        if equals:
+            properties[key] = value
+        elif part:
+            properties["domain"] = part
+    return properties
 
 
 def _convert_domain_entry(properties: dict[str, str]) -> Table:

@@ -15,25 +15,26 @@ from pvegen.tables.runbook_parts import Port, RunbookParts
 
 def _list_ports(view: View) -> list[Port]:
     """Return the ports of the ACME servers, and the port on which they validate the http-01 challenge."""
-    servers = [urlsplit(one.directory) for one in view.description.acme.account if one.directory]
-    found = list(dict.fromkeys(Port("out", "acme", f"tcp {url.port or 443}", url.hostname or "") for url in servers))
+    servers = [urlsplit(account.directory) for account in view.description.acme.account if account.directory]
+    ports = list(dict.fromkeys(Port("out", "acme", f"tcp {url.port or 443}", url.hostname or "") for url in servers))
     if uses_http_challenge(view.description):
-        found.append(Port("acme", "acme_challenge", f"tcp {HTTP_PORT}"))
-    return found
+        ports.append(Port("acme", "acme_challenge", f"tcp {HTTP_PORT}"))
+    return ports
 
 
 def _list_change_commands(old: View, new: View) -> Iterator[tuple[str, str, str]]:
     """Yields (kind, node, command) for the time after the scripts. The kind selects a text in the template."""
-    first = new.nodes[0].name
-    known = {(plugin.id, plugin.api) for plugin in old.description.acme.plugin}
-    plugins = [plugin.id for plugin in new.description.acme.plugin if (plugin.id, plugin.api) not in known]
-    yield from (("credentials", first, format_credentials_command(first, plugin)) for plugin in plugins)
-    had_custom = {node.name for node in old.description.node if node.custom_certificate}
+    first_node = new.nodes[0].name
+    old_plugins = {(plugin.id, plugin.api) for plugin in old.description.acme.plugin}
+    new_plugins = [plugin.id for plugin in new.description.acme.plugin if (plugin.id, plugin.api) not in old_plugins]
+    yield from (("credentials", first_node, format_credentials_command(first_node, plugin)) for plugin in new_plugins)
+
+    nodes_with_custom_certificate = {node.name for node in old.description.node if node.custom_certificate}
     for node in new.description.node:
-        replaces_custom = node.name in had_custom and list_acme_domains(node)
+        replaces_custom = node.name in nodes_with_custom_certificate and list_acme_domains(node)
         if replaces_custom:
             yield "delete", node.name, "pvenode cert delete 1"
-        if replaces_custom or any(entry.plugin in plugins for entry in node.acmedomain):
+        if replaces_custom or any(entry.plugin in new_plugins for entry in node.acmedomain):
             yield "order", node.name, f"sh {node.name}.sh apply --only acme-certificate"
 
 

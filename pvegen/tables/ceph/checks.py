@@ -1,4 +1,8 @@
-"""Checks that the Ceph description is complete and refers only to described nodes."""
+"""Checks that the Ceph description is complete and refers only to described nodes.
+
+`ceph.pools` names pools with default settings, and `ceph.pool` has the [[ceph.pool]] tables. An erasure-coded table
+stands for a data pool and a metadata pool: `split_settings` returns the settings of each real pool, by name.
+"""
 
 from __future__ import annotations
 
@@ -24,25 +28,21 @@ def check_ceph(context: CheckContext) -> None:
     """Check the [ceph] table and the nodes' Ceph disks."""
     ceph = context.description.ceph
     here: Path = ("ceph",)
-    stated = [key for key in ceph.list_explicit_keys() if key != "config" or ceph.config.list_settings()]
-    disks: list[Path] = [(*node.path, "ceph_disks") for node in context.view.nodes if node.node.ceph_disks]
-    disks += [(*node.path, "osd", 0) for node in context.view.nodes if node.node.osd]
-    if not stated and not disks:
+    explicit_keys = [key for key in ceph.list_explicit_keys() if key != "config" or ceph.config.list_settings()]
+    disk_paths: list[Path] = [(*node.path, "ceph_disks") for node in context.view.nodes if node.node.ceph_disks]
+    disk_paths += [(*node.path, "osd", 0) for node in context.view.nodes if node.node.osd]
+    if not explicit_keys and not disk_paths:
         return
-    place = here if stated else disks[0]
+
+    place = here if explicit_keys else disk_paths[0]
     if context.target_lacks_feature(SINCE):
         context.report("target_lacks_ceph", place, "key", since=SINCE)
         return
-    if missing := [key for key in ("network", "monitors") if key not in stated and context.is_valid((*here, key))]:
+    missing = [key for key in ("network", "monitors") if key not in explicit_keys and context.is_valid((*here, key))]
+    if missing:
         context.report("incomplete_ceph_description", place, "key", keys=missing)
-    for key in ("monitors", "managers", "metadata_servers"):
-        for number, name in enumerate(getattr(ceph, key)):
-            check_node_is_described(context, (*here, key, number), name)
-    for number, name in enumerate(ceph.metadata_servers):
-        if name[:1].isdigit():  # createmds in PVE::API2::Ceph::MDS
-            context.report("mds_node_name_starts_with_digit", (*here, "metadata_servers", number), value=name)
-    if len(ceph.monitors) == 2:
-        context.report("two_ceph_monitors", (*here, "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+
+    _check_daemon_nodes(context)
     _check_pool_names(context)
     _check_pool_sizes(context)
     _check_placement_groups(context)
@@ -55,6 +55,22 @@ def check_ceph(context: CheckContext) -> None:
         _check_storages(context)
 
 
+def _check_daemon_nodes(context: CheckContext) -> None:
+    ceph = context.description.ceph
+    for key in ("monitors", "managers", "metadata_servers"):
+        for number, name in enumerate(getattr(ceph, key)):
+            check_node_is_described(context, ("ceph", key, number), name)
+    for number, name in enumerate(ceph.metadata_servers):
+        if name[:1].isdigit():  # createmds in PVE::API2::Ceph::MDS
+            context.report("mds_node_name_starts_with_digit", ("ceph", "metadata_servers", number), value=name)
+    if len(ceph.monitors) == 2:
+        context.report("two_ceph_monitors", ("ceph", "monitors"), first=ceph.monitors[0], second=ceph.monitors[1])
+
+
+def _list_cephfs_pools(ceph: Ceph) -> list[str]:
+    return [name for fs in ceph.fs for name in fs.list_pool_names()]
+
+
 def _check_pool_names(context: CheckContext) -> None:
     """Report a pool that is described twice, or that belongs to a file system."""
     ceph = context.description.ceph
@@ -63,7 +79,8 @@ def _check_pool_names(context: CheckContext) -> None:
         for name in listed.keys() & set(fs.list_pool_names()):
             context.report("cephfs_pool_listed_for_guests", listed[name], pool=name, fs=fs.name)
     for number, pool in enumerate(ceph.pool):
-        if context.is_valid(path := ("ceph", "pool", number, "name")):
+        path = ("ceph", "pool", number, "name")
+        if context.is_valid(path):
             for name in dict.fromkeys((pool.name, *pool.split_settings())):
                 context.check_unique(listed, name, path, "duplicate_ceph_pool_or_cephfs")
 
@@ -73,16 +90,17 @@ def _check_pool_sizes(context: CheckContext) -> None:
     ceph = context.description.ceph
     tables: list[tuple[Path, str, Ceph | CephPool]] = [(("ceph",), "(default)", ceph)]
     tables += [(("ceph", "pool", number), pool.name, pool) for number, pool in enumerate(ceph.pool)]
-    usual_size, usual_min_size = ceph.get_new_pool_sizes()
+    default_size, default_min_size = ceph.get_new_pool_sizes()
+
     for here, name, table in tables:
         size_path, min_size_path = (*here, "size"), (*here, "min_size")
         if not context.is_valid(size_path, min_size_path, ("ceph", "size"), ("ceph", "min_size")):
             continue
-        size = table.size or usual_size
+        size = table.size or default_size
         if table.min_size and table.min_size > size:
             context.report("min_size_above_size", min_size_path, min_size=table.min_size, size=size)
-        elif table.size and not table.min_size and usual_min_size > size:
-            context.report("min_size_above_size", size_path, min_size=usual_min_size, size=size)
+        elif table.size and not table.min_size and default_min_size > size:
+            context.report("min_size_above_size", size_path, min_size=default_min_size, size=size)
         elif table.min_size == 1:
             context.report("ceph_pool_writes_with_one_copy", min_size_path, pool=name)
         elif table.size == 2:
@@ -102,25 +120,27 @@ def _check_device_classes(context: CheckContext) -> None:
     ceph = context.description.ceph
     keys = [("ceph", "pool", number, key) for number in range(len(ceph.pool)) for key in ("name", "device_class")]
     described = ceph.split_pool_settings()
-    classed = [name for name, settings in described.items() if "device_class" in settings]
-    if not context.is_valid(*keys) or not classed:
+    with_class = [name for name, settings in described.items() if "device_class" in settings]
+    if not context.is_valid(*keys) or not with_class:
         return
-    names = [*ceph.pools, *described, *(name for fs in ceph.fs for name in fs.list_pool_names())]
-    if all(described.get(name, {}).get("pg_autoscale_mode") == "off" for name in names):
+
+    all_pools = [*ceph.pools, *described, *_list_cephfs_pools(ceph)]
+    if all(described.get(name, {}).get("pg_autoscale_mode") == "off" for name in all_pools):
         return
     if not context.target_lacks_feature(_CEPH_17_SINCE):
-        names.append(CEPH_MANAGER_POOL)
-    if others := [name for name in dict.fromkeys(names) if name not in classed]:
-        pool = next(pool for pool in ceph.pool if classed[0] in pool.split_settings())
+        all_pools.append(CEPH_MANAGER_POOL)
+
+    if without_class := [name for name in dict.fromkeys(all_pools) if name not in with_class]:
+        pool = next(pool for pool in ceph.pool if with_class[0] in pool.split_settings())
         key: Path = ("device_class",) if pool.device_class else ("erasure_coding", "device_class")
         path = ("ceph", "pool", ceph.pool.index(pool), *key)
-        context.report("device_class_on_some_pools", path, "key", pool=classed[0], others=others)
+        context.report("device_class_on_some_pools", path, "key", pool=with_class[0], others=without_class)
 
 
 def _check_erasure_coding(context: CheckContext) -> None:
     """Check that each profile is complete and belongs to a pool for guest disks, and warn about one coding chunk."""
     ceph = context.description.ceph
-    reserved = {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
+    reserved = {CEPH_MANAGER_POOL, *_list_cephfs_pools(ceph)}
     for number, pool in enumerate(ceph.pool):
         here = ("ceph", "pool", number, "erasure_coding")
         if not (pool.is_erasure_coded or context.is_written(here)) or not context.is_valid((*here, "k"), (*here, "m")):
@@ -154,14 +174,16 @@ def _check_nodes_with_disks(context: CheckContext) -> None:
     ceph, nodes = context.description.ceph, context.view.nodes
     if not nodes or not all(context.is_valid((*node.path, "ceph_disks")) for node in nodes):
         return
-    usual, _ = ceph.get_new_pool_sizes()
-    copies: dict[Path, int] = {("ceph", "pools"): usual} if ceph.pools else {}
+
+    default_size, _ = ceph.get_new_pool_sizes()
+    copies: dict[Path, int] = {("ceph", "pools"): default_size} if ceph.pools else {}
     for number, pool in enumerate(ceph.pool):
         if context.is_valid(("ceph", "pool", number, "size")):
-            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or usual
+            copies["ceph", "pool", number, "size" if pool.size else "name"] = pool.size or default_size
     for number, fs in enumerate(ceph.fs):
         if not set(fs.list_pool_names()) <= {pool.name for pool in ceph.pool}:
-            copies["ceph", "fs", number, "name"] = usual
+            copies["ceph", "fs", number, "name"] = default_size
+
     count = sum(bool(node.node.osd_disks) for node in nodes)
     for path, needed in copies.items():
         if count < needed and context.is_valid(path):
@@ -178,7 +200,9 @@ def _check_file_systems(context: CheckContext) -> None:
     ceph = context.description.ceph
     if len(ceph.fs) > 1 and context.target_lacks_feature(SEVERAL_CEPHFS_SINCE):
         context.report("target_lacks_several_cephfs", ("ceph", "fs", 1, "name"), since=SEVERAL_CEPHFS_SINCE)
-    if not ceph.fs or not context.is_valid(servers := ("ceph", "metadata_servers")):
+
+    servers = ("ceph", "metadata_servers")
+    if not ceph.fs or not context.is_valid(servers):
         return
     if not ceph.metadata_servers:
         context.report("cephfs_without_mds", ("ceph", "fs", 0, "name"))
@@ -189,19 +213,21 @@ def _check_file_systems(context: CheckContext) -> None:
 def _check_storages(context: CheckContext) -> None:
     """Warn about storages whose pool or file system will not be created."""
     ceph = context.description.ceph
-    names = [("ceph", key, number, "name") for key in ("pool", "fs") for number in range(len(getattr(ceph, key)))]
-    if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *names):
+    name_paths = [("ceph", key, number, "name") for key in ("pool", "fs") for number in range(len(getattr(ceph, key)))]
+    if not context.is_valid(("ceph", "pools"), ("ceph", "pool"), ("ceph", "fs"), *name_paths):
         return
-    pools, file_systems = {*ceph.pools, *ceph.split_pool_settings()}, [fs.name for fs in ceph.fs]
-    pools -= {CEPH_MANAGER_POOL, *(name for fs in ceph.fs for name in fs.list_pool_names())}
+
+    guest_pools = {*ceph.pools, *ceph.split_pool_settings()} - {CEPH_MANAGER_POOL, *_list_cephfs_pools(ceph)}
+    file_systems = [fs.name for fs in ceph.fs]
     for number, storage in enumerate(context.description.storage):
         if storage.monhost or storage.disable:
             continue
-        parts = _find_erasure_pools(ceph, storage.pool) if storage.type == "rbd" else None
-        if parts and (storage.data_pool, storage.pool) != parts:
+        erasure_pools = _find_erasure_pools(ceph, storage.pool) if storage.type == "rbd" else None
+        if erasure_pools and (storage.data_pool, storage.pool) != erasure_pools:
             path = ("storage", number, "pool")
-            context.report("storage_misses_erasure_pool", path, id=storage.id, data=parts[0], metadata=parts[1])
-        elif storage.type == "rbd" and storage.pool and storage.pool not in pools:
+            data_pool, metadata_pool = erasure_pools
+            context.report("storage_misses_erasure_pool", path, id=storage.id, data=data_pool, metadata=metadata_pool)
+        elif storage.type == "rbd" and storage.pool and storage.pool not in guest_pools:
             context.report(
                 "storage_on_undescribed_ceph_pool", ("storage", number, "pool"), id=storage.id, pool=storage.pool
             )

@@ -1,4 +1,7 @@
-"""Template values for the `ceph` step. One node initializes Ceph, and each node creates its own services."""
+"""Template values for the `ceph` step. One node initializes Ceph, and each node creates its own services.
+
+The initializing node is the "maker". Only an erasure-coded pool has `k` and `m`, its numbers of data and coding chunks.
+"""
 
 from __future__ import annotations
 
@@ -22,45 +25,67 @@ def plan_ceph_steps(view: View, target: Target, node: NodeView) -> list[Step]:
 
 def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """Return the template values for the script step that sets up Ceph, or nothing if the node has no role in Ceph."""
-    stated, disks = view.description.ceph, node.node.osd_disks
-    has = {"mon": stated.monitors, "mgr": stated.managers or stated.monitors, "mds": stated.metadata_servers}
-    daemons = [daemon for daemon, nodes in has.items() if node.name in nodes]
-    if stated.network is None or not (daemons or disks):
+    ceph = view.description.ceph
+    disks = node.node.osd_disks
+    nodes_by_daemon = {"mon": ceph.monitors, "mgr": ceph.managers or ceph.monitors, "mds": ceph.metadata_servers}
+    daemons = [daemon for daemon, nodes in nodes_by_daemon.items() if node.name in nodes]
+    if ceph.network is None or not (daemons or disks):
         return {}
-    maker, order = find_ceph_maker(view), [one.name for one in sort_nodes_in_run_order(view.nodes)]
-    used = [stated.network]
-    if disks and stated.cluster_network is not None:
-        used.append(stated.cluster_network)
-    first = "quincy" if get_version_range(target)[0] >= (8, 0) else "nautilus"
-    # Before Quincy, ceph-volume is part of the ceph-osd package.
-    packages = "ceph ceph-volume" if (view.description.packages.ceph_release or first) >= "quincy" else "ceph"
-    pools = _list_pool_settings(stated)
+
+    networks = [ceph.network]
+    if disks and ceph.cluster_network is not None:
+        networks.append(ceph.cluster_network)
+
+    maker = find_ceph_maker(view)
+    run_order = [member.name for member in sort_nodes_in_run_order(view.nodes)]
+    pools = _list_pool_settings(ceph)
     return {
         "maker": maker,
-        "precedes_maker": order.index(node.name) < order.index(maker),
-        "network": str(stated.network),
-        "cluster_network": str(stated.cluster_network or ""),
+        "precedes_maker": run_order.index(node.name) < run_order.index(maker),
+        "network": str(ceph.network),
+        "cluster_network": str(ceph.cluster_network or ""),
         # Described addresses are configured by an earlier step, so only the other networks need a check.
-        "address_in": [str(network) for network in used if not find_addresses_in_network(node, network)],
+        "address_in": [str(network) for network in networks if not find_addresses_in_network(node, network)],
         "daemons": daemons,
         "disks": list(disks),
         "osds": {osd.dev: _plan_osd_settings(osd) for osd in node.node.osd},
         "osd_devices": list(node.node.osd_devices),
-        "size": str(stated.size or ""),
-        "min_size": str(stated.min_size or ""),
-        "pools": list(stated.pools) if node.name == maker else [],
+        "size": str(ceph.size or ""),
+        "min_size": str(ceph.min_size or ""),
+        "pools": list(ceph.pools) if node.name == maker else [],
         # Every Ceph node has these, because it may have to complete them.
         "pool_settings": [pool for pool in pools if "k" not in pool],
         "erasure_pools": [pool for pool in pools if "k" in pool],
-        "settings": _list_settings(stated),
-        "file_systems": [fs.name for fs in stated.fs],
-        "metadata_servers": list(stated.metadata_servers),
+        "settings": _list_settings(ceph),
+        "file_systems": [fs.name for fs in ceph.fs],
+        "metadata_servers": list(ceph.metadata_servers),
+        **_plan_installation(view, target, daemons),
+    }
+
+
+def _plan_installation(view: View, target: Target, daemons: list[str]) -> dict[str, Any]:
+    """Return the packages that the node needs for Ceph, and the command that installs them."""
+    oldest_pve_version, _ = get_version_range(target)
+    if oldest_pve_version >= (8, 0):
+        oldest_release = "quincy"
+        # The default is the enterprise repository (PVE/CLI/pveceph.pm, install).
+        command = "pveceph install --repository no-subscription"
+    else:
+        oldest_release = "nautilus"
+        command = "pveceph install"
+
+    # Before Quincy, ceph-volume is part of the ceph-osd package. Ceph names its releases in alphabetical order.
+    release = view.description.packages.ceph_release or oldest_release
+    has_volume_package = release >= "quincy"
+    packages = ["ceph", "ceph-volume"] if has_volume_package else ["ceph"]
+    if "mds" in daemons:
+        packages.append("ceph-mds")
+
+    return {
         "by_apt": target.release["package_manager"] == "dpkg",
-        # Since Proxmox VE 8, the default is the enterprise repository (PVE/CLI/pveceph.pm, install).
-        "install": "pveceph install"
-        + (" --repository no-subscription" if get_version_range(target)[0] >= (8, 0) else ""),
-        "volume_packages": ["ceph-volume"] if "ceph-volume" in packages else ["ceph-volume", "ceph-osd"],
-        "packages": packages + (" ceph-mds" if "mds" in daemons else ""),
+        "install": command,
+        "volume_packages": ["ceph-volume"] if has_volume_package else ["ceph-volume", "ceph-osd"],
+        "packages": " ".join(packages),
     }
 
 
@@ -107,7 +132,9 @@ def _list_pool_settings(ceph: Ceph) -> list[dict[str, Any]]:
     for name, settings in ceph.split_pool_settings().items():
         pool: dict[str, Any] = {"name": name, "application": applications.get(name, "rbd")}
         if "k" in settings:
-            pool |= {key: str(settings.pop(key, "-")) for key in ("k", "m", "device_class")}
+            # The erasure profile is passed as positional arguments, with "-" for one that is not set.
+            for key in ("k", "m", "device_class"):
+                pool[key] = str(settings.pop(key, "-"))
         pools.append(pool | {"words": [_format_pool_setting(key, value) for key, value in settings.items()]})
     return pools
 
