@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pvegen.script.risks import Risk
 from pvegen.tables.access.model import Acl
 from pvegen.tables.access.permissions import find_permission_changes, list_holders
 from pvegen.tables.diff_rules import DiffRules, EntryPart, Parts
@@ -82,7 +83,7 @@ def _only_drops(edit: Edit) -> bool | None:
     return False if edit.path[0] == "acl" else None
 
 
-def _refine_risk(edit: Edit) -> dict[str, str]:
+def _refine_risk(edit: Edit) -> dict[Risk, Risk]:
     """Every key changes access, unless it is known not to.
 
     The result maps the step's usual risk, a change of cluster-wide settings, to the one that replaces it.
@@ -91,8 +92,8 @@ def _refine_risk(edit: Edit) -> dict[str, str]:
     if key in ("comment", "firstname", "lastname", "email", "default", "sync_time", "needs_password"):
         return {}
     if key in ("sync_removes", "sync_defaults_remove_vanished") and set(edit.now or ()) - set(edit.was or ()):
-        return {"shared": "sync_removes"}
-    return {"shared": "access"}
+        return {Risk.CLUSTER_WIDE: Risk.SYNC_REMOVES}
+    return {Risk.CLUSTER_WIDE: Risk.ACCESS}
 
 
 RULES = DiffRules(

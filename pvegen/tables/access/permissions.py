@@ -6,6 +6,7 @@ from pvegen.describe.model.description import Description
 from pvegen.pve.text import escape_non_ascii
 from pvegen.tables.access.model import Acl
 from pvegen.tables.diff_rules import Grant, PermissionChange
+from pvegen.tables.fates import Fate
 
 
 def list_holders(acl: Acl) -> list[str]:
@@ -13,7 +14,7 @@ def list_holders(acl: Acl) -> list[str]:
     return [*(f"@{group}" for group in acl.groups), *acl.users, *acl.tokens]
 
 
-def find_permission_changes(old: Description, new: Description, dropped: dict[str, str]) -> list[PermissionChange]:
+def find_permission_changes(old: Description, new: Description, dropped: dict[str, Fate]) -> list[PermissionChange]:
     """Returns the grants that differ, the new ones first. `dropped` has the fate of each dropped object, by name.
 
     A member is named only if the membership changes; the line of a group stands for its other members.
@@ -55,15 +56,15 @@ def _inherit_grants(grants: dict[Grant, None], memberships: list[tuple[str, str]
     ]
 
 
-def _is_revoked(grant: Grant, dropped: dict[str, str]) -> bool:
+def _is_revoked(grant: Grant, dropped: dict[str, Fate]) -> bool:
     """Returns whether a grant that only the old description has is taken away.
 
     If neither it nor its holder is among the dropped objects, any apply does that.
     """
     if grant.group:
-        if dropped.get(f"group/{grant.group}") == "removed":
+        if dropped.get(f"group/{grant.group}") == Fate.REMOVED:
             return True
         names = [f"member/{grant.group}:{grant.holder}", f"user/{grant.holder}"]
     else:
         names = [f"acl/{grant.path}:{grant.holder}:{grant.role}"]
-    return all(dropped.get(escape_non_ascii(name), "removed") == "removed" for name in names)
+    return all(dropped.get(escape_non_ascii(name), Fate.REMOVED) == Fate.REMOVED for name in names)

@@ -13,6 +13,7 @@ from pvegen.describe.model.declarations import Table, declare_table_array, decla
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.describe.model.kinds_cluster import CONFIG_ID, MAIL
 from pvegen.pve import acme
+from pvegen.script.risks import Risk
 from pvegen.tables.collections.model import declare_cluster_object_tables
 
 
@@ -117,7 +118,7 @@ class AcmeAccount(Table):
         '"https://ca.example.org/acme/acme/directory"',
         default=None,
         derived="the account must already exist",
-        risk="acme_directory",
+        risk=Risk.ACME_DIRECTORY,
     )
     contact: tuple[str, ...] = declare_toml_key(
         ListOf(MAIL, 1),

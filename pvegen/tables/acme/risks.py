@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pvegen.script.risks import Risk
 from pvegen.tables.acme.derivation import list_acme_domains
 from pvegen.tables.edit import ChangedStep, Edit
 
@@ -11,19 +12,22 @@ def assess(edit: Edit) -> list[ChangedStep]:
     return [step._replace(risk=_assess_step(edit, step.node, step.risk)) for step in edit.steps]
 
 
-def _assess_step(edit: Edit, node: str, risk: str) -> str:
+def _assess_step(edit: Edit, node: str, risk: Risk) -> Risk:
     """Returns the risk of the edit for one step of a node, whose usual risk is `risk`."""
-    if risk in ("harmless", "firewall"):
+    if risk in (Risk.HARMLESS, Risk.FIREWALL):
         return risk
     if edit.path[0] == "node":
-        table = next(one for one in edit.new.description.node if one.name == node)
+        table = next(entry for entry in edit.new.description.node if entry.name == node)
         if table.custom_certificate:
-            return "acme_remains"
-        return risk if list_acme_domains(table) and edit.now is not False else "left"
+            return Risk.ACME_REMAINS
+        return risk if list_acme_domains(table) and edit.now is not False else Risk.LEFT_UNCHANGED
+
     if not edit.now:
-        return "left"
+        return Risk.LEFT_UNCHANGED
     if edit.path[-1] == "tos_url":
-        return "harmless"
+        return Risk.HARMLESS
     if not edit.was:
         return risk
-    return "acme_api" if edit.path[-1] == "api" else edit.list_keys()[0].risk or risk
+    if edit.path[-1] == "api":
+        return Risk.ACME_API
+    return edit.list_keys()[0].risk or risk

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pvegen.describe.model.description import Description
+from pvegen.script.risks import Risk
 from pvegen.tables.accounts.key_uses import make_key_uses
 from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.tables.diff_rules import KeyUse
@@ -14,9 +15,9 @@ def assess_risk(edit: Edit) -> list[ChangedStep] | None:
     old = set(map(compute_fingerprint, edit.old.description.bundle.signers))
     new = set(map(compute_fingerprint, edit.new.description.bundle.signers))
     if new - old:
-        return edit.set_risk("signer_added")
+        return edit.set_risk(Risk.SIGNER_ADDED)
     if old - new:
-        return edit.set_risk("signer_retired")
+        return edit.set_risk(Risk.SIGNER_RETIRED)
     return None
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
 
@@ -9,4 +10,4 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     """Return the changed steps for another target of a replication job, which is no refusal. Otherwise return None."""
     if (edit.kind, edit.path[0], edit.path[-1]) != ("changed", "replication", "target"):
         return None
-    return edit.set_risk("replication_target", lambda step: step.step == "replication")
+    return edit.set_risk(Risk.REPLICATION_TARGET, lambda step: step.step == "replication")

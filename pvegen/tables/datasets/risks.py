@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for a deleted dataset or property, which stays on the node."""
     is_deleted = edit.now is None and edit.path[-1] != "nodes"
-    return edit.set_risk("left") if is_deleted else None
+    return edit.set_risk(Risk.LEFT_UNCHANGED) if is_deleted else None
 
 
-def refine_risk(edit: Edit) -> dict[str, str]:
+def refine_risk(edit: Edit) -> dict[Risk, Risk]:
     """Returns the risk of `sync = "disabled"`."""
-    return {"dataset": "unsynced_writes"} if (edit.path[-1], edit.now) == ("sync", "disabled") else {}
+    return {Risk.DATASET: Risk.UNSYNCED_WRITES} if (edit.path[-1], edit.now) == ("sync", "disabled") else {}

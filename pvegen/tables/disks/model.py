@@ -9,6 +9,7 @@ from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.pve import disks
+from pvegen.script.risks import Risk
 
 # A storage ID (parse_id in PVE::JSONSchema). The limit keeps the device-mapper name of a thin pool valid.
 POOL_NAME = kinds.make_regex_value_type(
@@ -63,7 +64,7 @@ def _declare_add_storage() -> Any:
         "`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
         "false",
         default=True,
-        risk="shared",
+        risk=Risk.CLUSTER_WIDE,
     )
 
 
@@ -109,7 +110,7 @@ class Zfs(Table):
         default=None,
         derived='`"on"` for a new pool',
         unmanaged=True,
-        risk="zfs_tuning",
+        risk=Risk.ZFS_TUNING,
     )
     special: tuple[str, ...] = _declare_extra_devices(
         "special",

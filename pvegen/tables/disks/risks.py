@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pvegen.pve.disks import VDEV_CLASSES
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
 STEP = "disks"
@@ -11,11 +12,11 @@ STEP = "disks"
 def assess(edit: Edit) -> list[ChangedStep]:
     """Returns the changed steps for an added or removed pool, one of its keys, or `zfs_arc_max`."""
     if edit.now is None or edit.now is False:
-        risk = "left"
+        risk = Risk.LEFT_UNCHANGED
     elif edit.kind == "added":
-        risk = "formats"
+        risk = Risk.FORMATS
     elif edit.path[-1] in VDEV_CLASSES:
-        risk = "formats" if set(edit.now) - set(edit.was or ()) else "left"
+        risk = Risk.FORMATS if set(edit.now) - set(edit.was or ()) else Risk.LEFT_UNCHANGED
     else:
-        risk = edit.list_keys()[0].risk or "pool_differs"
+        risk = edit.list_keys()[0].risk or Risk.POOL_DIFFERS
     return edit.set_risk(risk, lambda step: step.step == STEP)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pvegen.describe.model.node_scope import select_node_entries
 from pvegen.pve.host_paths import get_boot_follow_up, get_configured_unit, get_validating_program
+from pvegen.script.risks import Risk, get_rank
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, get_placeholder_name
@@ -15,43 +16,56 @@ def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for an edit of an entry, or of the values for templates."""
     if edit.path[0] != "file":
         return [step._replace(risk=_assess_values(edit, step.node, step.risk)) for step in edit.steps]
-    if edit.kind == "changed" and edit.now is None and edit.list_keys()[0].is_unmanaged_if_omitted:
-        entry = edit.old.description.file[int(edit.path[1])]
-        # These return to their default mode.
-        if edit.path[-1] != "mode" or not (entry.secret or get_validating_program(entry.path) == "sudo"):
-            return None
+    if _leaves_attribute_unchanged(edit):
+        return None
     return [step._replace(risk=_assess_step(edit, step.node, step.step, step.risk)) for step in edit.steps]
 
 
-def _assess_values(edit: Edit, node: str, risk: str) -> str:
+def _leaves_attribute_unchanged(edit: Edit) -> bool:
+    """Returns whether the edit deletes a key, such as `owner`, whose value stays on the node."""
+    is_key_deleted = edit.kind == "changed" and edit.now is None
+    if not is_key_deleted or not edit.list_keys()[0].is_unmanaged_if_omitted:
+        return False
+
+    file = edit.old.description.file[int(edit.path[1])]
+    has_default_mode = file.secret or get_validating_program(file.path) == "sudo"
+    returns_to_default = edit.path[-1] == "mode" and has_default_mode
+    return not returns_to_default
+
+
+def _assess_values(edit: Edit, node: str, risk: Risk) -> Risk:
     """Returns the highest risk of the node's templates that use a changed value."""
     was, now = edit.was or {}, edit.now or {}
-    names = {name for name in {*was, *now} if was.get(name) != now.get(name)}
-    templates = [file for file in select_node_entries(edit.new.description.file, node, "path") if file.template]
-    changed = (file for file in templates if names & set(map(get_placeholder_name, PLACEHOLDER.finditer(file.data))))
-    return max(map(_assess_file, changed), key=edit.get_rank, default=risk)
+    changed_names = {name for name in {*was, *now} if was.get(name) != now.get(name)}
+
+    risks = []
+    for file in select_node_entries(edit.new.description.file, node, "path"):
+        used_names = map(get_placeholder_name, PLACEHOLDER.finditer(file.data))
+        if file.template and changed_names.intersection(used_names):
+            risks.append(_assess_file(file))
+    return max(risks, key=get_rank, default=risk)
 
 
-def _assess_step(edit: Edit, node: str, step: str, risk: str) -> str:
+def _assess_step(edit: Edit, node: str, step: str, risk: Risk) -> Risk:
     if step not in ("files", "apt-files"):
         return risk
+
     # The name of an added entry is its path, followed by a number if that occurs several times.
     path = edit.now.split()[0] if edit.kind == "added" else edit.old.description.file[int(edit.path[1])].path
-    old, new = (
-        [file for file in select_node_entries(side.description.file, node, "path") if file.path == path]
-        for side in (edit.old, edit.new)
-    )
+    old = [file for file in select_node_entries(edit.old.description.file, node, "path") if file.path == path]
+    new = [file for file in select_node_entries(edit.new.description.file, node, "path") if file.path == path]
+
     risks = [_assess_file(file) for file in (*old, *new)]
     if any(file.secret for file in new) and not any(file.secret for file in old):
-        risks.append("secret_file")
-    return max(risks, key=edit.get_rank, default=risk)
+        risks.append(Risk.SECRET_FILE)
+    return max(risks, key=get_rank, default=risk)
 
 
-def _assess_file(file: File) -> str:
+def _assess_file(file: File) -> Risk:
     if get_validating_program(file.path) or file.path.startswith(_LOGIN_PATHS):
-        return "login"
+        return Risk.ROOT_LOGIN
     if get_boot_follow_up(file.path):
-        return "reboot"
+        return Risk.REBOOT
     if file.run or file.validate:
-        return "file_command"
-    return "service" if file.reload or file.restart or get_configured_unit(file.path) else "file"
+        return Risk.FILE_COMMAND
+    return Risk.SERVICE if file.reload or file.restart or get_configured_unit(file.path) else Risk.FILE

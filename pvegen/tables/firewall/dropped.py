@@ -1,4 +1,8 @@
-"""Finds the firewall's networks, ports, rules and objects that a new description no longer has."""
+"""Finds the firewall's networks, ports, rules and objects that a new description no longer has.
+
+Each gets a fate. It stays, unless the description has format 3 or [exclusive] lists "firewall". Then the next plan
+removes it, unless `except` matches its name. `needs_format_3` marks those that stay only because of an older format.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.pve.firewall import BLACKLIST, LOCAL_NETWORK, OWN
 from pvegen.pve.removal_patterns import matches_any_pattern
 from pvegen.tables.dropped_object import FIREWALL, MANAGEMENT, OPEN_PORT, DroppedObject
+from pvegen.tables.fates import Fate
 from pvegen.tables.firewall.objects import list_firewall_objects
 from pvegen.tables.firewall.plan import (
     is_firewall_step_needed,
@@ -23,7 +28,7 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
         *_list_enabled_firewall(old, new),
         *_list_dropped_management_networks(old, new),
         *_list_dropped_ports(old, new),
-        *_list_dropped_firewall(old, new),
+        *_list_dropped_entries(old, new),
     ]
 
 
@@ -31,7 +36,7 @@ def _list_enabled_firewall(old: View, new: View) -> Iterator[DroppedObject]:
     """Yield the firewall itself, if it stays enabled without its table."""
     was, now = old.description.firewall, new.description.firewall
     if was.management and was.enable is not False and not is_firewall_step_needed(now):
-        yield DroppedObject(FIREWALL, FIREWALL, FIREWALL, "stays", ())
+        yield DroppedObject(FIREWALL, FIREWALL, FIREWALL, Fate.STAYS, ())
 
 
 def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedObject]:
@@ -39,33 +44,43 @@ def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedO
     kept = set(list_management_networks(new))
     if not _removes_objects(new):
         kept |= {str(node.host_address) for node in new.nodes}
-    for network in (network for network in list_management_networks(old) if network not in kept):
+
+    for network in list_management_networks(old):
+        if network in kept:
+            continue
         name = f"ipset/management/{network}"
-        found = DroppedObject(MANAGEMENT, network, name, "stays", ("pvesh", "delete", f"/cluster/firewall/{name}"))
+        dropped = DroppedObject(MANAGEMENT, network, name, Fate.STAYS, ("pvesh", "delete", f"/cluster/firewall/{name}"))
         if _removes_objects(new):
-            yield _decide_firewall_fate(found._replace(name=f"firewall/{name}"), new)
+            yield _decide_firewall_fate(dropped._replace(name=f"firewall/{name}"), new)
         else:
-            yield found._replace(needs_format_3=is_firewall_step_needed(new.description.firewall))
+            yield dropped._replace(needs_format_3=is_firewall_step_needed(new.description.firewall))
 
 
 def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
     """Yield the ports that stay open without the key `allow`. With it, and in format 3, any apply closes them."""
-    planned = plan_firewall_step(new)
-    if (planned["members"] and planned["are_all"]) or _undoes_deletions(new):
+    if _undoes_deletions(new):
         return
+    step_values = plan_firewall_step(new)
+    manages_rules = bool(step_values["members"])
+    lists_all_ports = step_values["are_all"]
+    if manages_rules and lists_all_ports:
+        return
+
+    kept_lines = step_values["lines"] if manages_rules else []
     for line in list_allowed_lines(old.description.firewall):
-        if not planned["members"] or line not in planned["lines"]:
+        if line not in kept_lines:
             rule = line.replace(" ", "_")
-            found = DroppedObject(OPEN_PORT, rule, f"firewall/group/{OWN}/{rule}", "stays", ())
-            yield _decide_firewall_fate(found, new)
+            dropped = DroppedObject(OPEN_PORT, rule, f"firewall/group/{OWN}/{rule}", Fate.STAYS, ())
+            yield _decide_firewall_fate(dropped, new)
 
 
-def _list_dropped_firewall(old: View, new: View) -> Iterator[DroppedObject]:
+def _list_dropped_entries(old: View, new: View) -> Iterator[DroppedObject]:
     """Yield the rules, groups, IP sets and aliases that only the old description has."""
-    kept = {one.name.replace("/|", "/") for one in list_firewall_objects(new.description, new.description)}
-    for one in list_firewall_objects(old.description, new.description):
-        if one.name.replace("/|", "/") not in kept:
-            yield _decide_firewall_fate(DroppedObject(one.kind, one.id, one.name, "stays", one.command), new)
+    kept = {entry.identity for entry in list_firewall_objects(new.description, owners=new.description)}
+    for entry in list_firewall_objects(old.description, owners=new.description):
+        if entry.identity not in kept:
+            dropped = DroppedObject(entry.kind, entry.id, entry.name, Fate.STAYS, entry.command)
+            yield _decide_firewall_fate(dropped, new)
 
 
 def _undoes_deletions(view: View) -> bool:
@@ -77,12 +92,15 @@ def _removes_objects(view: View) -> bool:
     return _undoes_deletions(view) or "firewall" in view.description.exclusive.tables
 
 
-def _decide_firewall_fate(one: DroppedObject, new: View) -> DroppedObject:
+def _decide_firewall_fate(dropped: DroppedObject, new: View) -> DroppedObject:
+    """Return the object with its fate. If it stays, also name the settings with which a plan would remove it."""
     exclusive = new.description.exclusive
     # Proxmox VE itself uses these, so no plan removes them.
-    if one.name in (f"firewall/alias/{LOCAL_NETWORK}", f"firewall/ipset/{BLACKLIST}"):
-        return one
+    if dropped.name in (f"firewall/alias/{LOCAL_NETWORK}", f"firewall/ipset/{BLACKLIST}"):
+        return dropped
     if not _removes_objects(new):
         needs_format_3 = is_firewall_step_needed(new.description.firewall)
-        return one._replace(exclusive_tables=(*exclusive.tables, "firewall"), needs_format_3=needs_format_3)
-    return one._replace(fate="excepted" if matches_any_pattern(one.name, exclusive.exceptions) else "removed")
+        return dropped._replace(exclusive_tables=(*exclusive.tables, "firewall"), needs_format_3=needs_format_3)
+    return dropped._replace(
+        fate=Fate.EXCEPTED if matches_any_pattern(dropped.name, exclusive.exceptions) else Fate.REMOVED
+    )

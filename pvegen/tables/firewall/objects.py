@@ -10,6 +10,7 @@ from pvegen.describe.model.description import Description
 from pvegen.pve.firewall import FIREWALL_RULE, OWN
 from pvegen.tables.dropped_object import FIREWALL
 from pvegen.tables.firewall.lines import format_rule
+from pvegen.tables.firewall.model import FirewallRule
 from pvegen.tables.firewall.plan import list_allowed_lines, list_management_networks
 
 _OPEN_PORTS = f"firewall/group/{OWN}"
@@ -23,6 +24,11 @@ class FirewallObject(NamedTuple):
     name: str
     command: tuple[str, ...]
 
+    @property
+    def identity(self) -> str:
+        """The name without the "|" that marks a disabled rule."""
+        return self.name.replace("/|", "/")
+
 
 def list_firewall_objects(description: Description, owners: Description) -> Iterator[FirewallObject]:
     """Yield the firewall objects of a description, named as in snippets/firewall/merge.awk.
@@ -30,21 +36,36 @@ def list_firewall_objects(description: Description, owners: Description) -> Iter
     The rules of a group or node that `owners` lacks are not listed: they go, or stay, with it.
     """
     firewall = description.firewall
-    groups, nodes = {one.name.lower() for one in owners.firewall.group}, {one.name for one in owners.node}
-    lists = [("rule", firewall.rule)]
-    lists += [(f"node/{one.name}", one.firewall.rule) for one in description.node if one.name in nodes]
-    lists += [(f"group/{one.name.lower()}", one.rule) for one in firewall.group if one.name.lower() in groups]
-    for owner, rules in lists:
-        for line in (format_rule(rule).replace(" ", "_") for rule in rules):
-            yield FirewallObject(FIREWALL_RULE, line, f"firewall/{owner}/{line}", ())
-    for table, path in (("group", "groups"), ("ipset", "ipset"), ("alias", "aliases")):
-        for name in (one.name.lower() for one in getattr(firewall, table)):
-            command = ("pvesh", "delete", f"/cluster/firewall/{path}/{name}")
+    node_names = {node.name for node in owners.node}
+    group_names = {group.name.lower() for group in owners.firewall.group}
+
+    yield from _list_rule_objects("firewall/rule", firewall.rule)
+    for node in description.node:
+        if node.name in node_names:
+            yield from _list_rule_objects(f"firewall/node/{node.name}", node.firewall.rule)
+    for group in firewall.group:
+        if group.name.lower() in group_names:
+            yield from _list_rule_objects(f"firewall/group/{group.name.lower()}", group.rule)
+
+    for table, api_path in (("group", "groups"), ("ipset", "ipset"), ("alias", "aliases")):
+        for entry in getattr(firewall, table):
+            name = entry.name.lower()
+            command = ("pvesh", "delete", f"/cluster/firewall/{api_path}/{name}")
             yield FirewallObject(f"firewall.{table}", name, f"firewall/{table}/{name}", command)
 
 
+def _list_rule_objects(prefix: str, rules: tuple[FirewallRule, ...]) -> Iterator[FirewallObject]:
+    """A rule has no name, so its line identifies it."""
+    for rule in rules:
+        line = format_rule(rule).replace(" ", "_")
+        yield FirewallObject(FIREWALL_RULE, line, f"{prefix}/{line}", ())
+
+
 def list_object_lines(view: View) -> Iterator[str]:
-    """Yield the names of the described networks, ports, rules and objects, as a node records them."""
+    """Yield the names of the described networks, ports, rules and objects, as a node records them.
+
+    "all PREFIX" stands for a list that is described completely; see pvegen/compose/described_objects.py.
+    """
     description = view.description
     if description.firewall.enable is False:
         # Nothing stays active in a disabled firewall.
@@ -52,6 +73,7 @@ def list_object_lines(view: View) -> Iterator[str]:
         return
     if not description.firewall.management:
         return
+
     yield FIREWALL
     for network in list_management_networks(view):
         yield f"firewall/ipset/management/{network}"
@@ -59,5 +81,5 @@ def list_object_lines(view: View) -> Iterator[str]:
         yield f"all {_OPEN_PORTS}/"
     for line in list_allowed_lines(description.firewall):
         yield f"{_OPEN_PORTS}/{line.replace(' ', '_')}"
-    for one in list_firewall_objects(description, description):
-        yield one.name.replace("/|", "/")
+    for entry in list_firewall_objects(description, description):
+        yield entry.identity

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pvegen.describe.derivation.views import derive_cluster_settings
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.firewall.plan import list_management_networks
 
@@ -23,12 +24,12 @@ def only_drops(edit: Edit) -> bool | None:
     return set(new) <= set(old)
 
 
-def refine_risk(edit: Edit) -> dict[str, str]:
+def refine_risk(edit: Edit) -> dict[Risk, Risk]:
     """Returns the risk of an edit that turns the firewall of the cluster or of a node on or off."""
     if edit.path[-2:] == ("firewall", "enable") and edit.now is False:
-        return {"firewall": "firewall_off"}
+        return {Risk.FIREWALL: Risk.FIREWALL_OFF}
     if edit.new.description.firewall.enable is False:
         return {}
     is_enabled = edit.path[-2:] == ("firewall", "enable") and (edit.now or edit.was is False)
     is_first_use = edit.path == ("firewall", "management") and not edit.was
-    return {"firewall": "firewall_on"} if is_enabled or is_first_use else {}
+    return {Risk.FIREWALL: Risk.FIREWALL_ON} if is_enabled or is_first_use else {}

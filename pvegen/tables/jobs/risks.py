@@ -1,37 +1,48 @@
-"""The risks of the keys of [[backup]] and [datacenter] that delete data or change access."""
+"""The risks of the keys of [[backup]] and [datacenter] that delete data or change access.
+
+An edit's path is ("backup", NUMBER[, KEY]) or ("datacenter", KEY). `KEEP` has the retention keys, such as `keep_last`.
+"""
 
 from __future__ import annotations
 
 from pvegen.pve.storage import KEEP, keeps_fewer_backups
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import Edit
 
 
-def refine_risk(edit: Edit) -> dict[str, str]:
+def refine_risk(edit: Edit) -> dict[Risk, Risk]:
     """Returns the risk that replaces the general one of cluster-wide settings, if there is one."""
     risk = _assess_job(edit) if edit.path[0] == "backup" else _assess_datacenter_option(edit)
-    return {"shared": risk} if risk else {}
+    return {Risk.CLUSTER_WIDE: risk} if risk else {}
 
 
-def _assess_job(edit: Edit) -> str | None:
+def _assess_job(edit: Edit) -> Risk | None:
     """A job prunes all backups of its guests on its storage, including those that it did not make."""
     if edit.kind == "removed":
         return None
-    old = edit.old.description.backup[int(edit.path[1])] if edit.kind == "changed" else None
-    job_id = old.id if old else edit.now
+
+    if edit.kind == "changed":
+        old = edit.old.description.backup[int(edit.path[1])]
+        job_id = old.id
+    else:
+        old = None
+        job_id = edit.now
     new = next(job for job in edit.new.description.backup if job.id == job_id)
     key = edit.path[-1]
+
     if key in KEEP:
-        return "prunes_backups" if keeps_fewer_backups(old, new, str(key)) else None
+        return Risk.PRUNES_BACKUPS if keeps_fewer_backups(old, new, str(key)) else None
     if key == "remove" and edit.now:
-        return "prunes_backups"
+        return Risk.PRUNES_BACKUPS
     if (key == "script" or old is None) and getattr(new, "script", None):
-        return "backup_hook"
+        return Risk.BACKUP_HOOK
     if _covers_further_backups(edit) and any(getattr(new, name) for name in KEEP):
-        return "prunes_backups"
+        return Risk.PRUNES_BACKUPS
     return None
 
 
 def _covers_further_backups(edit: Edit) -> bool:
+    """Returns whether the job's retention may now apply to backups of other guests, or on another storage."""
     key = edit.path[-1]
     if key == "guests":
         return bool(edit.was and set(edit.now or ()) - set(edit.was))
@@ -40,11 +51,11 @@ def _covers_further_backups(edit: Edit) -> bool:
     return edit.kind == "added" or key in ("storage", "pool", "node")
 
 
-def _assess_datacenter_option(edit: Edit) -> str | None:
+def _assess_datacenter_option(edit: Edit) -> Risk | None:
     key = str(edit.path[-1])
     # Registered security keys are bound to the WebAuthn and U2F settings.
     if key.startswith(("webauthn_", "u2f_", "user_tag_access_", "registered_tags")):
-        return "access"
+        return Risk.ACCESS
     if key in ("migration_type", "replication_type") and edit.now == "insecure":
-        return "unencrypted"
+        return Risk.UNENCRYPTED
     return None

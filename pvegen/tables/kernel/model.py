@@ -8,6 +8,7 @@ from typing import Any
 
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import BOOLEAN, InvalidValue, Kind, ListOf, MapOf, make_regex_value_type
+from pvegen.script.risks import Risk
 
 GRUB_DROP_IN = "/etc/default/grub.d/zz-pvegen.cfg"
 ALT_GRUB_DEFAULTS = "/etc/sysconfig/grub2"
@@ -71,7 +72,7 @@ class Kernel(Table):
         '["vfio_pci"]',
         default=(),
         derived="none",
-        risk="running_kernel",
+        risk=Risk.RUNNING_KERNEL,
     )
     blacklist: tuple[str, ...] = declare_toml_key(
         ListOf(MODULE),

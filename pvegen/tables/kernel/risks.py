@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit, Side
 from pvegen.tables.kernel.derivation import removes_old_kernels
 
@@ -11,7 +12,7 @@ def assess_risk(edit: Edit) -> list[ChangedStep] | None:
     if edit.path[-1] != "remove_old":
         return None
     names = _list_removing_nodes(edit.new) - _list_removing_nodes(edit.old)
-    return [ChangedStep(name, "kernel", "removes_kernels") for name in sorted(names)]
+    return [ChangedStep(name, "kernel", Risk.REMOVES_KERNELS) for name in sorted(names)]
 
 
 def _list_removing_nodes(side: Side) -> set[str]:

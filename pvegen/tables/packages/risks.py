@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from pvegen.script import Script
+from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
     """Returns the changed steps for a package list, a component or a further repository."""
     if "repository" in edit.path:
-        return edit.set_risk("harmless" if edit.kind == "removed" else "repository")
+        return edit.set_risk(Risk.HARMLESS if edit.kind == "removed" else Risk.REPOSITORY)
     if edit.path[-1] in ("components", "backports"):
-        return edit.set_risk("harmless")
+        return edit.set_risk(Risk.HARMLESS)
     if edit.path[-1] not in ("install", "remove"):
         return None
     return [
-        step._replace(risk="packages" if _has_new_entry(edit, step.node) else "packages_stay") for step in edit.steps
+        step._replace(risk=Risk.PACKAGES if _has_new_entry(edit, step.node) else Risk.PACKAGES_STAY)
+        for step in edit.steps
     ]
 
 
