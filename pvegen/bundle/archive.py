@@ -12,7 +12,7 @@ import tarfile
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.contents import Bundle, sort_bundle_files
 
-# 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
+# The time of all files: 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
 MADE = 315_532_800
 # The maximum size in bytes. A bundle for 32 nodes has about 15 MB.
 LARGEST = 256 << 20
@@ -53,6 +53,7 @@ def unpack_tar(where: str, data: bytes) -> Bundle:
         raise make_bundle_error("no_tar", path=where, why=error) from error
     if len(clusters) != 1:
         raise make_bundle_error("no_tar", path=where, why="it does not contain exactly one folder")
+
     bundle = Bundle(clusters.pop(), files)
     try:
         same = pack_tar(Bundle(bundle.cluster, sort_bundle_files(files))) == data

@@ -25,6 +25,7 @@ def find_commit(manifest: Manifest, folder: Path) -> str:
     view = load_unchecked_description(path) if path else None
     if path is None or view is None:
         return _UNKNOWN
+
     repository = path.parent
     try:
         edited_file = _find_uncommitted_file(repository, list_description_files(path, view), manifest.snippets)
@@ -47,7 +48,7 @@ def _find_uncommitted_file(repository: Path, files: list[str], snippets: tuple[s
         # The manifest does not name the folder of the custom snippets.
         entries += read_git_output(repository, *status, "--", *(f":(top,glob)**/{name}" for name in snippets))
     first_entry = entries.partition("\0")[0]
-    return first_entry[len("XY ") :]
+    return first_entry[len("XY ") :]  # two status letters precede the path
 
 
 def _explain_other_scripts(repository: Path, manifest: Manifest) -> str:

@@ -35,10 +35,11 @@ def create_bundle_from_folder(folder: Path, runbook: Path | None = None) -> Bund
     names, files = read_build_folder(folder)
     where = str(folder)
     manifest = read_manifest(where, files)
-    known = {MANIFEST, SUMS, *manifest.digests, *REVIEW_NAMES, *uncommitted.list_local_files(folder)}
-    _reject_unlisted_files(where, set(names), known)
+    expected = {MANIFEST, SUMS, *manifest.digests, *REVIEW_NAMES, *uncommitted.list_local_files(folder)}
+    _reject_unlisted_files(where, set(names), expected)
     if files.get(SUMS) != compute_sha256sums({name: files[name] for name in manifest.digests}):
         raise make_bundle_error("not_as_built", path=where, file=SUMS)
+
     files = {name: files[name] for name in (MANIFEST, *manifest.digests)}
     # The script of a node that is named "probe" takes precedence.
     files.setdefault(PROBE, build_probe_script().encode())
@@ -102,6 +103,6 @@ def read_unverified_manifest(where: str, files: dict[str, bytes]) -> Manifest:
         raise make_bundle_error("no_manifest", path=where) from error
 
 
-def _reject_unlisted_files(where: str, names: set[str], known: set[str]) -> None:
-    if strays := sorted(names - known):
+def _reject_unlisted_files(where: str, names: set[str], expected: set[str]) -> None:
+    if strays := sorted(names - expected):
         raise make_bundle_error("stray", path=where, files=", ".join(strays))

@@ -18,7 +18,7 @@ from pvegen.output.manifest import SUMS, compute_sha256sums
 
 # The ISO 9660 signature follows 16 empty sectors.
 _MAGIC = slice(0x8001, 0x8006)
-_JOLIET = 64
+_MAX_JOLIET_NAME = 64
 
 
 def is_iso_image(data: bytes) -> bool:
@@ -37,10 +37,12 @@ def pack_iso(bundle: Bundle, signature: bytes | None = None) -> bytes:
         bundle = _add_signed_archive(bundle, signature)
     pycdlib = _import_pycdlib()
     image, stream = pycdlib.PyCdlib(), io.BytesIO()
-    shown = {name: _shorten_for_joliet(name, number) for number, name in enumerate(bundle.files)}
-    sums = bundle.files[SUMS]
-    for name, cut in shown.items():
-        sums = sums.replace(f"  {name}\n".encode(), f"  {cut}\n".encode())
+
+    joliet_names = {name: _shorten_for_joliet(name, number) for number, name in enumerate(bundle.files)}
+    joliet_sums = bundle.files[SUMS]
+    for name, shortened in joliet_names.items():
+        joliet_sums = joliet_sums.replace(f"  {name}\n".encode(), f"  {shortened}\n".encode())
+
     with _freeze_pycdlib_clock():
         image.new(interchange_level=3, vol_ident=_make_volume_label(bundle.cluster), rock_ridge="1.09", joliet=3)
         for number, (name, content) in enumerate(bundle.files.items()):
@@ -49,10 +51,10 @@ def pack_iso(bundle: Bundle, signature: bytes | None = None) -> bytes:
                 len(content),
                 iso_path=f"/{number:08}.;1",
                 rr_name=name,
-                joliet_path=None if name == SUMS else f"/{shown[name]}",
+                joliet_path=None if name == SUMS else f"/{joliet_names[name]}",
                 file_mode=0o100444,
             )
-        image.add_fp(io.BytesIO(sums), len(sums), joliet_path=f"/{SUMS}")
+        image.add_fp(io.BytesIO(joliet_sums), len(joliet_sums), joliet_path=f"/{SUMS}")
         image.write_fp(stream)
         image.close()
     return stream.getvalue()
@@ -67,10 +69,10 @@ def _add_signed_archive(bundle: Bundle, signature: bytes) -> Bundle:
 
 def _shorten_for_joliet(name: str, number: int) -> str:
     """Shortens a file name to Joliet's limit of 64 characters, and adds its number to keep it unique."""
-    if len(name) <= _JOLIET:
+    if len(name) <= _MAX_JOLIET_NAME:
         return name
     ending = f"~{number}.{name.rpartition('.')[2]}"
-    return name[: _JOLIET - len(ending)] + ending
+    return name[: _MAX_JOLIET_NAME - len(ending)] + ending
 
 
 def unpack_iso(where: str, data: bytes) -> Bundle:
@@ -78,7 +80,7 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
     pycdlib = _import_pycdlib()
     image = pycdlib.PyCdlib()
     files: dict[str, bytes] = {}
-    left = LARGEST
+    remaining_size = LARGEST
     try:
         image.open_fp(io.BytesIO(data))
         for child in image.list_children(rr_path="/"):
@@ -87,8 +89,8 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
             name = child.rock_ridge.name().decode()
             if not child.is_file() or "/" in name:
                 raise make_bundle_error("member_kind", path=where, member=name)
-            left -= child.get_data_length()
-            if left < 0:
+            remaining_size -= child.get_data_length()
+            if remaining_size < 0:
                 raise make_bundle_error("too_large", path=where, size=child.get_data_length())
             stream = io.BytesIO()
             image.get_file_from_iso_fp(stream, rr_path=f"/{name}")
@@ -98,6 +100,7 @@ def unpack_iso(where: str, data: bytes) -> Bundle:
         if isinstance(error, UserError):
             raise
         raise make_bundle_error("no_iso", path=where, why=error) from error
+
     # Unlike a tar archive, an image has no folder with the cluster's name.
     bundle = Bundle(read_manifest(where, files).cluster, sort_bundle_files(files))
     signature = files.get(f"{bundle.cluster}.tar.sig")

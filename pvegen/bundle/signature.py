@@ -23,8 +23,9 @@ NAMESPACE = "pvegen-bundle"
 PRINCIPAL = "pvegen"
 
 _BEGIN, _END = b"-----BEGIN SSH SIGNATURE-----\n", b"-----END SSH SIGNATURE-----\n"
+# The magic word and version 1. The signer's public key follows.
 _FRAME = b"SSHSIG\x00\x00\x00\x01"
-_PUBLIC = (b"ssh-", b"ecdsa-", b"sk-")
+_PUBLIC_KEY_PREFIXES = (b"ssh-", b"ecdsa-", b"sk-")
 # The timeout in seconds. The user may have to enter a passphrase or touch a security key.
 _TIMEOUT = 300
 
@@ -36,16 +37,17 @@ def create_signatures(contents: Sequence[bytes], key: Path) -> list[bytes]:
     itself, and only once (sig_sign in ssh-keygen.c).
     """
     try:
-        start = key.read_bytes()[:64]
+        key_start = key.read_bytes()[:64]
     except OSError as error:
         raise make_bundle_error("key_unreadable", key=key, why=error) from error
+
     with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
         paths = [Path(folder, str(number)) for number in range(len(contents))]
         for path, content in zip(paths, contents, strict=True):
             path.write_bytes(content)
         done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE, *map(str, paths)], b"")
         if done.returncode != 0:
-            raise _explain_signing_failure(key, start, done.stderr.decode(errors="replace"))
+            raise _explain_signing_failure(key, key_start, done.stderr.decode(errors="replace"))
         return [textfile.normalize_text_bytes(path.with_suffix(".sig").read_bytes()) for path in paths]
 
 
@@ -56,14 +58,14 @@ def split_signature_file(content: bytes) -> tuple[bytes, bytes]:
     return first + end, rest
 
 
-def _explain_signing_failure(key: Path, start: bytes, output: str) -> Exception:
+def _explain_signing_failure(key: Path, key_start: bytes, output: str) -> Exception:
     lower = output.lower()
     if _is_unsupported_option_error(lower):
         return make_bundle_error("too_old")
     if "unprotected private key" in lower or "too open" in lower:
         return make_bundle_error("key_open", key=key)
-    if b"PRIVATE KEY" not in start:
-        return make_bundle_error("key_public" if start.startswith(_PUBLIC) else "key_none", key=key)
+    if b"PRIVATE KEY" not in key_start:
+        return make_bundle_error("key_public" if key_start.startswith(_PUBLIC_KEY_PREFIXES) else "key_none", key=key)
     if "passphrase" in lower:
         return make_bundle_error("key_passphrase", key=key)
     return make_bundle_error("not_signed", key=key, why=" ".join(output.split()) or "-")
@@ -76,8 +78,9 @@ def verify_signature(where: str, data: bytes, signature: bytes, keys: Sequence[s
     """
     signer = extract_signer_key(where, signature)
     if signer not in keys:
-        known = ", ".join(map(compute_fingerprint, keys))
-        raise make_bundle_error("other_key", path=where, found=compute_fingerprint(signer), known=known)
+        trusted = ", ".join(map(compute_fingerprint, keys))
+        raise make_bundle_error("other_key", path=where, found=compute_fingerprint(signer), known=trusted)
+
     with tempfile.TemporaryDirectory(prefix="pvegen-") as folder:
         signers, signed = Path(folder, "signers"), Path(folder, "signature")
         signers.write_bytes(f"{PRINCIPAL} {signer}\n".encode())
@@ -110,8 +113,10 @@ def _decode_armoured_signature(signature: bytes) -> bytes:
         raise ValueError
     body = signature[len(_BEGIN) : -len(_END)]
     lines = body.removesuffix(b"\n").split(b"\n")
-    if len({len(line) for line in lines[:-1]}) > 1 or not lines[-1]:
+    full_line_lengths = {len(line) for line in lines[:-1]}
+    if len(full_line_lengths) > 1 or not lines[-1]:
         raise ValueError
+
     try:
         blob = base64.b64decode(b"".join(lines), validate=True)
     except binascii.Error as error:
@@ -145,6 +150,7 @@ def read_public_keys(path: Path) -> list[str]:
         ) from error
     if "PRIVATE KEY" in text:
         raise make_bundle_error("key_private", key=path)
+
     keys = []
     for line in text.splitlines():
         if not line.strip() or line.startswith("#"):

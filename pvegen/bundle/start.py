@@ -1,4 +1,8 @@
-"""Generates START-HERE.txt: the commands to run on each node, in order, as plain text of 72 columns."""
+"""Generates START-HERE.txt: the commands to run on each node, in order, as plain text of 72 columns.
+
+`manifest.order` has the node scripts, and `manifest.runbook` the build's other files: helper scripts and pages.
+A Task is one command, typed at the `console` of a node. Its `other` is the second node that it concerns.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from pvegen.runbook.task import Task
 
 _WIDTH = 72
 # The maximum width of a command whose explanation is on the same line.
-_COMMAND = 28
+_MAX_SHORT_COMMAND = 28
 
 
 def render_start_here(manifest: Manifest) -> str:
@@ -27,6 +31,7 @@ def render_start_here(manifest: Manifest) -> str:
     lines += [_format("start_whole"), ""]
     lines += _format_step("start_whole_do", MOUNT, *list_unpack_commands(manifest.cluster))
     lines += _format_step("start_checksum") + _format_step("start_image")
+
     lines += [_format("start_local" if alone else "start_order"), ""]
     if INSTALL in manifest.runbook:
         lines += _format_step("start_install", f"sh {INSTALL}")
@@ -34,18 +39,21 @@ def render_start_here(manifest: Manifest) -> str:
         lines += _format_step("start_order_do")
     if manifest.trust == "keys":
         lines += _format_step("start_keys")
-    scripts, acts = {script.file: script for script in manifest.scripts}, list_node_setup_commands(manifest)
+    scripts, tasks = {script.file: script for script in manifest.scripts}, list_node_setup_commands(manifest)
     for number, file in enumerate(manifest.order, 1):
-        lines += _format_node_instructions(manifest, scripts[file], number, acts[scripts[file].node])
+        lines += _format_node_instructions(manifest, scripts[file], number, tasks[scripts[file].node])
+
     if QDEVICE_HOST in manifest.runbook:
         address = (manifest.stated or {}).get("qdevice", {}).get("address", "")
-        odd = " --force" if len(manifest.order) % 2 else ""
+        # pvecm refuses a QDevice for an odd number of nodes.
+        force_option = " --force" if len(manifest.order) % 2 else ""
         lines += _format_step("start_device", f"sh {QDEVICE_HOST}", address=address)
-        lines += _format_step("start_device_do", f"pvecm qdevice setup {address}{odd}")
+        lines += _format_step("start_device_do", f"pvecm qdevice setup {address}{force_option}")
     if ALL_NODES in manifest.runbook:
         lines += _format_finish(manifest, scripts[manifest.order[-1]].node)
     else:
         lines += _format_last_visits(manifest)
+
     lines += _format_failures() + _format_running_cluster(manifest) + _format_maintenance(manifest)
     if pages := [name for name in sorted(manifest.runbook) if not name.endswith(".sh")]:
         lines += [*_wrap_paragraph(_format("start_runbook", files=", ".join(pages))), ""]
@@ -126,7 +134,7 @@ def _format_failures() -> list[str]:
     return lines + _format_step("start_back", "sh NODE.sh rollback")
 
 
-def _format_node_instructions(manifest: Manifest, script: Script, number: int, acts: Sequence[Task]) -> list[str]:
+def _format_node_instructions(manifest: Manifest, script: Script, number: int, tasks: Sequence[Task]) -> list[str]:
     """Formats one node's section of START-HERE.txt: its role, and the commands that set it up.
 
     These include any commands to run on the cluster member through which the node joins.
@@ -134,22 +142,27 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, a
     role = _format("start_alone" if len(manifest.scripts) == 1 else "start_creates")
     if script.joins:
         role = _format("start_joins", member=script.joins)
-    commands = [
-        (act.command if act.console == script.node else _format("start_at", node=act.console, command=act.command), act)
-        for act in acts
-    ]
+
+    commands = []
+    for task in tasks:
+        command = task.command
+        if task.console != script.node:
+            command = _format("start_at", node=task.console, command=command)
+        commands.append((command, task))
+
     # A long command gets its own line, with the explanation below it.
-    width = max((len(command) for command, _ in commands if len(command) <= _COMMAND), default=0)
+    width = max((len(command) for command, _ in commands if len(command) <= _MAX_SHORT_COMMAND), default=0)
     lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
-    for command, act in commands:
-        explanation = _wrap_paragraph(_format(f"start_{act.kind}", other=act.other), 7 + width + 2)
+    for command, task in commands:
+        explanation = _wrap_paragraph(_format(f"start_{task.kind}", other=task.other), 7 + width + 2)
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
         else:
             lines += _format_long_command(command)
         lines += explanation
-    for act in acts:
-        for remark in _list_remarks(act):
+
+    for task in tasks:
+        for remark in _list_remarks(task):
             lines += ["", *_wrap_paragraph(remark, 7)]
     return [*lines, ""]
 
@@ -161,13 +174,13 @@ def _format_long_command(command: str) -> list[str]:
     return [f"{head} \\", f"           --{option}"] if separator and len(line) > _WIDTH else [line]
 
 
-def _list_remarks(act: Task) -> Iterator[str]:
+def _list_remarks(task: Task) -> Iterator[str]:
     """Yields what the administrator must know or have ready for the prompts of a command."""
-    if act.other and (act.facts.get("by_api") or act.facts.get("admits")):
-        yield _format("start_password", other=act.other)
-    if secrets := act.facts.get("secrets"):
+    if task.other and (task.facts.get("by_api") or task.facts.get("admits")):
+        yield _format("start_password", other=task.other)
+    if secrets := task.facts.get("secrets"):
         yield _format("start_secrets", names=", ".join(secrets))
-    if act.facts.get("offers_admit"):
+    if task.facts.get("offers_admit"):
         yield _format("start_offers_admit")
 
 
@@ -201,7 +214,8 @@ def list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
 
 def _list_default_setup_commands(manifest: Manifest, script: Script) -> Iterator[Task]:
     """Yields generic setup commands for a node, for use when the cluster description is not available."""
-    by_api, admits = manifest.join == "api", manifest.join != "api" and manifest.trust == "password"
+    by_api = manifest.join == "api"
+    admits = not by_api and manifest.trust == "password"
     yield Task("check", script.node, f"sh {script.file}")
     if script.joins and (by_api or admits):
         call = "fingerprint" if by_api else "admit"

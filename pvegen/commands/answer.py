@@ -72,18 +72,20 @@ def write_answer_files(
     file: str, output: Path, *, keys: Sequence[Path], password_hash: Path | None, targets: str | None, strict: bool
 ) -> int:
     """Writes one answer file per node, readable only by its owner."""
-    known = Targets(targets)
-    view = load_description_or_exit(file, known, strict=strict)
-    target = known.load(view.description.cluster.target)
+    all_targets = Targets(targets)
+    view = load_description_or_exit(file, all_targets, strict=strict)
+    target = all_targets.load(view.description.cluster.target)
     if not target.release["answers_from"]:
         raise _make_error("no_installer", target=target.name)
     if not is_installation_described(view):
         raise _make_error("not_described", file=file)
     _check_positional_names(view, target)
-    login = RootLogin("", [_read_public_key(path) for path in keys or [_find_default_public_key()]])
-    login = login._replace(
-        password=_read_password_hash(password_hash) if password_hash else hash_password(_prompt_root_password(file))
-    )
+
+    key_files = keys or [_find_default_public_key()]
+    public_keys = [_read_public_key(path) for path in key_files]
+    hashed = _read_password_hash(password_hash) if password_hash else hash_password(_prompt_root_password(file))
+    login = RootLogin(hashed, public_keys)
+
     texts = {f"{node.name}.toml": render_answer_file(view, target, node, login) for node in view.nodes}
     for name, text in texts.items():
         files.write_atomically(output / name, text.encode(), 0o600)
@@ -106,7 +108,7 @@ def _check_positional_names(view: View, target: Target) -> None:
             raise _make_error("no_pinning", node=node.name, nic=name, target=target.name)
         if name and not pinned:
             raise _make_error("not_pinned", node=node.name, nic=name)
-        if any(is_positional_name(one.name) for one in pinned):
+        if any(is_positional_name(nic.name) for nic in pinned):
             may_collide.append(node.name)
     if may_collide:
         print(_format("name_collision", nodes=", ".join(may_collide)), file=sys.stderr)
@@ -115,10 +117,10 @@ def _check_positional_names(view: View, target: Target) -> None:
 def _find_default_public_key() -> Path:
     """Returns the path of the user's default public ssh key."""
     folder = Path.home() / ".ssh"
-    found = [folder / name for name in _DEFAULT_KEY_NAMES if (folder / name).is_file()]
-    if not found:
+    paths = [folder / name for name in _DEFAULT_KEY_NAMES if (folder / name).is_file()]
+    if not paths:
         raise _make_error("no_key", folder=folder)
-    return found[0]
+    return paths[0]
 
 
 def _read_stripped_text(path: Path) -> str:
@@ -131,7 +133,8 @@ def _read_stripped_text(path: Path) -> str:
 def _read_public_key(path: Path) -> str:
     """Reads a public ssh key from a file and validates it."""
     text = _read_stripped_text(path)
-    if "\n" in text or not text.isprintable() or len(words := text.split()) < 2 or not is_valid_public_key(*words[:2]):
+    words = text.split()  # TYPE DATA [COMMENT]
+    if "\n" in text or not text.isprintable() or len(words) < 2 or not is_valid_public_key(*words[:2]):
         raise _make_error("bad_key", path=path)
     return text
 
@@ -161,10 +164,12 @@ def _print_answer_summary(view: View, target: Target, output: Path, login: RootL
     pins_nic_names = any(list_pinned_names(node, settings[node.name]) for node in view.nodes)
     version = target.release["pins_nics_from" if pins_nic_names else "answers_from"]
     print(_format("made", path=output, version=version))
+
     width = max(map(len, settings)) + len(".toml")
-    for name, one in settings.items():
-        print(_format("erases", file=f"{name}.toml", width=width, disks=", ".join(one.disks)))
+    for name, installation in settings.items():
+        print(_format("erases", file=f"{name}.toml", width=width, disks=", ".join(installation.disks)))
     print(_format("login", keys=", ".join(key.split(" ", 2)[-1] for key in login.keys)))
+
     first = view.nodes[0].name
     first_boot = _format("first_boot") if settings[first].first_boot else ""
     print(_format("next", path=output / f"{first}.toml", node=first, first_boot=first_boot))

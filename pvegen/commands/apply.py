@@ -57,13 +57,14 @@ def command(plan_folder: Path | None, yes: bool, allow_removals: bool, **given: 
         raise click.UsageError(
             "There is no terminal on which to confirm the changes. Apply reviewed plans with --plan DIR, or add --yes."
         )
+
     outcome = _build_and_apply(Request(**given), Approval(plan_folder, yes, allow_removals))
     print_wrapped(outcome.text)
     return outcome.status
 
 
 def _build_and_apply(request: Request, approval: Approval) -> Outcome:
-    """If nothing is applied, the previous build returns: a modified dist/ would block the next `git pull`."""
+    """Restores the previous build if nothing is applied: a modified dist/ would block the next `git pull`."""
     view, targets = load_requested_description(request)
     backup = BuildBackup(get_build_folder(view.description.cluster.name))
     application = None

@@ -64,20 +64,21 @@ def build_descriptions(
     A text report goes to standard error. A machine-readable report is always written, and is the only thing on standard
     output.
     """
-    known = Targets(targets)
-    loaded = description.load_descriptions(files, known)
+    all_targets = Targets(targets)
+    loaded = description.load_descriptions(files, all_targets)
     report_stream, summary_stream = (sys.stderr, sys.stdout) if form == "text" else (sys.stdout, sys.stderr)
-    if code := report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text"):
-        return code
+    status = report_diagnostics(loaded, form, strict=strict, stream=report_stream, always=form != "text")
+    if status:
+        return status
     refuse_windows_device_names(loaded)
     if not check:
         for result in loaded:
-            refresh_schema_file(result.source, known)
+            refresh_schema_file(result.source, all_targets)
 
-    from pvegen.build import build_clusters as build_views
+    from pvegen.build import build_clusters
 
-    views = [one.view for one in loaded if one.view]
-    return build_views(
+    views = [result.view for result in loaded if result.view]
+    return build_clusters(
         views,
         output,
         check=check,
@@ -86,5 +87,5 @@ def build_descriptions(
         snippets=snippets,
         stream=summary_stream,
         parts_only=parts_only,
-        targets=known,
+        targets=all_targets,
     )

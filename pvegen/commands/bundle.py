@@ -68,20 +68,26 @@ def write_bundles(
     `place` is the output folder, or the name of a single bundle if it ends in .tar or .iso and is not an existing
     folder.
     """
-    named = _is_bundle_filename(place)
-    if named and len(folders) > 1:
+    is_file_name = _is_bundle_filename(place)
+    if is_file_name and len(folders) > 1:
         raise make_bundle_error("one_name", path=place, count=len(folders))
-    if named and not iso and Path(place).suffix.lower() == ".iso":
+    if is_file_name and not iso and Path(place).suffix.lower() == ".iso":
         raise make_bundle_error("without_iso", path=place)
+
     folders = folders or [find_only_built_folder(Path("dist"))]
     bundles = [create_bundle_from_folder(folder, runbook) for folder in folders]
     for folder in folders:
-        (warn_of_stale_build if old_build else require_current_build)(folder)
+        if old_build:
+            warn_of_stale_build(folder)
+        else:
+            require_current_build(folder)
         warn_of_missing_description(folder)
-    paths = [Path(place) if named else Path(place) / f"{one.cluster}.tar" for one in bundles]
-    manifests = [read_manifest(one.cluster, one.files) for one in bundles]
+
+    paths = [Path(place) if is_file_name else Path(place) / f"{bundle.cluster}.tar" for bundle in bundles]
+    manifests = [read_manifest(bundle.cluster, bundle.files) for bundle in bundles]
     commits = list(map(find_commit, manifests, folders)) if key else []
     outputs = _pack_bundle_files(bundles, paths, key, commits, iso=iso)
+
     for bundle, path, data, signature in outputs:
         file.write_atomically(path, data)
         digest = hashlib.sha256(data).hexdigest()
@@ -116,15 +122,16 @@ def _pack_bundle_files(
     archives = make_files(".tar", [archive.pack_tar(bundle) for bundle in bundles])
     if not iso:
         return archives
+    # An image contains the signed archive, so it is packed and signed afterwards.
     return archives + make_files(".iso", [pack_iso(tar.bundle, tar.signature) for tar in archives])
 
 
 def find_only_built_folder(dist: Path) -> Path:
     """Returns the folder of the only cluster in `dist`. Raises UserError if there is not exactly one."""
-    found = sorted(path.parent for path in dist.glob(f"*/{MANIFEST}"))
-    if not found:
+    folders = sorted(path.parent for path in dist.glob(f"*/{MANIFEST}"))
+    if not folders:
         raise make_bundle_error("nothing", path=f"{dist}/")
-    if len(found) > 1:
-        names = ", ".join(path.name for path in found)
-        raise make_bundle_error("several", path=f"{dist}/", names=names, first=found[0])
-    return found[0]
+    if len(folders) > 1:
+        names = ", ".join(path.name for path in folders)
+        raise make_bundle_error("several", path=f"{dist}/", names=names, first=folders[0])
+    return folders[0]

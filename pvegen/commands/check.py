@@ -49,7 +49,7 @@ def check_descriptions(
 
 
 def _list_descriptions_with_includes() -> list[Path]:
-    """Returns the tracked descriptions that include other files. A hook is not told of them if only those change."""
+    """Returns the tracked descriptions that include other files. A git hook gets only the changed files."""
     try:
         listing = run_git(Path(), "ls-files", "-z", "--", "*.toml").stdout
     except (OSError, subprocess.TimeoutExpired) as error:

@@ -19,8 +19,9 @@ from pvegen.targets import Targets
 def load_description_or_exit(file: str, targets: Targets, *, strict: bool = False) -> View:
     """Loads one description and prints its errors and warnings. Exits if they would stop a build."""
     loaded = load_descriptions([] if file == DEFAULT else [file], targets)
-    if code := report_diagnostics(loaded, "text", strict=strict, stream=sys.stderr):
-        raise Exit(code)
+    status = report_diagnostics(loaded, "text", strict=strict, stream=sys.stderr)
+    if status:
+        raise Exit(status)
     return get_valid_description_or_exit(loaded[0])
 
 
@@ -33,7 +34,7 @@ def get_valid_description_or_exit(loaded: LoadResult) -> View:
 
 def refuse_windows_device_names(loaded: Sequence[LoadResult]) -> None:
     """Raises UserError on Windows if a file of the build would be a device, even if that warning is accepted."""
-    error_names = {found.error_name for one in loaded for found in (*one.diagnostics, *one.accepted)}
+    error_names = {diagnostic.error_name for result in loaded for diagnostic in (*result.diagnostics, *result.accepted)}
     if os.name == "nt" and "windows_device_name" in error_names:
         raise catalogue.make_user_error("build", "device")
 
@@ -47,7 +48,7 @@ def report_diagnostics(
     """
     from pvegen import error_report
 
-    checked = [(one.source, one.diagnostics) for one in loaded]
+    checked = [(result.source, result.diagnostics) for result in loaded]
     if always or any(diagnostics for _, diagnostics in checked):
         stream.write(
             error_report.render_report(checked, form, strict=strict, colour=error_report.supports_colour(stream))

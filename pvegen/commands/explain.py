@@ -41,13 +41,16 @@ def explain_topic(name: str | None) -> int:
     """Prints the help for an error code or TOML key, or lists all error codes. Returns 2 for an unknown name."""
     texts = catalogue.load_catalogue()
     if name is None:
-        for known in (known for known in texts.codes if known not in catalogue.FORMER):
-            print(f"{known}  {texts.get_diagnostic_texts(known).title}")
+        for code in texts.codes:
+            if code not in catalogue.FORMER:
+                print(f"{code}  {texts.get_diagnostic_texts(code).title}")
         return 0
+
     if not _CODE.fullmatch(name):
         from pvegen.commands.explain_key import explain_key
 
         return explain_key(name)
+
     code = name.upper()
     code = code if code.startswith("PVE") else f"PVE{code}"
     if code not in texts.codes:

@@ -6,6 +6,7 @@ import re
 import textwrap
 from collections.abc import Mapping, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from pvegen.describe.diagnostics.related_keys import list_basic_synonyms
 from pvegen.describe.model.declarations import Key, Table
@@ -22,6 +23,14 @@ _MIN_SEARCH_LENGTH = 3
 _SELECTORS = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
 
 
+class _KeyTopic(NamedTuple):
+    """A key's name, the header of its table, such as [[node]], and its declaration."""
+
+    name: str
+    header: str
+    key: Key
+
+
 def explain_key(stated: str) -> int:
     """Prints the documentation of a TOML key or table of the cluster description. Returns 2 for an unknown name.
 
@@ -33,29 +42,42 @@ def explain_key(stated: str) -> int:
     if name in headers and name:
         print("\n".join(_format_toml_table_help(*headers[name])))
         return 0
-    known = {
-        f"{table}.{key}".lstrip("."): (key, header, declared)
-        for table, (header, kind, _) in headers.items()
-        for key, declared in _collect_value_keys(kind).items()
-    }
-    found = [full for full in known if full == name] or [full for full in known if full.endswith(f".{name}")]
-    if not found:
-        texts = {table: (doc,) for table, (_, _, doc) in headers.items() if table}
-        texts_of_keys = {full: (key.doc, key.lands) for full, (_, _, key) in known.items()}
-        return _report_unknown_toml_key(stated, name, {**texts, **texts_of_keys})
-    print("\n".join(line for full in found for line in _format_toml_key_help(*known[full])).strip())
+
+    topics = _index_keys()
+    matches = [name] if name in topics else [dotted for dotted in topics if dotted.endswith(f".{name}")]
+    if not matches:
+        table_docs = {table: (doc,) for table, (_, _, doc) in headers.items() if table}
+        key_docs = {dotted: (topic.key.doc, topic.key.lands) for dotted, topic in topics.items()}
+        return _report_unknown_toml_key(stated, name, {**table_docs, **key_docs})
+
+    lines = []
+    for dotted in matches:
+        lines += _format_toml_key_help(*topics[dotted])
+    print("\n".join(lines).strip())
     if synonyms := list_basic_synonyms(name):
         print("", _format("synonym", keys=", ".join(synonyms)), sep="\n")
     return 0
 
 
+def _index_keys() -> dict[str, _KeyTopic]:
+    """Returns all keys by their dotted names."""
+    topics = {}
+    for header, kind, _ in list_tables():
+        for name, key in _collect_value_keys(kind).items():
+            dotted = f"{header.strip('[]')}.{name}".lstrip(".")
+            topics[dotted] = _KeyTopic(name, header, key)
+    return topics
+
+
 def list_key_names() -> list[str]:
     """Returns the dotted names of all tables and keys that `pvegen explain` accepts."""
-    found = []
+    names = []
     for header, kind, _ in list_tables():
         table = header.strip("[]")
-        found += [*filter(None, [table]), *(f"{table}.{key}".lstrip(".") for key in _collect_value_keys(kind))]
-    return found
+        if table:  # the top level has no name
+            names.append(table)
+        names += [f"{table}.{key}".lstrip(".") for key in _collect_value_keys(kind)]
+    return names
 
 
 def _collect_value_keys(kind: type[Table]) -> dict[str, Key]:
@@ -66,9 +88,9 @@ def _collect_value_keys(kind: type[Table]) -> dict[str, Key]:
 def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[str]:
     """Formats the documentation of a TOML table: its purpose, its subtables and all its keys."""
     lines = [header, *_wrap_paragraph(doc), ""]
-    inner = [name for name, key in kind.KEYS.items() if isinstance(key.kind, type)]
-    if inner:
-        names = ", ".join(f"{header.strip('[]')}.{name}" for name in inner)
+    subtables = [name for name, key in kind.KEYS.items() if isinstance(key.kind, type)]
+    if subtables:
+        names = ", ".join(f"{header.strip('[]')}.{name}" for name in subtables)
         lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
     for name, key in _collect_value_keys(kind).items():
         lines += _format_toml_key_help(name, "", key)
@@ -102,17 +124,22 @@ def _report_unknown_toml_key(stated: str, name: str, docs: Mapping[str, Sequence
     texts = catalogue.load_catalogue()
     entries = [texts.get_diagnostic_texts(code) for code in texts.codes if code not in catalogue.FORMER]
     keys = _search_help_topics(stated, docs)
-    codes = _search_help_topics(stated, {one.code: (one.title, one.what, one.do, one.explain) for one in entries})
+    codes = _search_help_topics(
+        stated, {entry.code: (entry.title, entry.what, entry.do, entry.explain) for entry in entries}
+    )
+
     # A word from the documentation is probably no typo, so only a very similar key is suggested.
     likeness = 0.85 if keys or codes else 0.6
     by_last_part = {full.rpartition(".")[2]: full for full in docs}
     near = find_closest_match(name, list(docs), likeness)
     near = near or by_last_part.get(find_closest_match(name, sorted(by_last_part), likeness) or "")
     hint = _format("hint", nearest=near) if near else ""
+
     if not keys and not codes:
         tables = ", ".join(header.strip("[]") for header, _, _ in list_tables() if header and "." not in header)
         errors.print_error(_format("unknown_key", name=stated, hint=hint, tables=tables))
         return errors.EXIT_USAGE
+
     errors.print_error(_format("only_mentioned", name=stated, hint=hint))
     for heading, summaries in (("mentioned_by_keys", keys), ("mentioned_by_codes", codes)):
         if summaries:

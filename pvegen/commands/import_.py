@@ -92,36 +92,41 @@ def import_description(
     """
     if output and output.exists():
         raise UserError(import_message("exists", path=output))
-    known = Targets(targets)
+    all_targets = Targets(targets)
     if len(hosts) == 1:
         # Its account also serves for the other members.
         user = hosts[0].removeprefix("ssh://").rpartition("@")[0] or user
-    found = collect_facts(paths, hosts, user, host_tables)
-    require_host_facts(found, host_tables)
-    text, warnings = format_description(found, known, with_network=not no_network, exclusive=exclusive)
+    node_facts = collect_facts(paths, hosts, user, host_tables)
+    require_host_facts(node_facts, host_tables)
+
+    text, warnings = format_description(node_facts, all_targets, with_network=not no_network, exclusive=exclusive)
     if warnings:
         print_error("\n".join(map(escape_unprintable, warnings)))
     if output is None:
         sys.stdout.write(text)
         return 0
+
     file.write_atomically(output, add_schema_line(text).encode())
     data = tomllib.loads(text)
     print(import_message("written", path=output, count=len(data["node"]), cluster=data["cluster"]["name"]))
     create_companion_files(output)
     status = check_descriptions([str(output)], targets=targets, strict=False, form="text")
+
     print(import_message("takeover"))
-    if list_collected_tables(found):
+    if list_collected_tables(node_facts):
         print(import_message("apply_once"))
     if paths:
         print(import_message("next_build", argument=format_file_argument(str(output))))
     else:
-        request = Request(str(output), hosts=_list_host_options(found, data["node"], user), user=user, targets=targets)
+        request = Request(
+            str(output), hosts=_list_host_options(node_facts, data["node"], user), user=user, targets=targets
+        )
         print(import_message("next_plan", command=request.format_command("plan")))
     return status
 
 
-def _list_host_options(found: Sequence[Facts], nodes: Sequence[dict[str, Any]], user: str) -> list[str]:
+def _list_host_options(node_facts: Sequence[Facts], nodes: Sequence[dict[str, Any]], user: str) -> list[str]:
     """Returns NODE=DESTINATION for each node that was not reached simply by its described address."""
     addresses = {node["name"]: get_host_address(node) for node in nodes}
-    others = [facts for facts in found if facts.source.removeprefix(f"{user}@") != addresses.get(facts.node)]
+    others = [facts for facts in node_facts if facts.source.removeprefix(f"{user}@") != addresses.get(facts.node)]
     return [f"{facts.node}={facts.source}" for facts in others]

@@ -1,4 +1,7 @@
-"""Collects the facts for `pvegen import`: from files, from the given nodes, and from the other cluster members."""
+"""Collects the facts for `pvegen import`: from files, from the given nodes, and from the other cluster members.
+
+A node's facts are the output of the probe, a read-only script that prints its settings.
+"""
 
 from __future__ import annotations
 
@@ -72,7 +75,7 @@ class _Collector:
                 errors[host] = str(error)
             return True
 
-        run_parallel(probe, hosts, len(hosts), lambda: None)
+        run_parallel(probe, hosts, len(hosts), stop=lambda: None)
         for host in hosts:
             if host in outputs:
                 self._add(host, outputs[host])
@@ -84,15 +87,16 @@ class _Collector:
             raise UserError(import_message("no_destination", host=host))
         # The script is too long for a command line.
         ssh, script = Ssh(add_default_user(host, user)), build_probe_script(self._host_tables).encode()
-        done = ssh.run("sh -s", stdin=script)
-        if done.status not in (0, LOST) and not is_root_destination(ssh.destination):
+        result = ssh.run("sh -s", stdin=script)
+        if result.status not in (0, LOST) and not is_root_destination(ssh.destination):
             # An account without sudo can still read a part of the settings. The import then warns of that.
-            done = Ssh(ssh.destination, as_root=False).run("sh -s", stdin=script)
-        if done.status == 0:
-            return done.out.encode("utf-8", "surrogateescape")
-        why = done.err.strip().rpartition("\n")[2]
+            result = Ssh(ssh.destination, as_root=False).run("sh -s", stdin=script)
+        if result.status == 0:
+            return result.out.encode("utf-8", "surrogateescape")
+
+        why = result.err.strip().rpartition("\n")[2]
         key = "rejected" if "Permission denied" in why else "unreachable"
-        raise UserError(diagnose_login(host, ssh, done) or import_message(key, host=ssh.destination, why=why))
+        raise UserError(diagnose_login(host, ssh, result) or import_message(key, host=ssh.destination, why=why))
 
     def _add(self, source: str, output: bytes) -> None:
         try:

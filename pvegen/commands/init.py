@@ -56,6 +56,7 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
     given = {name: value for name, value in stated.items() if value is not None}
     if not given and sys.stdin is not None and sys.stdin.isatty():
         given = _prompt_for_cluster_settings()
+
     answers = InitAnswers(given)
     loaded = load_description_text(file, render_starter_description(answers, file))
     if loaded.view is None:
@@ -63,6 +64,7 @@ def create_description(file: str, stated: dict[str, str | None]) -> int:
     if file == "-":
         print(loaded.source.text, end="")
         return 0
+
     _create_new_file(path, add_schema_line(loaded.source.text or ""))
     nodes = answers.list_nodes()
     count = _format("one" if len(nodes) == 1 else "many", count=len(nodes))
@@ -90,9 +92,7 @@ def create_companion_files(description: Path) -> None:
 
 def _prompt_for_cluster_settings() -> dict[str, str]:
     """Prompts for each value of a new description, and validates it before asking for the next."""
-    import click
-
-    words = catalogue.load_catalogue().get_message_section("init")
+    questions = catalogue.load_catalogue().get_message_section("init")
     given: dict[str, str] = {}
     for name in ANSWERS:
         # Without a gateway, the user has already chosen to leave the network unchanged.
@@ -100,12 +100,12 @@ def _prompt_for_cluster_settings() -> dict[str, str]:
             continue
 
         def validate_answer(value: str, name: str = name) -> str:
-            if wrong := InitAnswers({**given, name: value}).validate_answer(name):
-                raise click.BadParameter(wrong)
+            if problem := InitAnswers({**given, name: value}).validate_answer(name):
+                raise click.BadParameter(problem)
             return value
 
         default = InitAnswers(given)[name]
-        question = words[name] if default else f"{words[name]}; {words[name + '_optional']}"
+        question = questions[name] if default else f"{questions[name]}; {questions[name + '_optional']}"
         given[name] = click.prompt(
             question, default=default, show_default=bool(default), value_proc=validate_answer, err=True
         )

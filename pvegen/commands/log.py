@@ -35,6 +35,7 @@ def command(file: str, hosts: tuple[str, ...], user: str, targets: str | None, f
     for node in nodes:
         if logins[node.name].error:
             errors.print_error(logins[node.name].error)
+
     records = ClusterRecords(view, [node for node in nodes if not logins[node.name].error])
     for problem in sorted(records.problems):
         errors.print_error(problem)

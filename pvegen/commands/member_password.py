@@ -10,6 +10,7 @@ from pvegen.remote.nodes import Cluster
 def prompt_member_password(cluster: Cluster) -> str:
     """Prompt for the root password of the cluster member through which a node joins."""
     member = next(node.joins for node in cluster.nodes if node.joins)
-    if found := prompt_password(run_message("ask_password", member=member)):
-        return found
-    raise run_error("no_password", cluster=cluster.name)
+    password = prompt_password(run_message("ask_password", member=member))
+    if not password:
+        raise run_error("no_password", cluster=cluster.name)
+    return password

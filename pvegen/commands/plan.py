@@ -52,7 +52,8 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
     connection, also as Markdown or JSON. The exit status is then 1 if a plan is invalid, or was not made by the built
     script.
     """
-    if paths and not (len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()):
+    is_description = len(paths) == 1 and paths[0].suffix == ".toml" and not paths[0].is_dir()
+    if paths and not is_description:
         refuse_node_as_file(str(paths[0]))
         verbose = given.pop("verbose")
         del given["user"]  # it has a default, and can come from the environment
@@ -61,6 +62,7 @@ def command(paths: tuple[Path, ...], built: Path | None, form: str, **given: Any
                 "Saved plans take only --built, --format and -v. A description's name ends in .toml."
             )
         return _show_saved_plans(paths, built, form, verbose=verbose)
+
     if built or form != "text":
         raise click.UsageError("--built and --format are for saved plans. Name their folder: pvegen plan plans/CLUSTER")
     return _plan_description(str(paths[0]) if paths else DEFAULT, **given)
@@ -85,8 +87,10 @@ def _show_saved_plans(paths: Sequence[Path], built: Path | None, form: str, *, v
         warn_of_stale_build(built or get_build_folder(build.cluster))
     if form == "json":
         print(format_plans_as_json(summary))
+    elif form == "text":
+        print(format_plans_as_text(summary, verbose=verbose))
     else:
-        print((format_plans_as_text if form == "text" else format_plans_as_markdown)(summary, verbose=verbose))
+        print(format_plans_as_markdown(summary, verbose=verbose))
     return EXIT_FAILURE if summary.outdated_nodes else 0
 
 

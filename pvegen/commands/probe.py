@@ -17,11 +17,11 @@ from pvegen.probe.script import build_probe_script
 
 def _parse_host_tables(_context: click.Context, _parameter: click.Parameter, values: tuple[str, ...]) -> set[str]:
     """Returns the names that the `--host` options list, separated by commas."""
-    known = list_host_tables()
+    tables = list_host_tables()
     names = {name.strip() for value in values for name in value.split(",")}
-    if unknown := sorted(names - {*known, "all"}):
-        raise click.BadParameter(import_message("host_unknown", name=unknown[0], known=", ".join(known)))
-    return set(known) if "all" in names else names
+    if unknown := sorted(names - {*tables, "all"}):
+        raise click.BadParameter(import_message("host_unknown", name=unknown[0], known=", ".join(tables)))
+    return set(tables) if "all" in names else names
 
 
 host_option = click.option(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -67,76 +68,93 @@ def show_receipts(
 
     Returns 0 if the cluster is completely set up and all inputs were usable, otherwise 1.
     """
-    typed = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
-    good, complaints, reports = _load_receipts([path for path in paths if str(path) not in typed], form)
-    known = builds.load_build(built) if built else None
-    cluster = known.cluster if known else good[0].cluster if good else ""
-    ours = [receipt for receipt in good if receipt.cluster == cluster]
-    for receipt in good:
-        if receipt.cluster != cluster:
-            facts = {"path": receipt.source, "found": receipt.cluster, "cluster": cluster}
-            complaints.append(Remark("of_other_cluster", facts))
-    if ours:
-        complaints += [remark for text in (*typed, *seen) for remark in _check_user_entered_checksum(text, ours)]
+    checksums = [str(path) for path in paths if digest.normalize_user_entered_checksum(str(path)) and not path.exists()]
+    loaded, complaints, reports = _load_receipts([path for path in paths if str(path) not in checksums], form)
+    build = builds.load_build(built) if built else None
+    receipts, of_other_clusters = _select_cluster(loaded, build)
+    complaints += of_other_clusters
+    if receipts:
+        for checksum in (*checksums, *seen):
+            complaints += _check_user_entered_checksum(checksum, receipts)
     for remark in complaints:
         print(f"pvegen: {text_report.format_report_message(remark)}", file=sys.stderr)
-    if not ours:
+    if not receipts:
         raise UserError(text_report.load_receipt_messages()["none"])
-    known = known or builds.find_build(cluster)
-    if known:
-        known = known._replace(edited_description=find_edited_description(built or builds.get_build_folder(cluster)))
-    picture = summarize_receipts(
-        ours, known, ignored=complaints, find_past_build=lambda receipt: _find_build_date(receipt, built, known)
+
+    cluster = receipts[0].cluster
+    folder = built or builds.get_build_folder(cluster)
+    build = build or builds.find_build(cluster)
+    if build:
+        build = build._replace(edited_description=find_edited_description(folder))
+    summary = summarize_receipts(
+        receipts, build, ignored=complaints, find_past_build=partial(_find_past_build, folder, build)
     )
-    if reports and known:
-        picture = picture._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=known.has_signers))
-    print(
-        json_report.format_summary_json(picture, known)
-        if form == "json"
-        else text_report.format_summary_text(picture, known, run)
-    )
-    if known:
+    if reports and build:
+        summary = summary._replace(bundle_command=format_all_nodes_command(cluster, has_launcher=build.has_signers))
+
+    if form == "json":
+        print(json_report.format_summary_json(summary, build))
+    else:
+        print(text_report.format_summary_text(summary, build, run))
+    if build:
         sys.stdout.flush()  # the warning must follow the verdict
         for report in reports:
-            warn_of_outdated_report(report, built or builds.get_build_folder(cluster))
+            warn_of_outdated_report(report, folder)
     if html:
-        file.write_atomically(html, format_summary_html(picture, known).encode())
-    return 0 if picture.complete and not complaints else EXIT_FAILURE
+        file.write_atomically(html, format_summary_html(summary, build).encode())
+    return 0 if summary.complete and not complaints else EXIT_FAILURE
 
 
-def _find_build_date(receipt: Receipt, built: Path | None, known: Build | None) -> PastBuild | None:
-    """Searches the git history for the version of the script that a node ran, to tell when it was built."""
-    folder = built or builds.get_build_folder(receipt.cluster)
-    return find_build_in_history(folder, receipt.node, receipt.script, known.digests[receipt.node]) if known else None
+def _select_cluster(receipts: Sequence[Receipt], build: Build | None) -> tuple[list[Receipt], list[Remark]]:
+    """Returns the receipts of the built cluster, or else of the first receipt's, and a remark for each other one."""
+    if not receipts:
+        return [], []
+    cluster = build.cluster if build else receipts[0].cluster
+    selected, complaints = [], []
+    for receipt in receipts:
+        if receipt.cluster == cluster:
+            selected.append(receipt)
+        else:
+            facts = {"path": receipt.source, "found": receipt.cluster, "cluster": cluster}
+            complaints.append(Remark("of_other_cluster", facts))
+    return selected, complaints
+
+
+def _find_past_build(folder: Path, build: Build | None, receipt: Receipt) -> PastBuild | None:
+    """Searches the git history for the version of the script that a node ran."""
+    if build is None:
+        return None
+    return find_build_in_history(folder, receipt.node, receipt.script, build.digests[receipt.node])
 
 
 def _load_receipts(paths: Sequence[Path], form: str) -> tuple[list[Receipt], list[Remark], list[ClusterReport]]:
     """Returns the readable receipts, a remark for each unreadable file, and the reports among the files."""
-    good, complaints, reports = [], [], []
+    receipts, complaints, reports = [], [], []
     for path in paths:
-        if report := open_report(path, form):
+        report = open_report(path, form)
+        if report:
             reports.append(report)
             for source, data in report.list_files("receipt"):
                 try:
-                    good.append(parse_receipt(source, data))
+                    receipts.append(parse_receipt(source, data))
                 except BrokenReceipt as broken:
                     complaints.append(Remark(broken.reason, {"path": source}))
             continue
         try:
-            good.append(load_receipt(path))
+            receipts.append(load_receipt(path))
         except BrokenReceipt as broken:
             complaints.append(Remark(broken.reason, {"path": str(path)}))
         except OSError as error:
             complaints.append(Remark("unreadable", {"path": str(path), "why": error.strerror or str(error)}))
-    return good, complaints, reports
+    return receipts, complaints, reports
 
 
-def _check_user_entered_checksum(text: str, ours: Sequence[Receipt]) -> list[Remark]:
+def _check_user_entered_checksum(text: str, receipts: Sequence[Receipt]) -> list[Remark]:
     """Checks a checksum that the user copied from a node's console against the loaded receipt files.
 
     Returns a warning if it is mistyped or matches none of them.
     """
-    right = digest.normalize_user_entered_checksum(text)
-    if right is None:
+    checksum = digest.normalize_user_entered_checksum(text)
+    if checksum is None:
         return [Remark("mistyped", {"digest": text})]
-    return [] if right in {receipt.digest for receipt in ours} else [Remark("not_seen", {"digest": right})]
+    return [] if checksum in {receipt.digest for receipt in receipts} else [Remark("not_seen", {"digest": checksum})]

@@ -1,4 +1,7 @@
-"""`pvegen run`: runs the built scripts on their nodes over ssh."""
+"""`pvegen run`: runs the built scripts on their nodes over ssh.
+
+`call` is the action, such as check or apply. Unlike `pvegen apply`, this command does not build first.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import click
 
@@ -119,6 +122,7 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
         raise click.UsageError("--plan must come before --, with the folder of plans: pvegen run apply --plan DIR")
     if call == "secret":
         return _set_secrets(words, files, **given)
+
     wants_parallel = (given["jobs"] or 1) > 1
     if call == "update":
         if given["only"] or given["dry_run"] or wants_parallel or not all(word.startswith("/") for word in words):
@@ -127,6 +131,7 @@ def command(call: str, words: tuple[str, ...], take_back: bool, **given: Any) ->
                 "an update medium."
             )
         return run_on_nodes(call, words, **given)
+
     if wants_parallel and call == "apply":
         raise click.UsageError("apply runs on one node after another: --jobs is for check, plan and verify.")
     if words and not words[0].startswith("-"):
@@ -197,9 +202,13 @@ def run_on_nodes(
     cluster = nodes.load_cluster(folder, hosts, DryRunSsh if dry_run else Ssh, user)
     cluster = replace(cluster, find_returns=partial(find_returns_of_build, folder))
     names = [node.name for node in cluster.select_nodes(only)]
-    (require_current_build if call in ("plan", "apply", "verify") and not old_build else warn_of_stale_build)(folder)
+    if call in ("plan", "apply", "verify") and not old_build:
+        require_current_build(folder)
+    else:
+        warn_of_stale_build(folder)
     if call == "update":
         return run_rolling_update(cluster, words)
+
     if call == "plan":
         plan_folder = plan_folder or Path("plans", cluster.name)
     if plan_folder:
@@ -208,6 +217,7 @@ def run_on_nodes(
     apply = ApplyCommand(connection, plan_folder, words)
     if plan_folder and call != "plan":
         cluster = plans.attach_plans(cluster, names, plan_folder, apply)
+
     chosen = [node for node in cluster.nodes if node.name in names]
     script_options = [*_choose_output_options(cluster), *([] if verbose else ["--quiet"]), *words]
     receipt_folder = receipts / cluster.name
@@ -223,60 +233,112 @@ def run_on_nodes(
         else:
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
+
     advice = advice or _make_advice(cluster, connection, plan_folder)
     ask_password = partial(prompt_member_password, cluster)
     session = Session(cluster, chosen, call, script_options, ask_password, receipt_folder, advice)
-    try:
-        succeeded = session.run(1 if call == "apply" else len(chosen) if call == "status" else jobs or len(chosen))
-    except errors.UserError as error:
-        if call != "apply" or not session.unreachable or not (members := session.list_reachable_members()):
-            raise
-        lines = session.advise_replacement() + session.explain_omitted_newcomers(members)
-        lines += advise_applying_others(cluster.names, session.unreachable, members, apply)
-        raise errors.UserError("\n".join([str(error), *lines])) from error
+    run = _Run(call, cluster, only, session, apply, receipt_folder)
+    succeeded = _run_scripts(run, jobs)
     if session.manual_steps and not succeeded:
         print_wrapped("", run_message("manual_steps_needed"))
         print(session.manual_steps)
         print_wrapped("", run_message("go_on", options=apply.format_options(only)))
         return errors.EXIT_CHANGES
-    if call != "plan":
-        save_receipts(session.receipts, receipt_folder, call)
-    if succeeded and call == "apply" and not plan_folder and removals.can_ask():
-        succeeded = _offer_removals(session, cluster, script_options, receipt_folder)
-    complete = False
+
     if call == "plan" and plan_folder:
         _save_and_summarize_plans(session, cluster, names, plan_folder, verbose=verbose)
+        is_complete = False
     else:
-        complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
-    is_partial = len(chosen) < len(cluster.nodes)
-    if not succeeded:
-        lines = list(list_failures(session, names, call, format_options(connection)))
-        if any(map(would_revert_changes, session.parse_receipts().values())):
-            lines = [*advise_git_pull(folder), *lines]
-        if call == "plan" and session.plans and set(names) - session.plans.keys() == session.unreachable:
-            lines += session.advise_replacement()
-            lines += advise_applying_others(cluster.names, session.unreachable, list(session.plans), apply)
-        outcome = Outcome("\n".join(lines), errors.EXIT_FAILURE)
-    elif call in ("verify", "status"):
-        outcome = Outcome("", 0 if complete or is_partial else errors.EXIT_FAILURE)
-    else:
-        if session.manual_steps:
-            print_wrapped(run_message("left_behind"))
-            print(session.manual_steps, "", sep="\n")
-        outcome = describe_success(
-            session, call, apply.format_options(only), format_options(connection), is_partial=is_partial
-        )
-    # The latest receipts may be older than the stop.
-    if call == "status" and is_stop_in_progress([node for node in chosen if node.name not in session.unreachable]):
-        outcome = Outcome(
-            f"{outcome.text}\n{advice.convert(power_message('in_progress'))}".strip(), errors.EXIT_FAILURE
-        )
-    if call in ("apply", "verify", "status"):
-        outdated = list_outdated_nodes(cluster, names, receipt_folder) if call == "apply" else []
-        outcome = add_remaining_access(outcome, session, cluster.names, outdated)
+        save_receipts(session.receipts, receipt_folder, call)
+        if succeeded and call == "apply" and not plan_folder and removals.can_ask():
+            succeeded = _offer_removals(session, cluster, script_options, receipt_folder)
+        is_complete = _summarize_receipts(session, cluster, names, receipt_folder, call)
+
+    outcome = _report_success(run, is_complete=is_complete) if succeeded else _describe_failure(run)
+    outcome = _add_warnings(run, outcome)
     if outcome.text:
         print_wrapped(outcome.text)
     return outcome.status
+
+
+class _Run(NamedTuple):
+    """One action on the nodes. `only` has the values of --node, and `apply` the options of a suggested apply."""
+
+    call: str
+    cluster: nodes.Cluster
+    only: Sequence[str]
+    session: Session
+    apply: ApplyCommand
+    receipt_folder: Path
+
+    @property
+    def names(self) -> list[str]:
+        """The selected nodes, in run order."""
+        return [node.name for node in self.cluster.select_nodes(self.only)]
+
+
+def _run_scripts(run: _Run, jobs: int | None) -> bool:
+    """Returns whether the action has succeeded. If apply cannot reach a node, its error says how to skip that one."""
+    session = run.session
+    if run.call == "apply":
+        jobs = 1
+    elif run.call == "status" or not jobs:
+        jobs = len(run.names)
+
+    try:
+        return session.run(jobs)
+    except errors.UserError as error:
+        if run.call != "apply" or not session.unreachable:
+            raise
+        members = session.list_reachable_members()
+        if not members:
+            raise
+        lines = session.advise_replacement() + session.explain_omitted_newcomers(members)
+        lines += advise_applying_others(run.cluster.names, session.unreachable, members, run.apply)
+        raise errors.UserError("\n".join([str(error), *lines])) from error
+
+
+def _report_success(run: _Run, *, is_complete: bool) -> Outcome:
+    """Prints any manual steps that are left, and returns the outcome of scripts that have all succeeded."""
+    is_partial = len(run.names) < len(run.cluster.nodes)
+    if run.call in ("verify", "status"):
+        return Outcome("", 0 if is_complete or is_partial else errors.EXIT_FAILURE)
+
+    if run.session.manual_steps:
+        print_wrapped(run_message("left_behind"))
+        print(run.session.manual_steps, "", sep="\n")
+    apply_options = run.apply.format_options(run.only)
+    connection = format_options(run.apply.connection)
+    return describe_success(run.session, run.call, apply_options, connection, is_partial=is_partial)
+
+
+def _describe_failure(run: _Run) -> Outcome:
+    session = run.session
+    lines = []
+    if any(map(would_revert_changes, session.parse_receipts().values())):
+        lines += advise_git_pull(run.cluster.folder)
+    lines += list_failures(session, run.names, run.call, format_options(run.apply.connection))
+
+    unplanned = set(run.names) - session.plans.keys()
+    if run.call == "plan" and session.plans and unplanned == session.unreachable:
+        lines += session.advise_replacement()
+        lines += advise_applying_others(run.cluster.names, session.unreachable, list(session.plans), run.apply)
+    return Outcome("\n".join(lines), errors.EXIT_FAILURE)
+
+
+def _add_warnings(run: _Run, outcome: Outcome) -> Outcome:
+    """Makes the outcome report a planned stop, and any undescribed access that remains."""
+    if run.call in ("check", "plan"):
+        return outcome
+
+    reachable = [node for node in run.cluster.select_nodes(run.only) if node.name not in run.session.unreachable]
+    # The latest receipts may be older than the stop.
+    if run.call == "status" and is_stop_in_progress(reachable):
+        warning = run.session.advice.convert(power_message("in_progress"))
+        outcome = Outcome(f"{outcome.text}\n{warning}".strip(), errors.EXIT_FAILURE)
+
+    outdated = list_outdated_nodes(run.cluster, run.names, run.receipt_folder) if run.call == "apply" else []
+    return add_remaining_access(outcome, run.session, run.cluster.names, outdated)
 
 
 def _offer_removals(
@@ -284,12 +346,12 @@ def _offer_removals(
 ) -> bool:
     """Offers to make the removals that an apply has left, and adds the results to it. Returns False if they failed."""
     pending = removals.list_nodes_with_removals(session.parse_receipts(), cluster.names[0])
-    if pending and (
-        removal := removals.remove_after_confirmation(cluster, pending, script_options, receipt_folder, session.advice)
-    ):
-        save_receipts(removal.receipts, receipt_folder, "apply")
-        session.receipts |= removal.receipts
-        session.statuses |= removal.statuses
+    if pending:
+        removal = removals.remove_after_confirmation(cluster, pending, script_options, receipt_folder, session.advice)
+        if removal:
+            save_receipts(removal.receipts, receipt_folder, "apply")
+            session.receipts |= removal.receipts
+            session.statuses |= removal.statuses
     return not any(session.statuses.values())
 
 
@@ -318,11 +380,10 @@ def _choose_output_options(cluster: nodes.Cluster) -> list[str]:
 
 def _list_connection_options(built: Path | None, hosts: Sequence[str], user: str, *, old_build: bool) -> list[str]:
     """Returns the options with which a follow-up command uses the same build and reaches the same nodes."""
-    return [
-        *(["--built", str(built)] if built else []),
-        *["--old-build"] * old_build,
-        *list_login_options(hosts, user),
-    ]
+    words = ["--built", str(built)] if built else []
+    if old_build:
+        words.append("--old-build")
+    return words + list_login_options(hosts, user)
 
 
 def _make_advice(cluster: nodes.Cluster, connection: Sequence[str], plan_folder: Path | None = None) -> Advice:
@@ -331,18 +392,21 @@ def _make_advice(cluster: nodes.Cluster, connection: Sequence[str], plan_folder:
 
 
 def _summarize_receipts(
-    session: Session, cluster: nodes.Cluster, chosen: Sequence[str], place: Path, call: str
+    session: Session, cluster: nodes.Cluster, chosen: Sequence[str], folder: Path, call: str
 ) -> bool:
     """Prints the cluster's status table, and returns whether the cluster is complete.
 
     Earlier receipts are used for nodes that were not part of this run, except after `check`.
     """
-    others = [node.name for node in cluster.nodes if node.name not in chosen and call != "check"]
-    names = [*(name for name, data in session.receipts.items() if data), *others]
-    found = [path for name in names if (path := get_receipt_path(place, name, call)).is_file()]
-    if not found:
+    names = [name for name, data in session.receipts.items() if data]
+    if call != "check":
+        names += [name for name in cluster.names if name not in chosen]
+    paths = [get_receipt_path(folder, name, call) for name in names]
+    files = [path for path in paths if path.is_file()]
+    if not files:
         print(run_message("no_receipts"))
         return False
+
     print()
     run = RemoteRun(call, session.advice.convert, session.unreachable)
-    return show_receipts(found, built=cluster.folder, html=None, seen=(), form="text", run=run) == 0
+    return show_receipts(files, built=cluster.folder, html=None, seen=(), form="text", run=run) == 0

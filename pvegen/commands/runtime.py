@@ -17,7 +17,7 @@ from pvegen.commands.targets import check_target_exists
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import load_description
 from pvegen.messages import catalogue, errors
-from pvegen.script import NO_NETWORK
+from pvegen.script import NO_NETWORK, Script
 from pvegen.shell.call_graph import find_reachable_functions, split_functions
 from pvegen.shell.library import load_definitions
 from pvegen.shell.render import Renderer
@@ -73,46 +73,60 @@ def print_shared_shell_library(
 
     Returns 1 if the description has errors, and 2 for an unknown target, function or chapter.
     """
-    known = Targets(targets)
+    all_targets = Targets(targets)
     view = None
     if target is None and (file is not None or os.path.exists(_DESCRIPTION)):
-        view = get_valid_description_or_exit(load_description(file or _DESCRIPTION, known))
+        view = get_valid_description_or_exit(load_description(file or _DESCRIPTION, all_targets))
         target = view.description.cluster.target
     elif target is None:
         target = _TARGET
         print(catalogue.format_message("build", "runtime_of", target=target), file=sys.stderr)
-    if not check_target_exists(known, target):
+    is_valid_target = check_target_exists(all_targets, target)
+    if not is_valid_target:
         return errors.EXIT_USAGE
-    system = known.load(target)
+
+    system = all_targets.load(target)
     renderer = Renderer(snippets)
     scripts = plan_node_scripts(view, system) if view else []
-    used = {script.values["manager"] for script in scripts}
-    manager = NO_NETWORK if no_network or used == {NO_NETWORK} else system.network["manager"]
-    if manager != NO_NETWORK and NO_NETWORK in used:
+    used_managers = {script.values["manager"] for script in scripts}
+    manager = NO_NETWORK if no_network or used_managers == {NO_NETWORK} else system.network["manager"]
+    if manager != NO_NETWORK and NO_NETWORK in used_managers:
         print(catalogue.format_message("build", "runtime_without_network"), file=sys.stderr)
     scripts = [script for script in scripts if script.values["manager"] == manager]
+
     if function is not None:
         return _print_function_with_callees(renderer.get_runtime(manager), function)
     if chapter is not None:
         return _print_chapters(renderer, manager, chapter.split(","))
+
+    runtime, text = _render_shared_code(renderer, manager, scripts)
+    if form == "json":
+        data = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": runtime.digest, "text": text}
+        print(json.dumps(data, indent=2, ensure_ascii=False))
+    elif digest:
+        print(runtime.digest)
+    else:
+        print(text, end="")
+    return 0
+
+
+def _render_shared_code(renderer: Renderer, manager: str, scripts: list[Script]) -> tuple[Runtime, str]:
+    """Returns the runtime of these scripts, and its text after that of the chapters which they include."""
     rendered = [renderer.render_script(script) for script in scripts]
     has_host_code = not rendered or any(script.runtime.host_functions for script in rendered)
     runtime = renderer.get_runtime(manager, has_host_code=has_host_code)
     needed = {chapter.name for script in rendered for chapter in script.chapters}
-    chapters = [one for one in runtime.chapters if one.name in needed]
-    text = "".join(one.text for one in chapters) + runtime.text + END
-    if form == "json":
-        data = {"format": 1, "pvegen": __version__, "manager": manager, "sha256": runtime.digest, "text": text}
-        print(json.dumps(data, indent=2, ensure_ascii=False))
-    else:
-        print(runtime.digest if digest else text, end="\n" if digest else "")
-    return 0
+    chapters = [chapter.text for chapter in runtime.chapters if chapter.name in needed]
+    return runtime, "".join(chapters) + runtime.text + END
 
 
 def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:
     """Prints chapters. The name runtime-MANAGER stands for the runtime of that network manager."""
     texts = {chapter.name: chapter.text for chapter in renderer.get_runtime(manager).chapters}
-    texts |= {f"runtime-{one}": renderer.get_runtime(one).text for one in MANAGERS if f"runtime-{one}" in names}
+    for network_manager in MANAGERS:
+        if f"runtime-{network_manager}" in names:
+            texts[f"runtime-{network_manager}"] = renderer.get_runtime(network_manager).text
+
     if unknown := [name for name in names if name not in texts]:
         hint = catalogue.format_suggestion(unknown[0], sorted(texts))
         print(catalogue.format_message("build", "no_chapter", name=unknown[0], hint=hint), file=sys.stderr)
@@ -124,11 +138,12 @@ def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:
 def _print_function_with_callees(runtime: Runtime, name: str) -> int:
     """Prints a shared shell function, then every function that it calls directly or indirectly."""
     texts = dict(split_functions("".join(chapter.text for chapter in runtime.chapters) + runtime.text))
-    texts |= {shared: one.text for shared, one in load_definitions().items()}
+    texts |= {shared: definition.text for shared, definition in load_definitions().items()}
     if name not in runtime.calls:
         hint = catalogue.format_suggestion(name, sorted(runtime.calls))
         print(catalogue.format_message("build", "no_function", name=name, hint=hint), file=sys.stderr)
         return errors.EXIT_USAGE
+
     called = find_reachable_functions(name, runtime.calls)
     print(texts[name].strip("\n"))
     for other, text in texts.items():

@@ -1,4 +1,8 @@
-"""Gets secrets from a prompt, a file or standard input, and sets them on their nodes."""
+"""Gets secrets from a prompt, a file or standard input, and sets them on their nodes.
+
+A secret's form is one "line", a "file", a "certificate" with its key, or a "token", which the node creates. Its scope
+says where the value goes: once to the "cluster", to all "nodes" that take it, or to a single "node".
+"""
 
 from __future__ import annotations
 
@@ -74,14 +78,17 @@ def _set_named_secret(
         raise click.UsageError("--cert-file and --key-file are only for the secret named certificate.")
     if kind.form == "token" and files.data:
         raise click.UsageError("Proxmox VE chooses a token's value, which is printed to standard output.")
+
     logins = log_in_to_nodes(task.nodes)
     # The script of a node that has not joined leaves cluster-wide objects alone, and succeeds.
     if kind.scope == "cluster" and task.nodes[0].joins and logins[task.nodes[0].name].state != "member":
         raise run_error("secret_not_joined", node=task.nodes[0].name, name=name)
+
     values = _get_values(task, files)
     if values is None:
         raise run_error("secret_empty", name=name)
-    if not set_secret(task, values, choose_script_output(advice, verbose=verbose)):
+    succeeded = set_secret(task, values, choose_script_output(advice, verbose=verbose))
+    if not succeeded:
         return errors.EXIT_FAILURE
     _print_message("secret_set", name=name, nodes=_join_node_names(task))
     _print_advice(advice, run_message("secret_next"))
@@ -91,15 +98,20 @@ def _set_named_secret(
 def _set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool) -> int:
     """Asks for each missing secret and sets it, and returns the exit status. Without a terminal it only lists them."""
     tasks = []
-    if nodes := [node for node in nodes if list_secret_names(node.script)]:
+    nodes = [node for node in nodes if list_secret_names(node.script)]
+    if nodes:
         log_in_to_nodes(nodes)
         if _has_terminal():
             _print_message("secrets_checking")
         tasks = find_missing_secrets(nodes, partial(_print_failed_check, advice=advice))
-    output = choose_script_output(advice, verbose=verbose)
-    skipped, failed = ask_for_secrets(tasks, output) if _has_terminal() else (tasks, [])
-    if left := [task for task in tasks if task in skipped or task in failed]:
-        commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in left)
+
+    if _has_terminal():
+        skipped, failed = ask_for_secrets(tasks, choose_script_output(advice, verbose=verbose))
+    else:
+        skipped, failed = tasks, []
+
+    if still_missing := [task for task in tasks if task in skipped or task in failed]:
+        commands = (f"  {format_secret_command(task.name, task.nodes[0].name)}" for task in still_missing)
         _print_advice(advice, run_message("secrets_missing"), *commands)
         return errors.EXIT_FAILURE if failed else errors.EXIT_CHANGES
     _print_advice(advice, run_message("secrets_set" if tasks else "secrets_complete"))
@@ -109,7 +121,8 @@ def _set_missing_secrets(nodes: Sequence[Node], advice: Advice, *, verbose: bool
 def _print_failed_check(node: Node, tap: str, advice: Advice) -> None:
     """Prints the failures of a script's check, and any output that is not TAP."""
     transcript = Transcript()
-    print_node_output(node, "\n".join(filter(None, map(transcript.read_line, tap.splitlines()))), advice)
+    messages = [transcript.read_line(line) for line in tap.splitlines()]
+    print_node_output(node, "\n".join(message for message in messages if message), advice)
     if findings := format_findings({node.name: transcript}, advice.convert):
         print_wrapped(*findings, stream=sys.stderr)
 
@@ -122,7 +135,9 @@ def ask_for_secrets(tasks: Sequence[SecretTask], output: ScriptOutput) -> tuple[
             values = _ask_for_values(task)
             if values is None:
                 skipped.append(task)
-            elif set_secret(task, values, output):
+                continue
+            succeeded = set_secret(task, values, output)
+            if succeeded:
                 _print_message("secret_set", name=task.name, nodes=_join_node_names(task))
             else:
                 failed.append(task)
@@ -138,22 +153,29 @@ def _choose_nodes(name: str, nodes: Sequence[Node], are_chosen: bool) -> list[No
     """Returns the nodes on which the secret is set. Raises UserError if none takes it, or if the choice is open."""
     takers = [node for node in nodes if name in list_secret_names(node.script)]
     if not takers:
-        if name.startswith("user/") and name.endswith("@pam"):
-            account = name.removeprefix("user/").removesuffix("@pam")
-            raise run_error("secret_of_root" if account == "root" else "secret_of_pam_user", account=account)
-        known = ", ".join(dict.fromkeys(known for node in nodes for known in list_secret_names(node.script)))
-        text = "secret_unknown" if known else "secret_none"
-        raise run_error(text, name=name, nodes=", ".join(node.name for node in nodes), known=known)
+        raise _explain_unknown_secret(name, nodes)
     scope = get_secret_kind(name).scope
     if scope == "node" and len(takers) > 1 and not are_chosen:
         raise run_error("secret_which_node", name=name, nodes=", ".join(node.name for node in takers))
     return takers[:1] if scope == "cluster" else takers
 
 
+def _explain_unknown_secret(name: str, nodes: Sequence[Node]) -> Exception:
+    if name.startswith("user/") and name.endswith("@pam"):
+        account = name.removeprefix("user/").removesuffix("@pam")
+        return run_error("secret_of_root" if account == "root" else "secret_of_pam_user", account=account)
+
+    valid_names = dict.fromkeys(secret for node in nodes for secret in list_secret_names(node.script))
+    key = "secret_unknown" if valid_names else "secret_none"
+    return run_error(key, name=name, nodes=", ".join(node.name for node in nodes), known=", ".join(valid_names))
+
+
 def _ask_for_values(task: SecretTask) -> list[SecretValue] | None:
     """Prompts for a missing secret. Returns None if the user skips it."""
     if get_secret_kind(task.name).form == "token":
-        return [] if _prompt("ask_token", task).lower() in ("y", "yes") else None
+        answer = _prompt("ask_token", task)
+        # A token needs no value, only consent.
+        return [] if answer.lower() in ("y", "yes") else None
     return _get_values(task, SecretFiles())
 
 
@@ -162,6 +184,7 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
     form = get_secret_kind(task.name).form
     if form == "token":
         return []
+
     path, key_path = files.certificate or files.data, files.key
     if path is None and not _has_terminal():
         path = "-"
@@ -175,13 +198,16 @@ def _get_values(task: SecretTask, files: SecretFiles) -> list[SecretValue] | Non
             key_path = os.path.expanduser(_prompt("ask_key", task))
     if not path:
         return None
+
     value = _read_value(path)
     if form == "line":
         value = _take_first_line(value)
     if not value.data:
         raise run_error("secret_empty_file", file=value.origin)
     if form == "certificate":
-        return [value, _read_value(key_path) if key_path and key_path != path else value]
+        # Without a file of its own, the key is in the certificate's file.
+        key = _read_value(key_path) if key_path and key_path != path else value
+        return [value, key]
     return [value]
 
 
@@ -190,8 +216,10 @@ def _prompt_for_password(task: SecretTask) -> list[SecretValue] | None:
     password = prompt_password(run_message(question, name=task.name, nodes=_join_node_names(task)))
     if not password:
         return None
-    if get_secret_kind(task.name).is_chosen and prompt_password(run_message("ask_secret_again")) != password:
-        raise run_error("secret_mismatch", name=task.name)
+    if get_secret_kind(task.name).is_chosen:
+        repeated = prompt_password(run_message("ask_secret_again"))
+        if repeated != password:
+            raise run_error("secret_mismatch", name=task.name)
     return [SecretValue(f"{password}\n".encode("utf-8", "surrogateescape"), _STANDARD_INPUT)]
 
 
@@ -218,15 +246,16 @@ def _take_first_line(value: SecretValue) -> SecretValue:
         raise run_error("secret_binary", file=value.origin)
     if line and rest.strip():
         _print_message("secret_first_line", file=value.origin)
-    return value._replace(data=line and line + b"\n")
+    return value._replace(data=line + b"\n" if line else b"")
 
 
 def _prompt(question: str, task: SecretTask) -> str:
     """Asks on standard error, because standard output is reserved for tokens."""
     print(run_message(question, name=task.name, nodes=_join_node_names(task)), end="", file=sys.stderr, flush=True)
-    if answer := sys.stdin.readline():
-        return answer.strip()
-    raise errors.abort_prompt()
+    line = sys.stdin.readline()
+    if not line:
+        raise errors.abort_prompt()
+    return line.strip()
 
 
 def _has_terminal() -> bool:

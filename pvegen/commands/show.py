@@ -24,8 +24,8 @@ def command(**given: Any) -> int:
 
 def print_expanded_description(file: str, *, targets: str | None, form: str) -> int:
     """Prints the expanded description as commented TOML or as JSON. Diagnostics go to standard error."""
-    known = Targets(targets)
-    expanded = expand_description(load_description_or_exit(file, known), known)
+    all_targets = Targets(targets)
+    expanded = expand_description(load_description_or_exit(file, all_targets), all_targets)
     if form == "json":
         print(json.dumps(expanded.data, indent=2))
         return 0

@@ -1,4 +1,7 @@
-"""`pvegen targets`: lists the supported OS and Proxmox VE versions, shows the properties of one, or compares two."""
+"""`pvegen targets`: lists the supported OS and Proxmox VE versions, shows the properties of one, or compares two.
+
+Such a pair of versions is a target, and each of its properties is a Fact. `site` is the folder of custom targets.
+"""
 
 from __future__ import annotations
 
@@ -54,16 +57,18 @@ def print_os_properties(name: str, site: str | None, *, form: str) -> int:
     Returns exit status 2 if the name is unknown.
     """
     targets = Targets(site)
-    if (found := _load_os_properties(targets, name)) is None:
+    facts = _load_os_properties(targets, name)
+    if facts is None:
         return errors.EXIT_USAGE
     if form == "json":
         title = targets.load(name).title
         return _print_json(
-            {"name": name, "title": title, "facts": [_convert_os_property_to_json(fact) for fact in found]}
+            {"name": name, "title": title, "facts": [_convert_os_property_to_json(fact) for fact in facts]}
         )
+
     print(f"{name}: {targets.load(name).title}")
     section = ""
-    for fact in found:
+    for fact in facts:
         if fact.section != section:
             section = fact.section
             print(f"\n[{section}]")
@@ -71,7 +76,7 @@ def print_os_properties(name: str, site: str | None, *, form: str) -> int:
             f"{_format_unverified_marker(fact)} {fact.key} = {format_os_property_value(fact.value)}\n"
             f"      {_format_os_property_note(fact)}"
         )
-    print(f"\n{_summarize_unverified_os_properties(found)}")
+    print(f"\n{_summarize_unverified_os_properties(facts)}")
     return 0
 
 
@@ -81,28 +86,30 @@ def print_target_diff(first: str, second: str, site: str | None, *, form: str) -
     Returns exit status 2 if either name is unknown.
     """
     targets = Targets(site)
-    both = [_load_os_properties(targets, name) for name in (first, second)]
-    a, b = both
-    if a is None or b is None:
+    first_facts = _load_os_properties(targets, first)
+    second_facts = _load_os_properties(targets, second)
+    if first_facts is None or second_facts is None:
         return errors.EXIT_USAGE
-    pairs = find_differing_os_properties(a, b)
+
+    pairs = find_differing_os_properties(first_facts, second_facts)
     if form == "json":
         return _print_json(
             [
-                {"name": x.name, first: _convert_os_property_to_json(x), second: _convert_os_property_to_json(y)}
-                for x, y in pairs
+                {"name": old.name, first: _convert_os_property_to_json(old), second: _convert_os_property_to_json(new)}
+                for old, new in pairs
             ]
         )
     if not pairs:
         print(_format("same", a=first, b=second))
+        return 0
+
     width = max(len(first), len(second))
-    for name in (first, second) if pairs else ():
+    for name in (first, second):
         print(f"{name:<{width}}  {targets.load(name).title}")
-    if pairs:
-        print(_format("differ", count=len(pairs), all=len(a)))
-    for x, y in pairs:
-        print(f"\n{x.name}: {format_value_change(x.value, y.value)}")
-        for name, fact in ((first, x), (second, y)):
+    print(_format("differ", count=len(pairs), all=len(first_facts)))
+    for old, new in pairs:
+        print(f"\n{old.name}: {format_value_change(old.value, new.value)}")
+        for name, fact in ((first, old), (second, new)):
             print(f"    {_format_unverified_marker(fact)} {name:<{width}}  {_format_os_property_note(fact)}")
     return 0
 
@@ -139,9 +146,11 @@ def format_capability_rows(rows: dict[str, dict[str, Any]]) -> list[list[str]]:
         return str(value)
 
     def format_row(row: dict[str, Any]) -> list[str]:
-        needs = row["vlan_aware_needs"]
-        shown = row | ({"vlan_aware": _format("with", name=needs)} if needs else {})
-        return [format_cell(value) for key, value in shown.items() if key != "vlan_aware_needs"]
+        shown = dict(row)
+        needed_package = shown.pop("vlan_aware_needs")
+        if needed_package:
+            shown["vlan_aware"] = _format("with", name=needed_package)
+        return [format_cell(value) for value in shown.values()]
 
     return [[name, *format_row(row)] for name, row in rows.items()]
 
@@ -159,9 +168,11 @@ def format_value_change(old: Any, new: Any) -> str:
     """Formats a changed value as "old → new", or as the removed and added items of a list or table."""
     before, after = _format_collection_items(old), _format_collection_items(new)
     kept = [item for item in before if item in after]
-    if kept and kept == [item for item in after if item in before]:
-        gone = [f"-{item}" for item in before if item not in after]
-        return " ".join([*gone, *(f"+{item}" for item in after if item not in before)])
+    has_same_order = kept == [item for item in after if item in before]
+    if kept and has_same_order:
+        removed = [f"-{item}" for item in before if item not in after]
+        added = [f"+{item}" for item in after if item not in before]
+        return " ".join(removed + added)
     return f"{format_os_property_value(old)} → {format_os_property_value(new)}"
 
 
@@ -202,10 +213,10 @@ def _format_os_property_note(fact: Fact) -> str:
     return f"{fact.remark} [{source}]".lstrip()
 
 
-def _summarize_unverified_os_properties(found: Sequence[Fact]) -> str:
+def _summarize_unverified_os_properties(facts: Sequence[Fact]) -> str:
     """Returns a sentence that lists the properties of a supported system that were inferred rather than observed."""
-    names = [fact.name for fact in found if fact.confidence == "inferred"]
-    return _format("guesses" if names else "no_guesses", count=len(names), all=len(found), names=", ".join(names))
+    names = [fact.name for fact in facts if fact.confidence == "inferred"]
+    return _format("guesses" if names else "no_guesses", count=len(names), all=len(facts), names=", ".join(names))
 
 
 def _convert_os_property_to_json(fact: Fact) -> dict[str, Any]:

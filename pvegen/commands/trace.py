@@ -1,4 +1,8 @@
-"""`pvegen trace`: shows where a line or step of a script comes from."""
+"""`pvegen trace`: shows where a line or step of a script comes from.
+
+A line is influenced by keys of the description, and by facts: the properties of the target system. An influence that
+`sets` the line determines its text. Any other one only decides whether the line is present.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ import click
 
 from pvegen.commands import options
 from pvegen.commands.diagnostics import get_valid_description_or_exit
-from pvegen.comparison import built_folder as beside
+from pvegen.comparison import built_folder
 from pvegen.comparison.trace import Influence, Trace, Tracer
 from pvegen.describe.derivation.views import View
 from pvegen.describe.model.spelling import spell_last_key
@@ -61,20 +65,22 @@ def print_trace(where: str, *, stated: str | None, snippets: Path | None, target
     if not place.strip():
         errors.print_error(_format("no_place", where=where))
         return errors.EXIT_USAGE
-    known = Targets(targets)
+
+    all_targets = Targets(targets)
     path = Path(file)
-    folder = beside.open_built_folder(path.parent)
-    loaded = beside.find_source_description(folder, stated, known)
+    folder = built_folder.open_built_folder(path.parent)
+    loaded = built_folder.find_source_description(folder, stated, all_targets)
     view = get_valid_description_or_exit(loaded)
-    tracer = _create_script_line_tracer(view, path, snippets, known)
+    tracer = _create_script_line_tracer(view, path, snippets, all_targets)
     _require_script_matches_description(tracer, folder, path, loaded.source)
+
     lines = _resolve_line_range(tracer, place)
     if lines is None:
         facts = {"place": place, "file": file, "last": len(tracer.lines) - 1, "steps": ", ".join(tracer.list_steps())}
         errors.print_error(_format("no_such_place", **facts))
         return errors.EXIT_USAGE
-    answer = _TraceReport(where, tracer.trace_lines(*lines), view, loaded.source, known)
-    print(json.dumps(answer.to_json(), indent=2, ensure_ascii=False) if form == "json" else answer.format_text())
+    report = _TraceReport(where, tracer.trace_lines(*lines), view, loaded.source, all_targets)
+    print(json.dumps(report.to_json(), indent=2, ensure_ascii=False) if form == "json" else report.format_text())
     return 0
 
 
@@ -86,9 +92,9 @@ def split_file_and_position(where: str) -> tuple[str, str]:
     if re.search(r":\d+$", where):
         file, _, place = where.rpartition(":")
         return file, place
-    drive = 2 if re.match(r"[A-Za-z]:[\\/]", where) else 0
-    file, _, place = where[drive:].partition(":")
-    return where[:drive] + file, place
+    drive_length = 2 if re.match(r"[A-Za-z]:[\\/]", where) else 0
+    file, _, place = where[drive_length:].partition(":")
+    return where[:drive_length] + file, place
 
 
 def _create_script_line_tracer(view: View, path: Path, snippets: Path | None, targets: Targets) -> Tracer:
@@ -103,7 +109,9 @@ def _create_script_line_tracer(view: View, path: Path, snippets: Path | None, ta
     return Tracer(view, number, targets.load(view.description.cluster.target), Renderer(snippets))
 
 
-def _require_script_matches_description(tracer: Tracer, folder: beside.BuiltFolder, path: Path, source: Source) -> None:
+def _require_script_matches_description(
+    tracer: Tracer, folder: built_folder.BuiltFolder, path: Path, source: Source
+) -> None:
     """Raises UserError unless the description produces exactly this script, because the trace would be wrong."""
     from pvegen import __version__
 
@@ -115,13 +123,16 @@ def _require_script_matches_description(tracer: Tracer, folder: beside.BuiltFold
         raise catalogue.make_user_error("build", "unreadable", path=path, why=error) from error
     if same:
         return
-    built, text = folder.manifest.version, "otherwise"
+
+    built_version = folder.manifest.version
     if not folder.is_unmodified(path.name):
-        text = "edited"
-    elif built != __version__:
-        text = "other_version"
+        key = "edited"
+    elif built_version != __version__:
+        key = "other_version"
+    else:
+        key = "otherwise"
     raise catalogue.make_user_error(
-        "review", text, file=path, built=built, version=__version__, description=source.name
+        "review", key, file=path, built=built_version, version=__version__, description=source.name
     )
 
 
@@ -162,36 +173,43 @@ class _TraceReport:
             "snippet": f"snippets/{traced.snippet}",
             "snippet_line": traced.snippet_line or None,
             "function": traced.function or None,
-            "keys": [self._convert_key_to_json(part) for part in traced.keys],
-            "facts": [self._convert_os_property_to_json(part) for part in traced.facts],
+            "keys": [self._convert_key_to_json(influence) for influence in traced.keys],
+            "facts": [self._convert_os_property_to_json(influence) for influence in traced.facts],
         }
 
-    def _convert_key_to_json(self, part: Influence) -> dict[str, Any]:
-        if part.leaf is None:
-            raise InternalError(f"{part.name} is not a description key")
-        value = part.leaf.value
-        stated = self._source.has_path(part.leaf.path)
-        place = self._source.locate(part.leaf.path)
+    def _convert_key_to_json(self, influence: Influence) -> dict[str, Any]:
+        if influence.leaf is None:
+            raise InternalError(f"{influence.name} is not a description key")
+        value = influence.leaf.value
+        stated = self._source.has_path(influence.leaf.path)
+        place = self._source.locate(influence.leaf.path)
         return {
-            "key": part.name,
-            "sets": part.sets,
+            "key": influence.name,
+            "sets": influence.sets,
             "stated": stated,
-            "file": catalogue.escape_unprintable(self._source.find_origin(part.leaf.path).source.name),
+            "file": catalogue.escape_unprintable(self._source.find_origin(influence.leaf.path).source.name),
             "line": place.line,
             "column": place.column,
             "value": format_os_property_value(to_plain_value(value)) if value is not None and value != () else None,
-            "derived": part.leaf.key.derived or None,
-            "doc": part.leaf.key.doc,
+            "derived": influence.leaf.key.derived or None,
+            "doc": influence.leaf.key.doc,
         }
 
-    def _convert_os_property_to_json(self, part: Influence) -> dict[str, Any]:
-        fact: Fact | None = self._facts.get(part.name)
+    def _convert_os_property_to_json(self, influence: Influence) -> dict[str, Any]:
+        fact: Fact | None = self._facts.get(influence.name)
         file = f"targets/{self._target}.toml"
         if fact is None:
-            return {"fact": part.name, "sets": part.sets, "file": file, "line": 1, "value": None, "source": None}
+            return {
+                "fact": influence.name,
+                "sets": influence.sets,
+                "file": file,
+                "line": 1,
+                "value": None,
+                "source": None,
+            }
         return {
-            "fact": part.name,
-            "sets": part.sets,
+            "fact": influence.name,
+            "sets": influence.sets,
             "file": file,
             "line": fact.line,
             "value": format_os_property_value(fact.value),
@@ -210,6 +228,7 @@ class _TraceReport:
         lines.append(_format("snippet", snippet=f"snippets/{traced.snippet}{number}"))
         if traced.function:
             lines.append(_format("runtime", function=traced.function))
+
         for sets in (True, False):
             lines += [self._format_description_key(key) for key in data["keys"] if key["sets"] == sets]
             lines += [self._format_os_property(fact) for fact in data["facts"] if fact["sets"] == sets]
@@ -228,5 +247,6 @@ class _TraceReport:
     def _format_os_property(self, fact: dict[str, Any]) -> str:
         value = _format("value", value=fact["value"]) if fact["value"] is not None else ""
         source = f" [{fact['source']}]" if fact["source"] else ""
-        kind, where = "fact" if fact["sets"] else "fact_decides", f"{fact['file']}:{fact['line']}"
+        kind = "fact" if fact["sets"] else "fact_decides"
+        where = f"{fact['file']}:{fact['line']}"
         return _format(kind, where=where, fact=fact["fact"], value=value, source=source)

@@ -35,32 +35,39 @@ def verify_bundle_file(path: Path, *, key: Path | None, signed: Path | None, dig
     """
     if [key is not None, digest is not None, unsigned].count(True) != 1:
         raise click.UsageError(format_bundle_message("how"))
+
     data = file.read_bundle_bytes(path)
-    authenticity = format_bundle_message("whole_unsigned")
     if key is not None:
-        place = signed or path.with_name(f"{path.name}.sig")
-        archive_signature, date_block = signature.split_signature_file(file.read_bundle_bytes(place))
-        fingerprint = signature.verify_signature(str(place), data, archive_signature, signature.read_public_keys(key))
-        signer = signature.extract_signer_key(str(place), archive_signature)
-        authenticity = format_bundle_message("whole_signed", fingerprint=fingerprint)
-        authenticity += "\n" + date.verify_date(str(place), data, date_block, signer)
+        authenticity = _verify_signature(data, signed or path.with_name(f"{path.name}.sig"), key)
     elif digest is not None:
         _verify_checksum(path, data, digest)
         authenticity = format_bundle_message("whole_sum")
+    else:
+        authenticity = format_bundle_message("whole_unsigned")
+
     bundle = file.unpack_and_verify(path, data)
     version = read_manifest(str(path), bundle.files).version
-    print(
-        format_bundle_message("whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version)
-        + "; "
-        + authenticity
+    integrity = format_bundle_message(
+        "whole", path=path, count=len(bundle.files), cluster=bundle.cluster, version=version
     )
+    print(f"{integrity}; {authenticity}")
     return 0
+
+
+def _verify_signature(data: bytes, signature_file: Path, key_file: Path) -> str:
+    """Verifies the signatures of the bundle and of its date, and returns the lines that name the signer and date."""
+    where = str(signature_file)
+    archive_signature, date_block = signature.split_signature_file(file.read_bundle_bytes(signature_file))
+    fingerprint = signature.verify_signature(where, data, archive_signature, signature.read_public_keys(key_file))
+    signer = signature.extract_signer_key(where, archive_signature)
+    date_line = date.verify_date(where, data, date_block, signer)
+    return format_bundle_message("whole_signed", fingerprint=fingerprint) + "\n" + date_line
 
 
 def _verify_checksum(path: Path, data: bytes, digest: str) -> None:
     wanted = digest.strip().lower()
     if not re.fullmatch("[0-9a-f]{64}", wanted):
         raise click.UsageError(format_bundle_message("sum_form"))
-    found = hashlib.sha256(data).hexdigest()
-    if found != wanted:
-        raise make_bundle_error("other_sum", path=path, found=found, wanted=wanted)
+    actual = hashlib.sha256(data).hexdigest()
+    if actual != wanted:
+        raise make_bundle_error("other_sum", path=path, found=actual, wanted=wanted)

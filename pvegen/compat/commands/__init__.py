@@ -1,0 +1,1 @@
+"""The commands' handling of builds from earlier releases."""
