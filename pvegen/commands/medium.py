@@ -31,16 +31,18 @@ def _parse_mirror(_context: click.Context, option: click.Parameter, value: str |
     """Accepts the URLs that the key of the same name accepts. The error does not repeat a password."""
     if value is None:
         return None
-    if "://" not in value or not is_valid_for_value_type(
-        SOURCE if option.name in ("proxmox", "ceph") else MIRROR, value
-    ):
+    value_type = SOURCE if option.name in ("proxmox", "ceph") else MIRROR
+    if "://" not in value or not is_valid_for_value_type(value_type, value):
         raise click.BadParameter(medium_message("invalid_url"))
     mirror: PackageRepository = SOURCE.parse(value)
     return mirror
 
 
 def _parse_repositories(_context: click.Context, _option: click.Parameter, values: tuple[str, ...]) -> dict[str, str]:
-    urls = {name: url for name, _, url in (value.partition("=") for value in values)}
+    urls = {}
+    for value in values:
+        name, _, url = value.partition("=")
+        urls[name] = url
     if not all(is_valid_for_value_type(MIRROR, url) for url in urls.values()):
         raise click.BadParameter(medium_message("invalid_url"))
     return {name: MIRROR.parse(url) for name, url in urls.items()}
@@ -90,21 +92,23 @@ def command(
     target = targets.load(view.description.cluster.target)
     if target.release["package_manager"] != "dpkg" or not has_update_script(view, target):
         raise medium_error("unsupported", target=target.name)
-    if unknown := sorted(repository.keys() - {one.name for one in view.description.packages.repository}):
+    if unknown := sorted(repository.keys() - {entry.name for entry in view.description.packages.repository}):
         raise click.UsageError(medium_message("unknown_repository", name=unknown[0]))
     if not shutil.which("apt-get"):
         raise medium_error("no_apt", folder=shlex.quote(f"{folder.absolute()}:/medium"))
     nodes = _read_nodes(report, view)
     if not folder.is_dir():
         raise medium_error("no_folder", path=folder)
+
     mirrors = Mirrors({key: mirror for key, mirror in vendors.items() if mirror}, repository)
     request = Request(folder, mount, mirrors, normalize_text_bytes(auth.read_bytes()) if auth else b"")
     # A node's APT reads the medium as an unprivileged user.
-    own_umask = os.umask(0o022)
+    previous_umask = os.umask(0o022)
     try:
         create_medium(view, target, load_previous_target(target, targets), nodes, request)
     finally:
-        os.umask(own_umask)
+        os.umask(previous_umask)
+
     names = {"cluster": view.description.cluster.name, "mount": mount}
     reported = {node.name for node in nodes}
     if absent := [node.name for node in view.nodes if node.name not in reported]:
@@ -121,8 +125,11 @@ def _read_nodes(path: Path, view: View) -> list[NodeData]:
         raise medium_error("no_report", path=path)
     print(report.format_heading())
     files, cluster = dict(report.list_files("packages")), view.description.cluster.name
-    sources = {node.name: f"{path}:{node.name}.packages" for node in view.nodes}
-    nodes = [parse_package_data(one, files[one], name, cluster) for name, one in sources.items() if one in files]
+    nodes = []
+    for node in view.nodes:
+        source = f"{path}:{node.name}.packages"
+        if source in files:
+            nodes.append(parse_package_data(source, files[source], node.name, cluster))
     if not nodes:
         raise medium_error("other_cluster", path=path, cluster=cluster)
     return nodes

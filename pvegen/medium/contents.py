@@ -1,4 +1,8 @@
-"""Finds what a medium must have, by following each node through its update, its upgrade and its described packages."""
+"""Finds what a medium must have, by following each node through its update, its upgrade and its described packages.
+
+A state is APT's view of a node's packages and keys. A resolver simulates apt-get commands in such a state.
+An upgrade has two stages: the last updates of the old release, and then the new release. An update has only the last.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ class Contents:
     def __init__(self, folder: Path, copy: Path, online: Apt) -> None:
         self.packages: set[Package] = set()
         self._folder, self._copy, self._online = folder, copy, online
+        # Caches, because nodes in the same state ask the same questions.
         self._resolvers: dict[object, Resolver] = {}
         self._results: dict[object, list[Package]] = {}
         self._states: dict[object, PackageState] = {}
@@ -46,6 +51,7 @@ class Contents:
         updates = self._add(resolver, state, ["dist-upgrade"])
         updated = self._predict(resolver, state, ["dist-upgrade"])
         self._add_advised_packages(resolver, state, updated, is_upgrade=True)
+
         keys = dict(state.keys)
         for package in updates:
             if "-archive-keyring_" in package.path:
@@ -65,16 +71,20 @@ class Contents:
         """Adds a node's update or upgrade to the described release, and the described packages that it lacks."""
         update = ["dist-upgrade"]
         pin = derive_kernel_pin(view.description, node.node)
-        if pin and not pin.endswith("-pve") and not state.get_version(get_kernel_package_prefix(target) + pin):
-            update.append(get_kernel_package_prefix(target) + pin)
+        if pin and not pin.endswith("-pve"):  # a series, not an exact kernel
+            series_package = get_kernel_package_prefix(target) + pin
+            if not state.get_version(series_package):
+                update.append(series_package)
         resolver = self._get_resolver(node.name, state, select_usable_repositories(repositories, state))
         self._add(resolver, state, update)
+
         if not (is_upgrade or state.get_version("dkms") or _format_installation(view, node, state)):
             return
         updated = self._predict(resolver, state, update)
         self._add_advised_packages(resolver, state, updated, is_upgrade=is_upgrade, pin=pin or "")
+
         # The node script writes the described keys before it installs, which may be before or after the update.
-        keys = dict(state.keys) | {one.keyring: one.key for one in repositories if one.key}
+        keys = dict(state.keys) | {repository.keyring: repository.key for repository in repositories if repository.key}
         resolver = self._get_resolver(node.name, state._replace(keys=tuple(keys.items())), repositories)
         if installation := _format_installation(view, node, updated):
             self._add(resolver, updated, installation)
@@ -136,16 +146,18 @@ class Contents:
 
 def select_usable_repositories(repositories: Sequence[Repository], state: PackageState) -> list[Repository]:
     """Returns those that a node can update from: a [[packages.repository]] needs the key that its script writes."""
-    return [one for one in repositories if not one.key or one.keyring in dict(state.keys)]
+    return [repository for repository in repositories if not repository.key or repository.keyring in dict(state.keys)]
 
 
 def _list_header_packages(state: PackageState, updated: PackageState, pin: str) -> list[str]:
     """Returns the headers of the new, the newest and the pinned kernel, and those of their series."""
     kernels = _list_kernels(updated)
     pinned = [name for name in kernels if re.search(rf"-kernel-{re.escape(pin)}([.]|$)", name)]
-    bootable = (set(kernels) - set(_list_kernels(state))) | {*kernels[-1:], *pinned[-1:]}
+    new = set(kernels) - set(_list_kernels(state))
+    bootable = new | {*kernels[-1:], *pinned[-1:]}
     headers = {name.replace("-kernel-", "-headers-") for name in bootable}
-    return sorted(headers | {name.rpartition(".")[0] for name in headers})
+    series_headers = {name.rpartition(".")[0] for name in headers}
+    return sorted(headers | series_headers)
 
 
 def _list_kernels(state: PackageState) -> list[str]:

@@ -47,12 +47,14 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
     outdated = [node for node in nodes if _needs_upgrade(node, target, older)]
     old = select_vendor_repositories(view, older, outdated, request.mirrors) if outdated else []
     new = select_vendor_repositories(view, target, nodes, request.mirrors)
+
     views = {node.name: node for node in view.nodes}
     routes = []
     for node in nodes:
         # In the order of the source files that [packages] writes: APT takes a file from the first that has it.
-        own = sorted([*new, *select_further_repositories(view, target, node.name, request.mirrors)])
-        routes.append(_Route(views[node.name], node, old if node in outdated else [], own))
+        node_repositories = sorted([*new, *select_further_repositories(view, target, node.name, request.mirrors)])
+        routes.append(_Route(views[node.name], node, old if node in outdated else [], node_repositories))
+
     cluster = view.description.cluster.name
     with lock_folder(request.folder), _create_work_folder() as work:
         require_own_folders(request.folder, {repository.release for repository in (*old, *new)}, cluster)
@@ -104,6 +106,7 @@ def _list_source_folders(
 
 
 def _select_copies(repositories: Iterable[Repository], copied: Mapping[Repository, Repository]) -> list[Repository]:
+    """Returns the repositories as they were copied: without the absent components and optional repositories."""
     return [copied[repository] for repository in repositories if repository in copied]
 
 
@@ -127,33 +130,45 @@ def _find_contents(
     """The indexes of each stage are downloaded with the keys of all nodes. Each node's APT then uses only its own."""
     contents = Contents(work, work / "copy", online)
     states = {route.node.name: route.data.state for route in routes}
-    copied: dict[Repository, Repository] = {}
-    for is_last in (False, True):
-        stage = [route for route in routes if is_last or route.old]
-        repositories = dict.fromkeys(one for route in stage for one in (route.new if is_last else route.old))
-        keys = [keyring for state in states.values() for _, keyring in state.keys]
-        online.trust(keys + [one.key for one in repositories if one.key])
-        copied |= copy_indexes(online, repositories, work / "copy")
-        for route in stage:
-            name = route.node.name
-            print(medium_message("resolving" if is_last else "resolving_first", node=name), flush=True)
-            own = _select_copies(route.new if is_last else route.old, copied)
-            try:
-                if is_last:
-                    contents.add_last_stage(view, target, route.node, states[name], own, is_upgrade=bool(route.old))
-                else:
-                    states[name] = contents.add_first_stage(name, states[name], own)
-            except AptFailure as failure:
-                raise medium_error("unresolvable", node=name, output=failure.output) from None
+
+    def download_indexes(repositories: list[Repository]) -> dict[Repository, Repository]:
+        node_keys = [keyring for state in states.values() for _, keyring in state.keys]
+        online.trust(node_keys + [repository.key for repository in repositories if repository.key])
+        return copy_indexes(online, dict.fromkeys(repositories), work / "copy")
+
+    # The last updates of the old release may bring the keys for the new one.
+    upgrading = [route for route in routes if route.old]
+    copied = download_indexes([repository for route in upgrading for repository in route.old])
+    for route in upgrading:
+        name = route.node.name
+        with _report_stage("resolving_first", name):
+            states[name] = contents.add_first_stage(name, states[name], _select_copies(route.old, copied))
+
+    copied |= download_indexes([repository for route in routes for repository in route.new])
+    for route in routes:
+        name = route.node.name
+        with _report_stage("resolving", name):
+            copies = _select_copies(route.new, copied)
+            contents.add_last_stage(view, target, route.node, states[name], copies, is_upgrade=bool(route.old))
     return contents, copied
+
+
+@contextmanager
+def _report_stage(message: str, node: str) -> Iterator[None]:
+    """Announces a node's stage, and turns a failure of APT in it into a UserError."""
+    print(medium_message(message, node=node), flush=True)
+    try:
+        yield
+    except AptFailure as failure:
+        raise medium_error("unresolvable", node=node, output=failure.output) from None
 
 
 def _format_sources(repositories: Iterable[Repository], mount: str) -> str:
     """Returns a source file for update.sh. A medium is never refreshed, so its indexes expire."""
     text = ""
-    for one in repositories:
+    for repository in repositories:
         options = ["check-valid-until=false", "target=Packages"]
-        if one.keyring:
-            options.append(f"signed-by={one.keyring}")
-        text += one.format_entries(f"file:{mount}/{one.folder}", *options)
+        if repository.keyring:
+            options.append(f"signed-by={repository.keyring}")
+        text += repository.format_entries(f"file:{mount}/{repository.folder}", *options)
     return text

@@ -1,4 +1,8 @@
-"""Writes a medium, without links or file modes, so that FAT and exFAT work. Its source files are written last."""
+"""Writes a medium, without links or file modes, so that FAT and exFAT work. Its source files are written last.
+
+The folder of each Debian release has a marker file, which lists the files that pvegen has written and may delete.
+A source file points the nodes' APT to the repositories. Each sync ends a stage, so that an unfinished medium is unused.
+"""
 
 from __future__ import annotations
 
@@ -32,30 +36,43 @@ def write_medium(
     sizes |= {medium / name: len(text) for name, text in source_files.items()}
     rest = _format_size(sum(package.size for package in missing))
     print(medium_message("size", count=len(packages), size=_format_size(sum(sizes.values())), rest=rest))
+
     markers = {release / MARKER: format_marker(release, cluster, sizes) for release in releases}
     present = {path for release in releases for path in list_own_files(release)}
     _require_space(medium, sizes | {path: len(data) for path, data in markers.items()}, present)
 
     kept = {medium / package.path for package in set(packages) - set(missing)}
     kept |= {medium / (package.path + PARTIAL) for package in missing}
-    # Without these files, neither update.sh nor APT uses the medium.
-    entry_points = {path for path in present if path.name in (SOURCE_FILE, *SIGNED_FILES)}
-    for paths in (entry_points, present - entry_points - kept):
-        _delete_files(paths)
-        _sync(medium)
+    _delete_old_files(medium, present, kept)
+
     for path, data in markers.items():
         path.parent.mkdir(exist_ok=True)
         path.touch()  # a folder with only the partial marker would count as foreign
         _write_file(path, data)
     _download(medium, missing, apt)
-    for is_signed in (False, True):
-        for path in indexes:
-            if (path.name in SIGNED_FILES) == is_signed:
-                _write_file(medium / path.relative_to(copy), path.read_bytes())
-        _sync(medium)
+    _write_indexes(medium, copy, indexes)
     for name, text in source_files.items():
         _write_file(medium / name, text.encode())
     _sync(medium)
+
+
+def _delete_old_files(medium: Path, present: set[Path], kept: set[Path]) -> None:
+    # Without these files, neither update.sh nor APT uses the medium.
+    entry_points = {path for path in present if path.name in (SOURCE_FILE, *SIGNED_FILES)}
+    _delete_files(entry_points)
+    _sync(medium)
+    _delete_files(present - entry_points - kept)
+    _sync(medium)
+
+
+def _write_indexes(medium: Path, copy: Path, indexes: Sequence[Path]) -> None:
+    """The signed files follow the indexes that they list."""
+    unsigned = [path for path in indexes if path.name not in SIGNED_FILES]
+    signed = [path for path in indexes if path.name in SIGNED_FILES]
+    for paths in (unsigned, signed):
+        for path in paths:
+            _write_file(medium / path.relative_to(copy), path.read_bytes())
+        _sync(medium)
 
 
 def _require_space(medium: Path, sizes: Mapping[Path, int], replaced: Collection[Path]) -> None:
@@ -92,7 +109,7 @@ def _split_into_batches(packages: Sequence[Package]) -> Iterator[list[Package]]:
     batch: list[Package] = []
     for package in packages:
         batch.append(package)
-        if len(batch) == _BATCH_COUNT or sum(one.size for one in batch) >= _BATCH_SIZE or package is packages[-1]:
+        if len(batch) == _BATCH_COUNT or sum(item.size for item in batch) >= _BATCH_SIZE or package is packages[-1]:
             yield batch
             batch = []
 
@@ -112,7 +129,8 @@ def _write_file(path: Path, data: bytes) -> None:
 
 
 def _sync(medium: Path) -> None:
-    if subprocess.run(["sync", "-f", "--", str(medium)], check=False).returncode:
+    result = subprocess.run(["sync", "-f", "--", str(medium)], check=False)
+    if result.returncode:
         raise medium_error("not_saved", path=medium)
 
 

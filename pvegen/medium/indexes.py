@@ -52,10 +52,14 @@ def _download_signed_indexes(apt: Apt, repository: Repository) -> dict[str, byte
     """
     files: dict[str, bytes] = {}
     for compression in _COMPRESSIONS:
-        found = _download_indexes(apt, repository, compression)
-        signed = _join_signed_files(found)
-        files |= {name: data for name, data in found.items() if name.endswith(SIGNED_FILES) or _is_in(signed, data)}
-        if set(map(_remove_compression, found)) <= set(map(_remove_compression, files)):
+        downloaded = _download_indexes(apt, repository, compression)
+        signed = _join_signed_files(downloaded)
+        for name, data in downloaded.items():
+            if name.endswith(SIGNED_FILES) or _has_checksum_of(signed, data):
+                files[name] = data
+
+        missing = set(map(_remove_compression, downloaded)) - set(map(_remove_compression, files))
+        if not missing:
             break
     return files
 
@@ -77,7 +81,7 @@ def _join_signed_files(files: dict[str, bytes]) -> bytes:
     return b"".join(data for name, data in files.items() if name.endswith(SIGNED_FILES))
 
 
-def _is_in(release: bytes, index: bytes) -> bool:
+def _has_checksum_of(release: bytes, index: bytes) -> bool:
     return hashlib.sha256(index).hexdigest().encode() in release
 
 
@@ -102,11 +106,15 @@ def _download_indexes(apt: Apt, repository: Repository, compression: str) -> dic
         apt.run("apt-get", "-qq", "-opkgCacheFile::Generate=false", *options, "update")
     except AptFailure as failure:
         raise medium_error("no_indexes", url=repository.url, output=failure.output) from None
+
     files = {}
     for index in indexes:
+        # APT announces InRelease, but a repository may have Release and Release.gpg instead.
+        endings = SIGNED_FILES if index.name.endswith("InRelease") else ("", f".{compression}")
         name = _remove_compression(index.uri.removeprefix(f"{url}/")).removesuffix("InRelease")
-        listed_name = index.name.removesuffix("InRelease")
-        for ending in SIGNED_FILES if listed_name != index.name else ("", f".{compression}"):
-            if (path := apt.lists / (listed_name + ending)).is_file():
+        local_name = index.name.removesuffix("InRelease")
+        for ending in endings:
+            path = apt.lists / (local_name + ending)
+            if path.is_file():
                 files[name + ending] = path.read_bytes()
     return files

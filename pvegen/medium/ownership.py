@@ -1,4 +1,7 @@
-"""Finds the files that earlier runs have written to a medium. No others are deleted."""
+"""Finds the files that earlier runs have written to a medium. No others are deleted.
+
+A medium has one folder for each Debian release (suite). A source file tells the nodes' APT which repositories to use.
+"""
 
 from __future__ import annotations
 
@@ -18,17 +21,20 @@ _SOURCE_PATH = re.compile(r"((nodes|install)/[^/]+/)?update[.]list")
 
 def require_own_folders(medium: Path, suites: Collection[str], cluster: str) -> None:
     """Raises UserError if a release's folder is not this cluster's, or if the nodes would read other source files."""
-    others = list(medium.iterdir())
-    for folder in (medium / suite for suite in suites):
+    possible_sources = list(medium.iterdir())
+    for suite in suites:
+        folder = medium / suite
         paths = list(folder.rglob("*"))
         has_links = any(path.is_symlink() for path in (folder, *paths))
         if has_links or (paths and folder / MARKER not in paths):
             raise medium_error("foreign_folder", path=folder)
         marker = _read_marker(folder)
-        if marker and marker[0] != cluster:
-            raise medium_error("other_owner", path=folder, owner=marker[0][:64])
-        others += [path for path in folder.glob("[!.]*") if path.name != SOURCE_FILE]
-    for path in others:
+        owner = marker[0] if marker else cluster
+        if owner != cluster:
+            raise medium_error("other_owner", path=folder, owner=owner[:64])
+        possible_sources += [path for path in folder.glob("[!.]*") if path.name != SOURCE_FILE]
+
+    for path in possible_sources:
         if path.suffix in (".list", ".sources"):
             raise medium_error("other_sources", path=path)
 

@@ -1,4 +1,8 @@
-"""Parses a node's package data, which update.sh prints (print_package_data), as untrusted input."""
+"""Parses a node's package data, which update.sh prints (print_package_data), as untrusted input.
+
+Each line is a record "KIND VALUE". The kinds status, automatic and pin have one line of an APT file, option has
+"NAME VALUE", and key has "PATH BASE64".
+"""
 
 from __future__ import annotations
 
@@ -87,6 +91,7 @@ def _build_state(records: defaultdict[str, list[str]]) -> PackageState:
     default_release = options.get("APT::Default-Release", "")
     if not architectures or not _ARCHITECTURES.issuperset(architectures) or len(default_release) > 200:
         raise ValueError("invalid setting")
+
     keys = []
     for record in records["key"]:
         path, _, encoded = record.rpartition(" ")
@@ -94,6 +99,7 @@ def _build_state(records: defaultdict[str, list[str]]) -> PackageState:
         if keyring.count(b"-----BEGIN") > _MAX_ARMORED_BLOCKS:
             raise ValueError("too many keys")
         keys.append((path, convert_to_binary(keyring)))
+
     return PackageState(
         architectures=architectures,
         status=_join_fields(records["status"]),

@@ -1,4 +1,8 @@
-"""Selects the repositories of a medium. Hosts come only from the options and the description."""
+"""Selects the repositories of a medium. Hosts come only from the options and the description.
+
+An option overrides the description's [packages]. The `at` of a described repository is its URL, or a name such as
+"enterprise". `target.packages` has the facts of the release, such as its suite and the path of Proxmox's key.
+"""
 
 from __future__ import annotations
 
@@ -56,31 +60,46 @@ def select_vendor_repositories(
     view: View, target: Target, nodes: Sequence[NodeData], mirrors: Mirrors
 ) -> list[Repository]:
     """Returns the repositories of Debian, Proxmox VE and Ceph for one release. Raises UserError if a URL is missing."""
-    stated, known = view.description.packages, target.packages
-    suite, debian_keyring = known["suite"], get_debian_keyring(target)
+    stated, facts = view.description.packages, target.packages
+    suite, debian_keyring = facts["suite"], get_debian_keyring(target)
     system = _select_url("system", mirrors, stated.system)
     security = _select_url("security", mirrors, stated.security, f"{system}-security")
     proxmox = _select_url("proxmox", mirrors, stated.proxmox.at if stated.proxmox else None)
+
     is_enterprise = "://enterprise." in proxmox or (stated.proxmox and stated.proxmox.at == "enterprise")
     usual_component = "pve-enterprise" if is_enterprise else "pve-no-subscription"
     component = _select_component(mirrors.vendors.get("proxmox"), stated.proxmox) or usual_component
-    tables: list[Packages | NodePackages] = [stated, *(node.node.packages for node in view.nodes)]
-    components = known["components"].split() + [name for table in tables for name in table.components]
-    components += [name for name in _DEBIAN_COMPONENTS if any(name in node.components for node in nodes)]
-    if target.name != view.description.cluster.target and suite == "bookworm":
-        components.append("non-free-firmware")  # pve8to9 advises the microcode packages
-    debian_components = tuple(dict.fromkeys(components))
-    suites = [suite, f"{suite}-updates"]
-    if any(table.backports for table in tables):
-        suites.append(f"{suite}-backports")
+
+    suites, debian_components = _select_debian_suites_and_components(view, target, nodes)
     repositories = [
-        Repository(f"{suite}/proxmox", proxmox, (suite,), (component,), known["key"]),
-        Repository(f"{suite}/security", security, (known["security"],), debian_components, debian_keyring),
-        Repository(f"{suite}/system", system, tuple(suites), debian_components, debian_keyring),
+        Repository(f"{suite}/proxmox", proxmox, (suite,), (component,), facts["key"]),
+        Repository(f"{suite}/security", security, (facts["security"],), debian_components, debian_keyring),
+        Repository(f"{suite}/system", system, suites, debian_components, debian_keyring),
     ]
     if ceph := _select_ceph_repository(view, target, nodes, mirrors, repositories[0]):
         repositories.insert(0, ceph)
     return repositories
+
+
+def _select_debian_suites_and_components(
+    view: View, target: Target, nodes: Sequence[NodeData]
+) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Returns those that any node needs, by the description or by its present repositories."""
+    tables: list[Packages | NodePackages] = [view.description.packages, *(node.node.packages for node in view.nodes)]
+    suite = target.packages["suite"]
+    suites = [suite, f"{suite}-updates"]
+    if any(table.backports for table in tables):
+        suites.append(f"{suite}-backports")
+
+    components = target.packages["components"].split()
+    for table in tables:
+        components += table.components
+    in_use = {name for node in nodes for name in node.components}
+    components += [name for name in _DEBIAN_COMPONENTS if name in in_use]
+    precedes_upgrade = target.name != view.description.cluster.target
+    if precedes_upgrade and suite == "bookworm":
+        components.append("non-free-firmware")  # pve8to9 advises the microcode packages
+    return tuple(suites), tuple(dict.fromkeys(components))
 
 
 def select_further_repositories(view: View, target: Target, node: str, mirrors: Mirrors) -> list[Repository]:
@@ -120,31 +139,34 @@ def _select_url(key: str, mirrors: Mirrors, described: str | None, derived: str 
 
 
 def _select_component(*candidates: PackageRepository | None) -> str:
-    return next((one.component for one in candidates if one and one.component), "")
+    return next((candidate.component for candidate in candidates if candidate and candidate.component), "")
 
 
 def _select_ceph_repository(
     view: View, target: Target, nodes: Sequence[NodeData], mirrors: Mirrors, proxmox: Repository
 ) -> Repository | None:
-    stated, known = view.description.packages, target.packages
+    stated, facts = view.description.packages, target.packages
     # The ISO enables a Ceph repository on every node. Without Ceph, it only has updates of the client.
     is_optional = "ceph" not in mirrors.vendors and not _uses_ceph(view, nodes)
     if is_optional and not any(node.ceph_repositories for node in nodes):
         return None
+
     release = _select_ceph_release(view, target, nodes)
     url = _select_url(
         "ceph", mirrors, stated.ceph.at if stated.ceph else None, f"{proxmox.url.rpartition('/')[0]}/ceph-{release}"
     )
     if named_release := re.search(r"/ceph-([a-z]+)", url):
         release = named_release[1]
+
+    # Each rule overrides the previous one.
     component = "enterprise" if proxmox.components == ("pve-enterprise",) else "no-subscription"
     if stated.ceph and stated.ceph.at in ("enterprise", "no-subscription"):
         component = stated.ceph.at
-    if not known["ceph_by_key"]:
+    if not facts["ceph_by_key"]:
         component = "main"
     component = _select_component(mirrors.vendors.get("ceph"), stated.ceph) or component
-    folder = f"{known['suite']}/ceph-{release}"
-    return Repository(folder, url, proxmox.suites, (component,), known["key"], is_optional=is_optional)
+    folder = f"{facts['suite']}/ceph-{release}"
+    return Repository(folder, url, proxmox.suites, (component,), facts["key"], is_optional=is_optional)
 
 
 def _uses_ceph(view: View, nodes: Sequence[NodeData]) -> bool:
@@ -164,6 +186,7 @@ def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) 
         if not matching:
             raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))
         return matching[0]
+
     enabled = {name for node in nodes for name in node.ceph_repositories}
     stated = view.description.packages
     in_url = re.findall(r"/ceph-([a-z]+)", stated.ceph.at) if stated.ceph else []

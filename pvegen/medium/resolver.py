@@ -31,6 +31,7 @@ class Resolver:
         self._apt, self._copy, self._repositories = Apt(folder, state.architectures), copy, repositories
         keys = dict(state.keys)
         self._apt.trust(keyring for path, keyring in state.keys if path.startswith("/etc/apt/trusted.gpg"))
+
         entries = ""
         for number, repository in enumerate(repositories):
             options = ["check-valid-until=false", "check-date=false", "target=Packages"]
@@ -52,6 +53,8 @@ class Resolver:
         stanzas = _index_stanzas(state.status, native)
         for name in re.findall(r"(?m)^Remv (\S+)", simulation):
             stanzas.pop(name, None)
+
+        # "Inst NAME [OLD_VERSION] (NEW_VERSION ..."
         installed = re.findall(r"(?m)^Inst (\S+) (?:\[\S+\] )?\((\S+)", simulation)
         if installed:
             shown = self._apt.run("apt-cache", "show", "--", *(f"{name}={version}" for name, version in installed))
@@ -68,6 +71,7 @@ class Resolver:
         return ["-o", recommends, "-o", f"APT::Default-Release={state.default_release}"]
 
     def _locate(self, download: Download) -> Package:
+        """Converts a download from the copied indexes to the package's place on the medium and its URL at the mirror."""
         for repository in self._repositories:
             _, folder, name = download.uri.partition(f"file:{self._copy / repository.folder}/")
             path = PurePosixPath(name)
