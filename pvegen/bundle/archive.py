@@ -12,7 +12,7 @@ import tarfile
 from pvegen.bundle import make_bundle_error
 from pvegen.bundle.contents import Bundle, sort_bundle_files
 
-# The time of all files: 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
+# All files' time: 1980-01-01. GNU tar warns about times near 1970, and ISO 9660 and zip cannot store earlier ones.
 MADE = 315_532_800
 # The maximum size in bytes. A bundle for 32 nodes has about 15 MB.
 LARGEST = 256 << 20

@@ -71,7 +71,7 @@ class Resolver:
         return ["-o", recommends, "-o", f"APT::Default-Release={state.default_release}"]
 
     def _locate(self, download: Download) -> Package:
-        """Converts a download from the copied indexes to the package's place on the medium and its URL at the mirror."""
+        """Returns the package of a simulated download: its place on the medium, and its URL at the mirror."""
         for repository in self._repositories:
             _, folder, name = download.uri.partition(f"file:{self._copy / repository.folder}/")
             path = PurePosixPath(name)
