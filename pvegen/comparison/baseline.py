@@ -6,7 +6,7 @@ import hashlib
 import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from pvegen import __version__
 from pvegen.comparison.built_folder import load_recorded_description, open_built_folder
@@ -41,14 +41,14 @@ class Baseline(NamedTuple):
 
     - `name`: shown to the user.
     - `view`: the earlier description with its derived values, or None if it did not exist yet.
-    - `kind`: where it was loaded from: "file", "folder" or "revision".
+    - `kind`: where it was loaded from.
     - `code`: how its built scripts differ from a fresh build, or None if there are none to compare.
     - `plans`: the planned steps of each node's script, if known.
     """
 
     name: str
     view: View | None
-    kind: str = "file"
+    kind: Literal["file", "folder", "revision"] = "file"
     code: CodeChanges | None = None
     plans: tuple[Script, ...] = ()
 
@@ -64,6 +64,7 @@ def load_built_baseline(place: Path, targets: Targets, snippets: Path | None) ->
         raise make_user_error("review", "unknown_state", **values)
     if hash_description(view) != manifest.digest and manifest.version == __version__:
         raise make_user_error("review", "edited_manifest", **values)
+
     plans = plan_node_scripts(view, targets.load(view.description.cluster.target))
     files = {path.relative_to(place).as_posix(): path.read_bytes() for path in place.rglob("*") if path.is_file()}
     code = _compare_scripts_with_fresh_build(manifest, files, plans, snippets)
@@ -79,7 +80,13 @@ def compare_scripts_with_git_revision(
     if none of them has one.
     """
     cluster = view.description.cluster.name
-    for place in (place for output in outputs for place in (output / cluster, output) if place.name == cluster):
+    places = []
+    for output in outputs:
+        places.append(output / cluster)
+        if output.name == cluster:
+            places.append(output)
+
+    for place in places:
         try:
             files = read_committed_folder(place, revision)
         except (OSError, subprocess.TimeoutExpired) as error:
@@ -103,18 +110,26 @@ def _compare_scripts_with_fresh_build(
 
     Scripts that are stored only in split form are assembled first.
     """
-    renderer, checksums = Renderer(snippets), manifest.digests
+    renderer = Renderer(snippets)
     scripts = [renderer.render_script(plan) for plan in plans]
-    new = {f"{script.node}.sh": script.text for script in scripts}
-    contents = {name: files.get(name) or assemble_script(files, name.removesuffix(".sh")) for name in new}
-    old = {
-        name: textfile.normalize_text_bytes(data).decode(errors="replace") for name, data in contents.items() if data
-    }
-    differing = [name for name, text in new.items() if checksums.get(name) != hashlib.sha256(text.encode()).hexdigest()]
-    # Uncommitted scripts can be left from another build.
-    if commits_only_visible_files(files) or (VERSION in files and not old):
-        return CodeChanges(manifest.version, tuple(differing), _compare_visible_parts(files, scripts, differing))
-    return CodeChanges(manifest.version, tuple(differing), compare_script_parts(old, new))
+    checksums = manifest.digests
+
+    old_texts, new_texts, differing = {}, {}, []
+    for script in scripts:
+        name = f"{script.node}.sh"
+        new_texts[name] = script.text
+        old_content = files.get(name) or assemble_script(files, script.node)
+        if old_content:
+            old_texts[name] = textfile.normalize_text_bytes(old_content).decode(errors="replace")
+        if checksums.get(name) != hashlib.sha256(script.text.encode()).hexdigest():
+            differing.append(name)
+
+    # If git gets only the nodes' own parts ("visible files"), complete scripts can be left from another build.
+    if commits_only_visible_files(files) or (VERSION in files and not old_texts):
+        parts = _compare_visible_parts(files, scripts, differing)
+    else:
+        parts = compare_script_parts(old_texts, new_texts)
+    return CodeChanges(manifest.version, tuple(differing), parts)
 
 
 def _compare_visible_parts(
@@ -128,13 +143,21 @@ def _compare_visible_parts(
     old_shared = textfile.normalize_text_bytes(files.get(VERSION, b"")).decode(errors="replace")
     new_shared = render_version_file(__version__, new_files).decode()
     if old_shared == new_shared:
-        return PartChanges(old_shared, new_shared, False, (), tuple(differing))
+        return PartChanges(
+            old_shared, new_shared, is_state_changing_code_changed=False, chapters=(), node_parts=tuple(differing)
+        )
 
     def has_new_own_part(script: str) -> bool:
         part = f"{PARTS}/node-{script}"
         return textfile.normalize_text_bytes(files.get(part, b"")) != new_files[part]
 
-    return PartChanges(old_shared, new_shared, True, (), tuple(filter(has_new_own_part, differing)))
+    return PartChanges(
+        old_shared,
+        new_shared,
+        is_state_changing_code_changed=True,
+        chapters=(),
+        node_parts=tuple(filter(has_new_own_part, differing)),
+    )
 
 
 def load_description_at_revision(path: str, revision: str, targets: Targets) -> LoadResult | None:
@@ -147,12 +170,9 @@ def load_description_at_revision(path: str, revision: str, targets: Targets) -> 
     if shown.returncode == 0:
         read_source = CommittedFolder(place.parent, revision).read_file
         return load_description_text(f"{revision}:{path}", shown.stdout, targets, read_source)
-    if (
-        _run_git_in_parent_folder(
-            place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}"
-        ).returncode
-        == 0
-    ):
+
+    tree = _run_git_in_parent_folder(place, "rev-parse", "--verify", "-q", "--end-of-options", f"{revision}^{{tree}}")
+    if tree.returncode == 0:
         return None
     why = shown.stderr.decode(errors="replace").strip().split("\n")[0]
     raise make_user_error("review", "no_revision", what=f"{revision}:{path}", why=why)

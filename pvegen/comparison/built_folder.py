@@ -77,9 +77,12 @@ def find_source_description(folder: BuiltFolder, stated: str | None, targets: Ta
         same_name.append(loaded)
     if len(same_name) == 1:
         return same_name[0]
-    text = "several_descriptions" if same_name else "no_description"
+    message = "several_descriptions" if same_name else "no_description"
     raise make_user_error(
-        "review", text, cluster=folder.manifest.cluster, files=", ".join(one.source.name for one in same_name)
+        "review",
+        message,
+        cluster=folder.manifest.cluster,
+        files=", ".join(candidate.source.name for candidate in same_name),
     )
 
 

@@ -26,7 +26,7 @@ and "chapters_changed" is empty. For a new cluster, all nodes are in "added", an
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -95,22 +95,34 @@ class DiffReport(NamedTuple):
 
 def format_diff_text(report: DiffReport, *, colour: bool) -> str:
     """Formats a comparison for a terminal."""
+    compared = report.compared
     lines = _format_header(report)
-    for risk, places in _group_changes_by_risk(report.compared.changes).items():
+    for risk, places in _group_changes_by_risk(compared.changes).items():
         heading = _format_risk_heading(risk)
-        lines += ["", f"\x1b[{_COLOUR_CODES[get_colour(risk)]}m{heading}\x1b[0m" if colour else heading]
+        if colour:
+            heading = f"\x1b[{_COLOUR_CODES[get_colour(risk)]}m{heading}\x1b[0m"
+        lines += ["", heading]
         for place, titles in places.items():
-            lines += [f"  {place}", *(f"    {title}" for title in titles)] if place else [f"  {one}" for one in titles]
-    for heading, hunks in _list_text_changes(report.compared.changes):
-        lines += ["", heading, *(f"  {line}" for line in hunks)]
-    if report.compared.permissions:
-        lines += ["", _format("permissions"), *(f"  {_format_permission(one)}" for one in report.compared.permissions)]
+            group = [place, *_indent(titles)] if place else titles
+            lines += _indent(group)
+
+    for heading, hunks in _list_text_changes(compared.changes):
+        lines += ["", heading, *_indent(hunks)]
+    if compared.permissions:
+        lines += ["", _format("permissions"), *_indent(map(_format_permission, compared.permissions))]
     if report.dropped:
         lines += ["", format_dropped_objects_as_text(report.dropped)]
-    if surviving_keys := _format_surviving_keys(report.compared):
-        lines += ["", _format("surviving_keys"), *(f"  {line}" for line in surviving_keys)]
-    rest = _format_footer(report)
-    return "\n".join([*lines, *([""] if report.compared.changes or report.new else []), *rest]) + "\n"
+    if compared.surviving_keys:
+        lines += ["", _format("surviving_keys"), *_indent(_format_surviving_keys(compared))]
+
+    if compared.changes or report.new:
+        lines.append("")
+    lines += _format_footer(report)
+    return "\n".join(lines) + "\n"
+
+
+def _indent(lines: Iterable[str]) -> list[str]:
+    return [f"  {line}" for line in lines]
 
 
 def format_diff_markdown(report: DiffReport) -> str:
@@ -119,13 +131,16 @@ def format_diff_markdown(report: DiffReport) -> str:
     for risk, places in _group_changes_by_risk(report.compared.changes).items():
         lines += ["", f"**{escape_outside_code(_format_risk_heading(risk))}**", ""]
         for place, titles in places.items():
-            lines += [f"- {escape_outside_code(place)}"] if place else []
-            lines += [f"{'  ' if place else ''}- {escape_markdown(title)}" for title in titles]
+            items = [f"- {escape_markdown(title)}" for title in titles]
+            if place:
+                items = [f"- {escape_outside_code(place)}", *_indent(items)]
+            lines += items
+
     for heading, hunks in _list_text_changes(report.compared.changes):
         lines += ["", f"**{escape_markdown(heading)}**", "", format_code_block(hunks, "diff").strip("\n")]
     if report.compared.permissions:
         lines += ["", f"**{_format('permissions')}**", ""]
-        lines += [f"- {escape_markdown(_format_permission(one))}" for one in report.compared.permissions]
+        lines += [f"- {escape_markdown(_format_permission(change))}" for change in report.compared.permissions]
     if report.dropped:
         lines += ["", format_dropped_objects_as_markdown(report.dropped)]
     if surviving_keys := _format_surviving_keys(report.compared):
@@ -150,9 +165,9 @@ def format_diff_json(report: DiffReport) -> str:
         "run": compared.run,
         "added": compared.added,
         "removed": compared.removed,
-        "dropped": [{"name": one.name, "fate": one.fate, "command": one.command} for one in report.dropped],
-        "permissions": [{"fate": one.fate, **one.grant._asdict()} for one in compared.permissions],
-        "surviving_keys": [one._asdict() for one in compared.surviving_keys],
+        "dropped": [{"name": item.name, "fate": item.fate, "command": item.command} for item in report.dropped],
+        "permissions": [{"fate": item.fate, **item.grant._asdict()} for item in compared.permissions],
+        "surviving_keys": [item._asdict() for item in compared.surviving_keys],
         "chapters_added": list(report.added_code),
         "reverted": dict(report.reverted),
         "built_otherwise": list(code.scripts) if code else [],
@@ -199,21 +214,30 @@ def _format_header(report: DiffReport) -> list[str]:
         return [_format("same_description", **names)]
     if report.has_code_changes:
         return [_format("only_code_changed", **names)]
-    return [_format("nothing", **names), *([_format("built_already")] if report.before.kind == "folder" else [])]
+    if report.before.kind == "folder":
+        return [_format("nothing", **names), _format("built_already")]
+    return [_format("nothing", **names)]
 
 
 def _format_footer(report: DiffReport) -> list[str]:
     """Returns the closing lines: added and removed nodes, the scripts to run, and changes to the shared code."""
     compared = report.compared
-    if old_name := next((change.old for change in compared.changes if change.key == "cluster.name"), ""):
-        return [_format("keeps_name", old=old_name)]
+    for change in compared.changes:
+        if change.key == "cluster.name":
+            return [_format("keeps_name", old=change.old)]
     if report.obstacle:
         return [report.obstacle]
+
     lines = [_format("new_node", node=node) for node in compared.added]
     lines += [_format("replaced", node=node) for node in report.replaced]
     if report.before.view and not report.before.view.is_cluster:
-        lines += [_format("move_guests", old=one.old, new=one.new) for one in compared.changes if one.kind == "renamed"]
+        lines += [
+            _format("move_guests", old=rename.old, new=rename.new)
+            for rename in compared.changes
+            if rename.kind == "renamed"
+        ]
     lines += [_format("gone", node=node) for node in compared.removed]
+
     code = report.before.code
     if code is None and report.before.kind == "revision" and not report.new:
         lines.append(_format("code_not_compared"))
@@ -221,6 +245,7 @@ def _format_footer(report: DiffReport) -> list[str]:
         lines.append(_format("chapters_added", count=len(report.added_code)))
     elif compared.changes and code and code.parts.old == code.parts.new and not code.parts.chapters:
         lines.append(_format("runtime_same"))
+
     if compared.run:
         lines.append(_format("run", scripts=", ".join(f"{node}.sh" for node in compared.run)))
     elif compared.changes:
@@ -253,10 +278,11 @@ def _group_changes_by_risk(changes: Sequence[Change]) -> dict[Risk, dict[str, li
     """
     groups: dict[Risk, dict[str, list[str]]] = {}
     for change in changes:
-        for risk in {effect.risk for effect in change.effects} - {Risk.HARMLESS} or {change.risk}:
+        notable_risks = {effect.risk for effect in change.effects} - {Risk.HARMLESS}
+        for risk in notable_risks or {change.risk}:
             place = _format_place([effect for effect in change.effects if effect.risk == risk])
             groups.setdefault(risk, {}).setdefault(place, []).append(_format_change_title(change))
-    return dict(sorted(groups.items(), key=lambda group: (-get_rank(group[0]), group[0])))
+    return {risk: groups[risk] for risk in sorted(groups, key=get_rank, reverse=True)}
 
 
 def _format_risk_heading(risk: Risk) -> str:
@@ -281,7 +307,11 @@ def _format_place(effects: list[Effect]) -> str:
     if len(nodes) > _MAX_LISTED_NODES:
         named = _format("more_nodes", nodes=named, count=len(nodes) - _MAX_LISTED_NODES)
     # Effects outside the steps are mentioned only if no step is affected.
-    steps = [_format("step_does", step=one.step, does=get_step_metadata(one.step).does) for one in effects if one.step]
+    steps = [
+        _format("step_does", step=effect.step, does=get_step_metadata(effect.step).does)
+        for effect in effects
+        if effect.step
+    ]
     return _format("place", nodes=named, steps=", ".join(steps) or _format("frame"))
 
 
@@ -295,6 +325,6 @@ def _format_permission(change: PermissionChange) -> str:
 
 def _format_surviving_keys(compared: Comparison) -> list[str]:
     return [
-        _format("surviving_key", label=one.label, place=one.place, nodes=", ".join(one.nodes))
-        for one in compared.surviving_keys
+        _format("surviving_key", label=key.label, place=key.place, nodes=", ".join(key.nodes))
+        for key in compared.surviving_keys
     ]

@@ -6,9 +6,19 @@ import os
 import subprocess
 from functools import cached_property
 from pathlib import Path
+from typing import NamedTuple
 
 from pvegen.describe.parsing.source_folder import SourceFolder
 from pvegen.support.git import run_git
+
+
+class _TreeEntry(NamedTuple):
+    """The columns of `git ls-tree -l` before the path. The mode is octal, and a folder's size is "-"."""
+
+    mode: str
+    type: str
+    object_id: str
+    size: str
 
 
 class CommittedFolder(SourceFolder):
@@ -18,23 +28,27 @@ class CommittedFolder(SourceFolder):
         self._folder, self._revision = folder, revision
 
     @cached_property
-    def _entries(self) -> dict[str, list[str]]:
-        """The mode, type, object ID and size of everything in the folder, by path."""
+    def _entries(self) -> dict[str, _TreeEntry]:
+        """Everything in the folder, by path."""
         listing = self._run_git("ls-tree", "-rtlz", "--full-tree", "--end-of-options", f"{self._revision}:./")
-        entries = (os.fsdecode(entry).partition("\t") for entry in listing.split(b"\0")[:-1])
-        return {".": ["040000", "tree", "", "-"]} | {path: head.split() for head, _, path in entries}
+        entries = {".": _TreeEntry("040000", "tree", "", "-")}
+        for line in listing.split(b"\0")[:-1]:
+            columns, _, path = os.fsdecode(line).partition("\t")
+            entries[path] = _TreeEntry(*columns.split())
+        return entries
 
     def _get_mode_and_size(self, path: str) -> tuple[int, int]:
         if path not in self._entries:
             raise OSError(f"it is not committed at {self._revision}")
-        mode, _, _, size = self._entries[path]
-        return int(mode, 8), int(size) if size.isdigit() else 0
+        entry = self._entries[path]
+        size = int(entry.size) if entry.size.isdigit() else 0
+        return int(entry.mode, 8), size
 
     def _read_link(self, path: str) -> str:
         return os.fsdecode(self._read_bytes(path))
 
     def _read_bytes(self, path: str) -> bytes:
-        return self._run_git("cat-file", "blob", self._entries[path][2])
+        return self._run_git("cat-file", "blob", self._entries[path].object_id)
 
     def _run_git(self, *arguments: str) -> bytes:
         try:

@@ -7,29 +7,30 @@ with others, such as a port of a new firewall, is found by planning the new desc
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.bare import omit_tables
+from pvegen.comparison.changed_steps import find_changed_steps
 from pvegen.comparison.dropped import list_dropped_objects
-from pvegen.comparison.key_changes import find_description_changes
+from pvegen.comparison.key_changes import KeyChange, find_description_changes
 from pvegen.comparison.main_bridge import correct_network_steps
 from pvegen.comparison.names import name_path
 from pvegen.comparison.removals import correct_removal_steps
-from pvegen.comparison.renames import find_renamed_nodes
+from pvegen.comparison.renames import Rename, find_renamed_nodes
 from pvegen.comparison.rules import assess_edit
 from pvegen.comparison.surviving_keys import SurvivingKey, find_surviving_keys
 from pvegen.comparison.table_rules import find_diff_rules, list_diff_rules
 from pvegen.comparison.text_changes import list_changed_lines, summarize_value
-from pvegen.compose import Script, Step, plan_node_scripts
+from pvegen.compose import Script, plan_node_scripts
 from pvegen.describe.derivation.views import View, derive_cluster_settings, sort_nodes_in_run_order
 from pvegen.describe.model.description import Description
 from pvegen.output.manifest import hash_description
 from pvegen.script.risks import UPDATE_RISKS, Risk, get_rank
 from pvegen.shell.render import Renderer
-from pvegen.shell.steps import get_step_metadata
 from pvegen.tables.diff_rules import PermissionChange
+from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit, Side
 from pvegen.targets import Target
 
@@ -98,75 +99,139 @@ def compare_clusters(
     """
     if old_target is new_target and hash_description(old) == hash_description(new):
         return Comparison([], [], [], [])
-    named = find_renamed_nodes(old.description, new.description)
-    names = {one.old: one.new for one in named}
-    before = {
-        names.get(node, node): script
-        for node, script in (_index_scripts_by_node(plans) or _plan_scripts_by_node(old, old_target)).items()
-    }
-    after = _plan_scripts_by_node(new, new_target)
     renderer = renderer or Renderer()
-    both = [node for node in after if node in before]
-    # Plans can differ in a value that the node's script does not use.
-    same = {
-        node
-        for node in both
-        if before[node] == after[node]
-        or _render_for_comparison(renderer, before[node]) == _render_for_comparison(renderer, after[node])
-    }
-    all_steps = [step for step in _find_changed_steps(before, after) if step.node not in same]
-    changes = []
-    explained: set[tuple[str, str]] = set()
-    origin, basis = old.description, before
-    for one in named:
-        origin = vary.rename_node(origin, one.number, one.new)
-        basis, earlier = _plan_scripts_or_fall_back(origin, old_target, after), basis
-        steps = [ChangedStep(one.new, "host", Risk.RENAMED), *_find_changed_steps(earlier, basis)]
-        explained |= {(step.node, step.step) for step in steps}
-        reported = [step for step in steps if step.risk == Risk.RENAMED or step.node not in same | {one.new}]
-        changes.append(
-            Change("renamed", f"node[{one.old}]", one.old, one.new, _group_changes_by_step_and_risk(reported))
-        )
-    dropped = list_dropped_objects(old, new)
-    sides = Side(origin, old_target, before), Side(new.description, new_target, after)
-    for change in find_description_changes(origin, new.description):
-        kind, key, path, was, now, made, unmade, *_ = change
-        if kind == "changed" and path == ("cluster", "target"):
-            steps = list(all_steps)
-        else:
-            steps = _find_changed_steps(basis, _plan_scripts_or_fall_back(made, old_target, after))
-        if all(step.node in same for step in steps):
-            steps = _find_changed_steps(_plan_scripts_or_fall_back(unmade, new_target, before), after)
-        edit = Edit(kind, path, was, now, steps, all_steps, *sides, get_rank)
-        steps = correct_removal_steps(edit, correct_network_steps(edit, assess_edit(edit)), made, dropped)
-        refined = find_diff_rules(path).refine_risk(edit)
-        steps = [step._replace(risk=refined.get(step.risk, step.risk)) for step in steps]
-        explained |= {(step.node, step.step) for step in steps}
-        reported = [step for step in steps if step.node not in same or step.risk in UPDATE_RISKS]
-        was, now, lines = summarize_value(was), summarize_value(now), list_changed_lines(change)
-        name = name_path(change.shown.path, change.shown.description)
-        changes.append(Change(kind, key, was, now, _group_changes_by_step_and_risk(reported), name, lines))
-    if left := [step for step in all_steps if (step.node, step.step) not in explained]:
-        changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(left)))
-    # A setting that is merely no longer described needs no run.
-    effects = [(node, effect) for change in changes for effect in change.effects for node in effect.nodes]
-    acting = {(node, effect.step) for node, effect in effects if effect.risk != Risk.LEFT_UNCHANGED}
-    left_alone = {(node, effect.step) for node, effect in effects} - acting
-    changed = {step.node for step in all_steps if (step.node, step.step) not in left_alone}
-    run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in changed or node.name not in before]
-    fates = {one.name: one.fate for one in dropped}
-    finders = [rules.find_permission_changes for rules in list_diff_rules() if rules.find_permission_changes]
+
+    renames = find_renamed_nodes(old.description, new.description)
+    new_names = {rename.old: rename.new for rename in renames}
+    old_plans = plans or plan_node_scripts(old, old_target)
+    before = {new_names.get(script.node, script.node): script for script in old_plans}
+    after = _plan_scripts_by_node(new, new_target)
     added = [node for node in after if node not in before]
+    removed = [node for node in before if node not in after]
+
+    dropped = list_dropped_objects(old, new)
+    finder = _EffectFinder(
+        Side(old.description, old_target, before), Side(new.description, new_target, after), renderer
+    )
+    changes = finder.list_changes(renames, dropped)
+    nodes_to_run = _find_nodes_to_run(finder.all_steps, changes) | set(added)
+    run = [node.name for node in sort_nodes_in_run_order(new.nodes) if node.name in nodes_to_run]
+
     if added:
         changes += _list_tables_of_new_nodes(new, new_target, added, renderer)
-    return Comparison(
-        changes,
-        run,
-        added,
-        [node for node in before if node not in after],
-        [change for find in finders for change in find(old.description, new.description, fates)],
-        find_surviving_keys(old, new),
-    )
+    permissions = _list_permission_changes(old.description, new.description, dropped)
+    return Comparison(changes, run, added, removed, permissions, find_surviving_keys(old, new))
+
+
+class _EffectFinder:
+    """Attributes the steps that differ between two sides (`all_steps`) to single changes of the description."""
+
+    def __init__(self, old: Side, new: Side, renderer: Renderer) -> None:
+        self._old, self._new = old, new
+        self._unchanged_nodes = _find_unchanged_nodes(old.scripts, new.scripts, renderer)
+        self.all_steps = [
+            step for step in find_changed_steps(old.scripts, new.scripts) if step.node not in self._unchanged_nodes
+        ]
+        # The old scripts, planned again after each rename.
+        self._base_scripts = old.scripts
+        # Each (node, step) for which some change accounts.
+        self._explained: set[tuple[str, str]] = set()
+
+    def list_changes(self, renames: Sequence[Rename], dropped: Sequence[DroppedObject]) -> list[Change]:
+        """Returns the renames, the changed keys and tables, and one change for any steps that these do not explain."""
+        changes = []
+        for rename in renames:
+            changes.append(self._apply_rename(rename))
+        for key_change in find_description_changes(self._old.description, self._new.description):
+            changes.append(self._assess_key_change(key_change, dropped))
+
+        unexplained = [step for step in self.all_steps if (step.node, step.step) not in self._explained]
+        if unexplained:
+            changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(unexplained)))
+        return changes
+
+    def _apply_rename(self, rename: Rename) -> Change:
+        """Renames a node in the old description, so that its other keys can be compared."""
+        description = vary.rename_node(self._old.description, rename.number, rename.new)
+        scripts = _plan_scripts_or_fall_back(description, self._old.target, self._new.scripts)
+        steps = [ChangedStep(rename.new, "host", Risk.RENAMED), *find_changed_steps(self._base_scripts, scripts)]
+        self._old = self._old._replace(description=description)
+        self._base_scripts = scripts
+        self._explained.update((step.node, step.step) for step in steps)
+
+        hidden_nodes = self._unchanged_nodes | {rename.new}
+        reported = [step for step in steps if step.risk == Risk.RENAMED or step.node not in hidden_nodes]
+        effects = _group_changes_by_step_and_risk(reported)
+        return Change("renamed", f"node[{rename.old}]", rename.old, rename.new, effects)
+
+    def _assess_key_change(self, change: KeyChange, dropped: Sequence[DroppedObject]) -> Change:
+        steps = self._find_steps_changed_by(change)
+        edit = Edit(
+            change.kind, change.path, change.was, change.now, steps, self.all_steps, self._old, self._new, get_rank
+        )
+
+        steps = assess_edit(edit)
+        steps = correct_network_steps(edit, steps)
+        steps = correct_removal_steps(edit, steps, change.made, dropped)
+        refined_risks = find_diff_rules(change.path).refine_risk(edit)
+        steps = [step._replace(risk=refined_risks.get(step.risk, step.risk)) for step in steps]
+        self._explained.update((step.node, step.step) for step in steps)
+
+        reported = [step for step in steps if step.node not in self._unchanged_nodes or step.risk in UPDATE_RISKS]
+        return Change(
+            change.kind,
+            change.key,
+            old=summarize_value(change.was),
+            new=summarize_value(change.now),
+            effects=_group_changes_by_step_and_risk(reported),
+            name=name_path(change.shown.path, change.shown.description),
+            lines=list_changed_lines(change),
+        )
+
+    def _find_steps_changed_by(self, change: KeyChange) -> list[ChangedStep]:
+        if change.kind == "changed" and change.path == ("cluster", "target"):
+            steps = list(self.all_steps)
+        else:
+            old_with_change = _plan_scripts_or_fall_back(change.made, self._old.target, self._new.scripts)
+            steps = find_changed_steps(self._base_scripts, old_with_change)
+        if any(step.node not in self._unchanged_nodes for step in steps):
+            return steps
+
+        new_without_change = _plan_scripts_or_fall_back(change.unmade, self._new.target, self._old.scripts)
+        return find_changed_steps(new_without_change, self._new.scripts)
+
+
+def _find_unchanged_nodes(before: dict[str, Script], after: dict[str, Script], renderer: Renderer) -> set[str]:
+    """Returns the nodes whose script stays the same. Its plans can differ in a value that it does not use."""
+    unchanged = set()
+    for node, new in after.items():
+        old = before.get(node)
+        if old is None:
+            continue
+        if old == new or _render_for_comparison(renderer, old) == _render_for_comparison(renderer, new):
+            unchanged.add(node)
+    return unchanged
+
+
+def _find_nodes_to_run(all_steps: Sequence[ChangedStep], changes: Sequence[Change]) -> set[str]:
+    """Returns the nodes with a changed step. A setting that is merely no longer described needs no run."""
+    risks: dict[tuple[str, str], set[Risk]] = {}
+    for change in changes:
+        for effect in change.effects:
+            for node in effect.nodes:
+                risks.setdefault((node, effect.step), set()).add(effect.risk)
+    return {step.node for step in all_steps if risks.get((step.node, step.step)) != {Risk.LEFT_UNCHANGED}}
+
+
+def _list_permission_changes(
+    old: Description, new: Description, dropped: Sequence[DroppedObject]
+) -> list[PermissionChange]:
+    fates = {item.name: item.fate for item in dropped}
+    changes = []
+    for rules in list_diff_rules():
+        if rules.find_permission_changes:
+            changes += rules.find_permission_changes(old, new, fates)
+    return changes
 
 
 def _list_tables_of_new_nodes(view: View, target: Target, added: list[str], renderer: Renderer) -> list[Change]:
@@ -182,11 +247,7 @@ def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, bool,
 
 
 def _plan_scripts_by_node(view: View, target: Target) -> dict[str, Script]:
-    return _index_scripts_by_node(plan_node_scripts(view, target))
-
-
-def _index_scripts_by_node(plans: Sequence[Script]) -> dict[str, Script]:
-    return {script.node: script for script in plans}
+    return {script.node: script for script in plan_node_scripts(view, target)}
 
 
 def _plan_scripts_or_fall_back(
@@ -202,76 +263,10 @@ def _plan_scripts_or_fall_back(
         return otherwise
 
 
-def _find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[ChangedStep]:
-    """Compares the old and new script of each node, and returns the steps that differ.
-
-    Nodes that exist on only one side are skipped.
-    """
-    return [step for name in new if name in old for step in _find_node_step_changes(old[name], new[name])]
-
-
-def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
-    # The host code is worth a mention only if no step explains it, as with an empty host table.
-    explained = {"has_host_code": True} if old.steps != new.steps else {}
-    if old.values | explained != new.values | explained:
-        yield ChangedStep(new.node, "", Risk.HARMLESS)
-    before, after = _index_steps_by_name(old), _index_steps_by_name(new)
-    for name in [*after, *(name for name in before if name not in after)]:
-        was, now = before.get(name), after.get(name)
-        if was != now:
-            risk = _assess_step_risk(name, was.values if was else {}, now.values if now else {})
-            of_cluster = get_step_metadata(name).of_cluster
-            makes_ceph = now is not None and new.node in (now.values.get("maker"), now.values.get("ceph_maker"))
-            only_looks = of_cluster and new.values["member"] != "" and not makes_ceph
-            of_tables = risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS)
-            if of_cluster and was and (now is None or (of_tables and _is_subset_of_old_values(now.values, was.values))):
-                risk = Risk.LEFT_UNCHANGED
-            if get_step_metadata(name).stays_if_omitted and now is None:
-                risk = Risk.LEFT_UNCHANGED
-            if get_step_metadata(name).undone_if_omitted and risk == Risk.LEFT_UNCHANGED:
-                risk = get_step_metadata(name).risk
-            yield ChangedStep(new.node, name, Risk.HARMLESS if only_looks else risk)
-
-
-def _index_steps_by_name(script: Script) -> dict[str, Step]:
-    """Returns a script's steps without the values that only repeat that another step has changed."""
-    return {step.name: step._replace(values=_omit_repeating_values(step.values)) for step in script.steps}
-
-
-def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
-    # Of the described objects, only the exceptions can change without any other step.
-    exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
-    repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": "", "time_role": ""}
-    return values | repeating | {"described_objects": exceptions, "pam_accounts": []}
-
-
-def _assess_step_risk(step: str, old: dict[str, Any], new: dict[str, Any]) -> Risk:
-    """Returns the risk level of a script step whose settings changed.
-
-    It is "harmless" if the step only verifies these settings and does not apply them.
-    """
-    differing = {name for name in old.keys() | new.keys() if old.get(name) != new.get(name)}
-    facts = get_step_metadata(step)
-    return Risk.HARMLESS if differing <= facts.looks_at else facts.risk
-
-
-def _is_subset_of_old_values(now: Any, was: Any, key: str = "") -> bool:
-    """Returns whether a step's new settings only omit entries of its old settings, and add or change nothing.
-
-    An object that is omitted from the description is not deleted from the cluster.
-    """
-    if isinstance(now, dict) and isinstance(was, dict):
-        return all(name in was and _is_subset_of_old_values(value, was[name], name) for name, value in now.items())
-    # Roles are an exception: a role that is no longer listed for a path is revoked.
-    if isinstance(now, list) and isinstance(was, list) and key != "roles":
-        return all(one in was or any(_is_subset_of_old_values(one, other) for other in was) for one in now)
-    return bool(now == was)
-
-
 def _group_changes_by_step_and_risk(steps: list[ChangedStep]) -> list[Effect]:
     """Groups changed steps by step and risk, and sorts the groups with the highest risk first."""
-    found: dict[tuple[str, Risk], list[str]] = {}
+    groups: dict[tuple[str, Risk], list[str]] = {}
     for step in steps:
-        found.setdefault((step.step, step.risk), []).append(step.node)
-    effects = [Effect(step, risk, nodes) for (step, risk), nodes in found.items()]
+        groups.setdefault((step.step, step.risk), []).append(step.node)
+    effects = [Effect(step, risk, nodes) for (step, risk), nodes in groups.items()]
     return sorted(effects, key=lambda effect: -get_rank(effect.risk))

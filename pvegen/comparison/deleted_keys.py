@@ -42,47 +42,59 @@ def list_deleted_keys(old: View, new: View) -> Iterator[DroppedObject]:
             yield from _list_keys_of_built_in_object(description, path)
         if change.kind != "changed" or not _is_reported(description, path, change.now, new.description):
             continue
-        if found := judge_deleted_key(description, path, new):
-            yield found
+        if deleted := judge_deleted_key(description, path, new):
+            yield deleted
 
 
 def find_kept_key(view: View, path: Path) -> DroppedObject | None:
     """Return a key that the description lacks and an earlier one had, if its setting keeps its value."""
     description = view.description
     table = _get_table(description, path[:-1])
-    if path[-1] not in table.KEYS or not _is_reported(description, path, getattr(table, str(path[-1])), description):
+    key = str(path[-1])
+    if key not in table.KEYS or not _is_reported(description, path, getattr(table, key), description):
         return None
-    found = judge_deleted_key(description, path, view)
-    return found if found and found.fate == Fate.KEEPS_VALUE else None
+
+    deleted = judge_deleted_key(description, path, view)
+    return deleted if deleted and deleted.fate == Fate.KEEPS_VALUE else None
 
 
 def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject | None:
     """Return what happens to the setting of a deleted key, or None if the key's default simply applies."""
-    table_name, table, key = format_table_name(path[:-1]), _get_table(old, path[:-1]), str(path[-1])
-    fate: Fate | None = Fate.UNSET if is_unset_if_deleted(table_name, key) else None
-    if table_name == "backup":
-        fate = _JOB_FATES.get(key, fate)
-    if fate is None:
-        return _describe_kept_key(old, path) if table.KEYS[key].is_unmanaged_if_omitted else None
+    table_name = format_table_name(path[:-1])
+    key = str(path[-1])
+    if table_name == "backup" and key in _JOB_FATES:
+        fate_in_format_3 = _JOB_FATES[key]
+    elif is_unset_if_deleted(table_name, key):
+        fate_in_format_3 = Fate.UNSET
+    elif _get_table(old, path[:-1]).KEYS[key].is_unmanaged_if_omitted:
+        return _describe_kept_key(old, path)
+    else:
+        return None
+
     name = name_path(path, old)
-    found = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
+    kept = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
     # No script changes a job in vzdump.cron.
     if table_name == "backup" and not _has_named_jobs(new):
-        return found
-    return found._replace(fate=fate) if new.undoes_deletions else found._replace(needs_format_3=True)
+        return kept
+    if not new.undoes_deletions:
+        return kept._replace(needs_format_3=True)
+    return kept._replace(fate=fate_in_format_3)
 
 
 def is_replaced(old: Description, path: Path, new: Description) -> bool:
     """Return whether a deleted key belongs to a backup job that now has another key in its place."""
     if path[0] != "backup":
         return False
-    jobs = [job for job in new.backup if job.id == old.backup[int(path[1])].id]
-    return any(getattr(job, other) for other in _REPLACING_KEYS.get(str(path[-1]), ()) for job in jobs)
+    old_job = old.backup[int(path[1])]
+    new_jobs = [job for job in new.backup if job.id == old_job.id]
+    replacing_keys = _REPLACING_KEYS.get(str(path[-1]), ())
+    return any(getattr(job, key) for key in replacing_keys for job in new_jobs)
 
 
 def _is_reported(old: Description, path: Path, value: Any, new: Description) -> bool:
     """Return whether a key with this new value is deleted, and no other change accounts for that."""
-    if value != _get_table(old, path[:-1]).KEYS[path[-1]].default or format_table_name(path) in _LISTS_OF_OBJECTS:
+    default = _get_table(old, path[:-1]).KEYS[path[-1]].default
+    if value != default or format_table_name(path) in _LISTS_OF_OBJECTS:
         return False
     if "firewall" in path:
         # A rule that differs in any way is another rule, and a deleted firewall is reported as a whole.
@@ -102,19 +114,29 @@ def _list_keys_of_built_in_object(old: Description, path: Path) -> Iterator[Drop
 
 def _describe_kept_key(old: Description, path: Path) -> DroppedObject:
     """Return a key that keeps its value, with the line that would undo it."""
-    table_name, table, key = format_table_name(path[:-1]), _get_table(old, path[:-1]), str(path[-1])
-    value = load_deleted_keys()["undone_by"].get(f"{table_name}.{key}")
-    if (table_name, key) == ("storage", "content"):
-        value = list(get_content_types(type(table)(id=table.id, type=table.type)))
-    if (table_name, key) == ("storage", "port"):
-        value = PORTS[table.type]
     name = name_path(path, old)
-    found = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
-    if value is None and table_name != "datacenter" and table_name not in load_removal_kinds():
-        return found
+    return DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, (), undoing_line=_find_undoing_line(old, path))
+
+
+def _find_undoing_line(old: Description, path: Path) -> str | None:
+    """Return the line that sets a key to Proxmox VE's default, "" if no value does, or None if that is unknown."""
+    table_name = format_table_name(path[:-1])
+    table = _get_table(old, path[:-1])
+    key = str(path[-1])
+
+    value = load_deleted_keys()["undone_by"].get(f"{table_name}.{key}")
+    if table_name == "storage" and key == "content":
+        storage_with_defaults = type(table)(id=table.id, type=table.type)
+        value = list(get_content_types(storage_with_defaults))
+    if table_name == "storage" and key == "port":
+        value = PORTS[table.type]
+
     if value is None:
+        has_known_defaults = table_name == "datacenter" or table_name in load_removal_kinds()
+        if not has_known_defaults:
+            return None
         value = find_key_default(table_name, type(table), key)
-    return found._replace(undoing_line="" if value is None else f"{spell_key(key)} = {json.dumps(value)}")
+    return "" if value is None else f"{spell_key(key)} = {json.dumps(value)}"
 
 
 def _get_table(description: Description, path: Path) -> Any:

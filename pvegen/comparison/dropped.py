@@ -1,4 +1,10 @@
-"""Finds the objects that a new description no longer has, and decides what happens to each of them."""
+"""Finds the objects that a new description no longer has, and decides what happens to each of them.
+
+A plan removes an object if [exclusive] lists its table, or if the description has format 3. Otherwise the object stays,
+and its `exclusive_tables` advises the value of `tables` that would remove it. A protected object gets no such advice.
+
+The ID of a permission is PATH:HOLDER:ROLE, that of a token USER!NAME, and that of a membership GROUP:USER.
+"""
 
 from __future__ import annotations
 
@@ -30,56 +36,72 @@ _INSTALLER_STORAGES = [f"storage/{name}" for name in INSTALLER_STORAGES]
 def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
     """Return the objects that only the old description has, in the order of their removal."""
     kept = list_cluster_objects(new)
-    names = {one.name for one in kept}
-    # Unless permissions are exclusive, any apply revokes the other roles of a holder that keeps a role on the path.
-    needs_plan = "acl" in new.description.exclusive.tables
-    holders = {one.id.rpartition(":")[0] for one in kept if one.kind.name == "acl" and not needs_plan}
-    description = _keep_directories(old.description, new.description)
-    dropped = [
-        _undo_in_format_3(_decide_fate(one, new, description, names), new)
-        for one in list_cluster_objects(old)
-        if one.name not in names and not one.is_built_in and not _is_converted_by_upgrade(one, new)
-        if one.kind.name != "acl" or one.id.rpartition(":")[0] not in holders
-    ]
-    memberships = [
-        _undo_in_format_3(one, new) for one in _list_dropped_memberships(old.description, description, dropped)
-    ]
-    finders = [load_declaration(table).list_dropped for table in old.tables]
-    return [*memberships, *dropped, *(one for find in filter(None, finders) for one in find(old, new))]
+    kept_names = {item.name for item in kept}
+    replaced_grants = _list_grants_replaced_by_apply(kept, new.description)
+    description = _add_old_realms(old.description, new.description)
+
+    objects = []
+    for item in list_cluster_objects(old):
+        if item.name in kept_names or item.is_built_in or _is_converted_by_upgrade(item, new):
+            continue
+        if item.kind.name == "acl" and _get_path_and_holder(item) in replaced_grants:
+            continue
+        objects.append(_undo_in_format_3(_decide_fate(item, new, description, kept_names), new))
+
+    memberships = _list_dropped_memberships(old.description, description, objects)
+    dropped = [_undo_in_format_3(membership, new) for membership in memberships] + objects
+    for table in old.tables:
+        if list_dropped := load_declaration(table).list_dropped:
+            dropped += list_dropped(old, new)
+    return dropped
 
 
-def _undo_in_format_3(one: DroppedObject, new: View) -> DroppedObject:
+def _list_grants_replaced_by_apply(kept: Sequence[ClusterObject], description: Description) -> set[str]:
+    """Return each PATH:HOLDER that keeps a role. Any apply revokes its others, unless permissions are exclusive."""
+    if "acl" in description.exclusive.tables:
+        return set()
+    return {_get_path_and_holder(item) for item in kept if item.kind.name == "acl"}
+
+
+def _get_path_and_holder(permission: ClusterObject) -> str:
+    return permission.id.rpartition(":")[0]
+
+
+def _undo_in_format_3(dropped: DroppedObject, new: View) -> DroppedObject:
     """Return the fate of a deleted object in the new description's format. Format 3 removes what [exclusive] could."""
-    if not one.exclusive_tables or one.name in _INSTALLER_STORAGES:
-        return one
+    if not dropped.exclusive_tables or dropped.name in _INSTALLER_STORAGES:
+        return dropped
     if new.undoes_deletions:
-        return one._replace(fate=Fate.REMOVED, exclusive_tables=())
-    return one._replace(needs_format_3=True)
+        return dropped._replace(fate=Fate.REMOVED, exclusive_tables=())
+    return dropped._replace(needs_format_3=True)
 
 
-def decide_fate(one: ClusterObject, view: View) -> DroppedObject:
+def decide_fate(item: ClusterObject, view: View) -> DroppedObject:
     """Return what happens to an existing object that the description does not have, and that no plan lists."""
-    if one.kind == MEMBERSHIP:
+    if item.kind == MEMBERSHIP:
         # Its command would need the user's other groups, which only the cluster knows.
-        return _decide_membership_fate(one, view.description, ())
-    return _decide_fate(one, view, view.description, {other.name for other in list_cluster_objects(view)})
+        return _decide_membership_fate(item, view.description, ())
+    return _decide_fate(item, view, view.description, {other.name for other in list_cluster_objects(view)})
 
 
-def _is_converted_by_upgrade(one: ClusterObject, new: View) -> bool:
+def _is_converted_by_upgrade(item: ClusterObject, new: View) -> bool:
     """Return whether the new target no longer has this kind of object, such as an HA group, which becomes a rule."""
-    collection = load_cluster_object_kinds().get(one.kind.table)
+    collection = load_cluster_object_kinds().get(item.kind.table)
     if collection is None or not collection.until:
         return False
     return _lacks_feature(new, collection.since, collection.until)
 
 
-def _keep_directories(old: Description, new: Description) -> Description:
+def _add_old_realms(old: Description, new: Description) -> Description:
     """Return the new description with the old realms added, because the next plan still finds their settings.
 
     A dropped sync job or option protects the realm's accounts while it exists. Only `autocreate = false` ends that.
     """
     disabled = {realm.name for realm in new.realm if realm.autocreate is False}
-    realms = [copy_with_value(one, ("autocreate",), False) if one.name in disabled else one for one in old.realm]
+    realms = [
+        copy_with_value(old_realm, ("autocreate",), False) if old_realm.name in disabled else old_realm
+        for old_realm in old.realm
+    ]
     merged: Description = copy_with_value(new, ("realm",), (*new.realm, *realms))
     return merged
 
@@ -89,50 +111,60 @@ def _list_dropped_memberships(
 ) -> Iterator[DroppedObject]:
     """Yield the groups that remaining users no longer list, unless any apply takes them out."""
     old_groups = {user.name: user.groups or () for user in old.user}
-    removed = {one.name for one in dropped if one.fate == Fate.REMOVED}
-    for user in (user for user in new.user if user.groups is None or "group" in new.exclusive.tables):
-        kept = user.groups or ()
-        for name in (name for name in old_groups.get(user.name, ()) if name not in kept):
-            found = _decide_membership_fate(ClusterObject(MEMBERSHIP, f"{name}:{user.name}"), new, removed)
-            yield found._replace(command=("pveum", "usermod", user.name, "--groups", ",".join(kept)))
+    removed = {item.name for item in dropped if item.fate == Fate.REMOVED}
+
+    for user in new.user:
+        if user.groups is not None and "group" not in new.exclusive.tables:
+            continue
+        kept_groups = user.groups or ()
+        command = ("pveum", "usermod", user.name, "--groups", ",".join(kept_groups))
+        for group in old_groups.get(user.name, ()):
+            if group not in kept_groups:
+                membership = ClusterObject(MEMBERSHIP, f"{group}:{user.name}")
+                yield _decide_membership_fate(membership, new, removed)._replace(command=command)
 
 
-def _decide_membership_fate(one: ClusterObject, description: Description, removed: Collection[str]) -> DroppedObject:
+def _decide_membership_fate(
+    membership: ClusterObject, description: Description, removed: Collection[str]
+) -> DroppedObject:
     """`removed` has the names of the objects that the next plan removes."""
     kinds, tables = load_removal_kinds(), description.exclusive.tables
-    group_name, _, user_name = one.id.partition(":")
+    group_name, _, user_name = membership.id.partition(":")
     user, group = ClusterObject(kinds["user"], user_name), ClusterObject(kinds["group"], group_name)
-    found = DroppedObject(MEMBER, one.id, one.name, Fate.STAYS, ())
-    if any(is_excepted(other, description) for other in (one, user, group)):
-        return found._replace(fate=Fate.EXCEPTED)
+
+    staying = DroppedObject(MEMBER, membership.id, membership.name, Fate.STAYS, ())
+    if any(is_excepted(other, description) for other in (membership, user, group)):
+        return staying._replace(fate=Fate.EXCEPTED)
     if group.name not in removed and (user.is_built_in or is_from_directory(group, description)):
-        return found
-    return (
-        found._replace(fate=Fate.REMOVED) if "group" in tables else found._replace(exclusive_tables=(*tables, "group"))
-    )
+        return staying
+    if "group" in tables:
+        return staying._replace(fate=Fate.REMOVED)
+    return staying._replace(exclusive_tables=(*tables, "group"))
 
 
-def _decide_fate(one: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:
-    found = DroppedObject(one.kind.name, one.id, one.name, Fate.STAYS, one.removal_command)
-    if is_excepted(one, description):
-        return found._replace(fate=Fate.EXCEPTED)
-    undescribed = [other for other in (one, *_list_owners(one)) if other.name not in described]
+def _decide_fate(item: ClusterObject, new: View, description: Description, described: set[str]) -> DroppedObject:
+    staying = DroppedObject(item.kind.name, item.id, item.name, Fate.STAYS, item.removal_command)
+    if is_excepted(item, description):
+        return staying._replace(fate=Fate.EXCEPTED)
+
+    undescribed = [other for other in (item, *_list_owners(item)) if other.name not in described]
     if any(is_removed_if_undescribed(other, description) for other in undescribed):
-        return found._replace(fate=Fate.REMOVED)
-    if one.kind.name == "backup" and _lacks_feature(new, NAMED_JOBS_SINCE):
-        return found._replace(command=())
-    if is_protected(one, description):
-        return found
-    return found._replace(exclusive_tables=(*description.exclusive.tables, one.kind.table))
+        return staying._replace(fate=Fate.REMOVED)
+
+    if item.kind.name == "backup" and _lacks_feature(new, NAMED_JOBS_SINCE):
+        return staying._replace(command=())  # only the node knows the ID of a job in vzdump.cron
+    if is_protected(item, description):
+        return staying
+    return staying._replace(exclusive_tables=(*description.exclusive.tables, item.kind.table))
 
 
-def _list_owners(one: ClusterObject) -> Iterator[ClusterObject]:
+def _list_owners(item: ClusterObject) -> Iterator[ClusterObject]:
     """Yield the objects whose removal also removes a token or a permission."""
     kinds = load_removal_kinds()
-    if one.kind.name == "token":
-        yield ClusterObject(kinds["user"], one.id.rpartition("!")[0])
-    elif one.kind.name == "acl":
-        path, holder, role = one.id.split(":")
+    if item.kind.name == "token":
+        yield ClusterObject(kinds["user"], item.id.rpartition("!")[0])
+    elif item.kind.name == "acl":
+        path, holder, role = item.id.split(":")
         yield ClusterObject(kinds["role"], role)
         table, _, name = path[1:].partition("/")
         if table in ("storage", "pool") and name:

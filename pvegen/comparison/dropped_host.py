@@ -14,22 +14,32 @@ def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
     """Return the entries that nodes have lost, each with those nodes. A node that is no longer described loses none."""
     dropped: dict[tuple[str, str], DroppedObject] = {}
     for node in new.nodes:
-        if (earlier := old.node(node.name)) is None:
-            continue
-        kept = {(one.kind, one.id) for one in _list_entries(new, node)}
-        kept |= {("packages.install", name) for name in list_node_items("packages.remove", new.description, node.node)}
-        for one in _list_entries(old, earlier):
-            if (key := (one.kind, one.id)) not in kept:
-                nodes = dropped.get(key, one).nodes
-                dropped[key] = one._replace(nodes=nodes if node.name in nodes else (*nodes, node.name))
-    if new.has_host_code:
-        return list(dropped.values())
-    return [one._replace(fate=Fate.NO_HOST_CODE) if one.fate == Fate.UNDONE else one for one in dropped.values()]
+        for entry in _list_lost_entries(old, new, node):
+            key = (entry.kind, entry.id)
+            nodes = dropped[key].nodes if key in dropped else ()
+            if node.name not in nodes:
+                nodes += (node.name,)
+            if entry.fate == Fate.UNDONE and not new.has_host_code:
+                entry = entry._replace(fate=Fate.NO_HOST_CODE)
+            dropped[key] = entry._replace(nodes=nodes)
+    return list(dropped.values())
+
+
+def _list_lost_entries(old: View, new: View, node: NodeView) -> list[DroppedObject]:
+    old_node = old.node(node.name)
+    if old_node is None:
+        return []
+
+    kept = {(entry.kind, entry.id) for entry in _list_entries(new, node)}
+    # A package that has moved from `install` to `remove` is still described.
+    kept |= {("packages.install", name) for name in list_node_items("packages.remove", new.description, node.node)}
+    return [entry for entry in _list_entries(old, old_node) if (entry.kind, entry.id) not in kept]
 
 
 def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
     """Yield all entries of a node, as they would be reported if they were dropped."""
-    for deletion in (deletion for table in view.tables for deletion in table.OUTLINE.deletions):
+    deletions = [deletion for table in view.tables for deletion in table.OUTLINE.deletions]
+    for deletion in deletions:
         if fate := HOST_ENTRY_FATES.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):
                 name = f"{deletion.key}[{label}]" if label else deletion.key

@@ -1,4 +1,7 @@
-"""Formats the notice of `build` and `diff` about the objects that are no longer described."""
+"""Formats the notice of `build` and `diff` about the objects that are no longer described.
+
+A line is a pair of its level of indentation and its text. Level 0 is a heading. `quote` formats a name or a command.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +18,8 @@ from pvegen.tables.dropped_object import FIREWALL, MEMBER, OPEN_PORT, DroppedObj
 from pvegen.tables.fates import Fate
 
 _format = partial(catalogue.format_message, "dropped")
+_HOST_FATES = (Fate.UNDONE, Fate.NO_HOST_CODE, Fate.INSTALLED, Fate.NOT_UNDONE)
+_SECTIONS = (*_HOST_FATES, Fate.REMOVED, Fate.EXCEPTED, Fate.UNSET, Fate.WIDENED, Fate.KEEPS_VALUE, Fate.STAYS)
 _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port", MEMBER: "membership"}
 
 
@@ -35,67 +40,75 @@ def _indent(lines: Iterable[tuple[int, str]]) -> str:
 
 def format_dropped_objects_as_markdown(dropped: Sequence[DroppedObject]) -> str:
     """Formats the notice for a pull request comment."""
-    lines = (
-        f"{'  ' * (level - 1)}- {line}" if level else f"\n{line}\n"
-        for level, line in _list_lines(dropped, format_code_span)
-    )
+    lines = []
+    for level, text in _list_lines(dropped, format_code_span):
+        if level == 0:
+            lines.append(f"\n{text}\n")
+        else:
+            lines.append("  " * (level - 1) + f"- {text}")
     return "\n".join(lines).strip("\n")
 
 
 def _list_lines(dropped: Sequence[DroppedObject], quote: Callable[[str], str]) -> Iterator[tuple[int, str]]:
-    """Yields (level of indentation, line). `quote` formats a name or a command."""
-    for fate in (Fate.UNDONE, Fate.NO_HOST_CODE, Fate.INSTALLED, Fate.NOT_UNDONE):
-        if entries := [one for one in dropped if one.fate == fate]:
-            yield 0, _format(fate.replace("-", "_"))
-            yield from ((1, _format("on_nodes", name=quote(one.name), nodes=", ".join(one.nodes))) for one in entries)
-    for fate in (Fate.REMOVED, Fate.EXCEPTED, Fate.UNSET, Fate.WIDENED):
-        if names := [one.name for one in dropped if one.fate == fate]:
-            yield 0, _format(fate.replace("-", "_"))
-            yield from ((1, quote(name)) for name in names)
-        if fate == Fate.REMOVED and any((one.kind, one.fate) == ("sync", fate) for one in dropped):
+    for fate in _SECTIONS:
+        items = [item for item in dropped if item.fate == fate]
+        if not items:
+            continue
+
+        yield 0, _format(fate.replace("-", "_"))
+        if fate == Fate.STAYS:
+            yield from _explain_staying_objects(items, quote)
+            continue
+        for item in items:
+            yield 1, _format_item(item, quote)
+        if fate == Fate.REMOVED and any(item.kind == "sync" for item in items):
             yield 0, _format("after_sync")
-    if options := [one for one in dropped if one.fate == Fate.KEEPS_VALUE]:
-        yield 0, _format("keeps_value")
-        yield from ((1, _explain_kept_option(one, quote)) for one in options)
-    if staying := [one for one in dropped if one.fate == Fate.STAYS]:
-        yield 0, _format("stays")
-        yield from _explain_staying_objects(staying, quote)
 
 
-def _explain_kept_option(one: DroppedObject, quote: Callable[[str], str]) -> str:
-    name = quote(one.name)
-    if one.needs_format_3:
+def _format_item(item: DroppedObject, quote: Callable[[str], str]) -> str:
+    if item.fate in _HOST_FATES:
+        return _format("on_nodes", name=quote(item.name), nodes=", ".join(item.nodes))
+    if item.fate == Fate.KEEPS_VALUE:
+        return _explain_kept_option(item, quote)
+    return quote(item.name)
+
+
+def _explain_kept_option(option: DroppedObject, quote: Callable[[str], str]) -> str:
+    name = quote(option.name)
+    if option.needs_format_3:
         return _format("option_undone_by", name=name, line=quote("format = 3"))
-    if one.undoing_line:
-        return _format("option_undone_by", name=name, line=quote(one.undoing_line))
-    return name if one.undoing_line is None else _format("option_without_value", name=name)
+    if option.undoing_line:
+        return _format("option_undone_by", name=name, line=quote(option.undoing_line))
+    return name if option.undoing_line is None else _format("option_without_value", name=name)
 
 
 def _explain_staying_objects(
     staying: Sequence[DroppedObject], quote: Callable[[str], str]
 ) -> Iterator[tuple[int, str]]:
-    for one in staying:
-        if one.kind == FIREWALL:
+    for item in staying:
+        if item.kind == FIREWALL:
             yield 1, _format("firewall_enabled", table=quote("[firewall]"))
             yield 2, quote("enable = false")
             continue
-        yield 1, _format("stays_active", name=quote(one.name))
-        yield from ((2, line) for line in _explain_manual_removal(one, quote))
-    if any(one.needs_format_3 for one in staying):
+        yield 1, _format("stays_active", name=quote(item.name))
+        yield from ((2, line) for line in _explain_manual_removal(item, quote))
+
+    if any(item.needs_format_3 for item in staying):
         yield 0, _format("older_format", line=quote("format = 3"))
-    if tables := list(dict.fromkeys(table for one in staying for table in one.exclusive_tables)):
+    if tables := list(dict.fromkeys(table for item in staying for table in item.exclusive_tables)):
         yield 0, _format("automatic", table=quote("[exclusive]"))
         yield 1, quote(f"tables = {json.dumps(tables)}")
 
 
-def _explain_manual_removal(one: DroppedObject, quote: Callable[[str], str]) -> Iterator[str]:
-    if not one.command:
-        yield _format(_ADVICE_WITHOUT_COMMAND.get(one.kind, "ask_node"))
+def _explain_manual_removal(item: DroppedObject, quote: Callable[[str], str]) -> Iterator[str]:
+    if not item.command:
+        yield _format(_ADVICE_WITHOUT_COMMAND.get(item.kind, "ask_node"))
         return
-    yield _format("command", command=quote(shlex.join(one.command)))
-    if (kind := load_removal_kinds().get(one.kind)) and kind.also:
+    yield _format("command", command=quote(shlex.join(item.command)))
+    kind = load_removal_kinds().get(item.kind)
+    if kind and kind.also:
         yield _format("also", also=kind.also)
-    if (caution := f"caution_{one.kind.partition('.')[0]}") in catalogue.load_catalogue().get_message_section(
-        "dropped"
-    ):
+
+    caution = "caution_" + item.kind.partition(".")[0]
+    if caution in catalogue.load_catalogue().get_message_section("dropped"):
         yield _format(caution)

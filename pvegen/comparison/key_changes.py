@@ -1,10 +1,14 @@
-"""Finds the keys and tables that differ between two descriptions."""
+"""Finds the keys and tables that differ between two descriptions.
+
+An entry is one table of an array. If it groups several objects, as an [[acl]] with several users does, it is first
+split into parts, one for each object.
+"""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from pvegen.comparison import variants as vary
 from pvegen.comparison.table_rules import find_diff_rules
@@ -18,14 +22,17 @@ from pvegen.tables.diff_rules import Parts
 class KeyChange(NamedTuple):
     """One changed TOML key or table of a cluster description.
 
+    - `kind`: "changed" for a key, and "added" or "removed" for an entry.
+    - `key`: its path, as the JSON report gives it.
     - `path`: its location in the old description.
+    - `was`, `now`: the values of a key or the name of an entry, or None if absent.
     - `made`: a copy of the old description with only this change applied.
     - `unmade`: a copy of the new description with only this change reverted.
     - `shown`: the location after which the change is named. If entries were split, it is that of the part.
     - `table`: the added table, if this change adds one to an array.
     """
 
-    kind: str
+    kind: Literal["changed", "added", "removed"]
     key: str
     path: Path
     was: Any
@@ -61,14 +68,23 @@ def _compare_tables(old: Table, new: Table, in_old: _Place, in_new: _Place) -> I
     """Yields the differences between the old and the new version of one TOML table."""
     for name, key in old.KEYS.items():
         was, now = getattr(old, name), getattr(new, name)
-        here, there = in_old.enter(name), in_new.enter(name)
+        old_place, new_place = in_old.enter(name), in_new.enter(name)
         if key.many:
-            yield from _compare_table_arrays(was, now, here, there)
+            yield from _compare_table_arrays(was, now, old_place, new_place)
         elif isinstance(key.kind, type):
-            yield from _compare_tables(was or key.kind(), now or key.kind(), here, there)
+            yield from _compare_tables(was or key.kind(), now or key.kind(), old_place, new_place)
         elif was != now:
-            shown = format_key_path(here.path, here.description)
-            yield KeyChange("changed", shown, here.path, was, now, here.copy_with(now), there.copy_with(was), here)
+            label = format_key_path(old_place.path, old_place.description)
+            yield KeyChange(
+                "changed",
+                label,
+                old_place.path,
+                was,
+                now,
+                old_place.copy_with(now),
+                new_place.copy_with(was),
+                old_place,
+            )
 
 
 def _compare_table_arrays(
@@ -77,43 +93,63 @@ def _compare_table_arrays(
     """Yields the changes in an array of tables. Tables are matched by their identifying keys, or by position."""
     if not old and not new:
         return
-    rules, kind = find_diff_rules(in_old.path), type((old or new)[0])
-    if split_entries := rules.split_entries.get(kind):
-        yield from _compare_parts(*split_entries(old, new), in_old, in_new)
+    rules = find_diff_rules(in_old.path)
+    entry_class = type((old or new)[0])
+    if split_entries := rules.split_entries.get(entry_class):
+        old_parts, new_parts = split_entries(old, new)
+        yield from _compare_parts(old_parts, new_parts, in_old, in_new)
         return
-    was, now = ([get_table_identifier(item, i) for i, item in enumerate(items)] for items in (old, new))
+
+    old_names = [get_table_identifier(entry, index) for index, entry in enumerate(old)]
+    new_names = [get_table_identifier(entry, index) for index, entry in enumerate(new)]
     # Matching by content keeps later entries stable when one is added or removed, but would hide a new order.
-    if (name_entry := rules.name_entry.get(kind)) and len(old) != len(new):
-        old_names, new_names = list(map(name_entry, old)), list(map(name_entry, new))
-        if [name for name in old_names if name in new_names] == [name for name in new_names if name in old_names]:
-            was, now = old_names, new_names
-    repeated = {name for names in (was, now) for name, count in Counter(names).items() if count > 1}
-    yield from _compare_entries(_index_entries(was, old, repeated), _index_entries(now, new, repeated), in_old, in_new)
+    name_by_content = rules.name_entry.get(entry_class)
+    if name_by_content and len(old) != len(new):
+        old_contents = [name_by_content(entry) for entry in old]
+        new_contents = [name_by_content(entry) for entry in new]
+        if _have_same_order(old_contents, new_contents):
+            old_names, new_names = old_contents, new_contents
+
+    repeated = _find_repeated(old_names) | _find_repeated(new_names)
+    old_entries = _index_entries(old_names, old, repeated)
+    new_entries = _index_entries(new_names, new, repeated)
+    yield from _compare_entries(old_entries, new_entries, in_old, in_new)
+
+
+def _have_same_order(old: list[str], new: list[str]) -> bool:
+    return [name for name in old if name in new] == [name for name in new if name in old]
+
+
+def _find_repeated(names: list[str]) -> set[str]:
+    return {name for name, count in Counter(names).items() if count > 1}
 
 
 def _index_entries(names: list[str], entries: tuple[Any, ...], repeated: set[str]) -> dict[str, Table]:
     """Returns the entries by unique names. Those whose name is `repeated` are distinguished by their nodes."""
-    found = {}
+    by_name = {}
     seen: Counter[str] = Counter()
     for name, entry in zip(names, entries, strict=True):
         if name in repeated and getattr(entry, "nodes", None):
             name = f"{name} on {', '.join(sorted(entry.nodes))}"
         seen[name] += 1
-        found[name if seen[name] == 1 else f"{name} ({seen[name]})"] = entry
-    return found
+        by_name[name if seen[name] == 1 else f"{name} ({seen[name]})"] = entry
+    return by_name
 
 
 def _compare_parts(old: Parts, new: Parts, in_old: _Place, in_new: _Place) -> Iterator[KeyChange]:
     """Yields the changes of entries that were split. Their paths lead to the entries as they are written."""
-    before, after = ({name: part.entry for name, part in parts.items()} for parts in (old, new))
-    here = _Place(in_old.copy_with(tuple(before.values())), in_old.path)
-    there = _Place(in_new.copy_with(tuple(after.values())), in_new.path)
-    positions, depth = [part.position for part in old.values()], len(here.path)
-    for change in _compare_entries(before, after, here, there):
+    old_entries = {name: part.entry for name, part in old.items()}
+    new_entries = {name: part.entry for name, part in new.items()}
+    in_split_old = _Place(in_old.copy_with(tuple(old_entries.values())), in_old.path)
+    in_split_new = _Place(in_new.copy_with(tuple(new_entries.values())), in_new.path)
+    written_positions = [part.position for part in old.values()]
+
+    for change in _compare_entries(old_entries, new_entries, in_split_old, in_split_new):
         if change.kind == "added":
             yield change
             continue
-        path = (*here.path, positions[int(change.path[depth])], *change.path[depth + 1 :])
+        part_index, *inner_path = change.path[len(in_old.path) :]
+        path = (*in_old.path, written_positions[int(part_index)], *inner_path)
         key = format_key_path(path, in_old.description) if change.kind == "changed" else change.key
         yield change._replace(path=path, key=key)
 
@@ -123,21 +159,26 @@ def _compare_entries(
 ) -> Iterator[KeyChange]:
     """Yields the changes between the entries of an array, which are matched by their names."""
     old, new = tuple(was.values()), tuple(now.values())
-    before, after = ({name: i for i, name in enumerate(names)} for names in (was, now))
-    for name, i in before.items():
-        here = in_old.enter(i)
-        if name in after:
-            yield from _compare_tables(old[i], new[after[name]], here, in_new.enter(after[name]))
-        else:
-            made, unmade = in_old.copy_with(old[:i] + old[i + 1 :]), in_new.copy_with((*new, old[i]))
-            shown = _format_table_name(here.path, name, here.description)
-            yield KeyChange("removed", shown, here.path, name, None, made, unmade, here)
-    for name, i in after.items():
-        if name not in before:
-            path = (*in_old.path, len(old))
-            made, unmade = in_old.copy_with((*old, new[i])), in_new.copy_with(new[:i] + new[i + 1 :])
-            shown = _format_table_name(path, name, made)
-            yield KeyChange("added", shown, path, None, name, made, unmade, _Place(made, path), new[i])
+    new_indexes = {name: index for index, name in enumerate(now)}
+
+    for index, (name, entry) in enumerate(was.items()):
+        place = in_old.enter(index)
+        if name in now:
+            yield from _compare_tables(entry, now[name], place, in_new.enter(new_indexes[name]))
+            continue
+        made = in_old.copy_with(old[:index] + old[index + 1 :])
+        unmade = in_new.copy_with((*new, entry))
+        key = _format_table_name(place.path, name, place.description)
+        yield KeyChange("removed", key, place.path, name, None, made, unmade, shown=place)
+
+    for index, (name, entry) in enumerate(now.items()):
+        if name in was:
+            continue
+        path = (*in_old.path, len(old))
+        made = in_old.copy_with((*old, entry))
+        unmade = in_new.copy_with(new[:index] + new[index + 1 :])
+        key = _format_table_name(path, name, made)
+        yield KeyChange("added", key, path, None, name, made, unmade, shown=_Place(made, path), table=entry)
 
 
 def get_table_identifier(item: Table, number: int) -> str:
@@ -152,4 +193,5 @@ def get_table_identifier(item: Table, number: int) -> str:
 
 def _format_table_name(path: Path, name: str, description: Description) -> str:
     """Formats the name of a table for users, such as storage[backup]."""
-    return f"{format_key_path(path, description).rpartition('[')[0]}[{name}]"
+    array, _, _index = format_key_path(path, description).rpartition("[")
+    return f"{array}[{name}]"

@@ -21,21 +21,28 @@ def find_key_default(table: str, table_class: type[Table], key: str) -> Any:
         return None
     if text := _list_file_defaults(table).get(spell_key(key)):
         return convert_to_toml_value(declared.kind, text)
+
+    # An option of options.toml is known to be off or empty by default only if that file says so.
     option = load_options().get(table, {}).get(key)
     if key in table_class.OPTIONS and not (option and option.off_if_unset):
         return None
     if isinstance(declared.kind, ListOf):
         return None if declared.kind.at_least else []
-    return False if isinstance(declared.kind, Kind) and "boolean" in declared.kind.base else None
+    if isinstance(declared.kind, Kind) and "boolean" in declared.kind.base:
+        return False
+    return None
 
 
 def _list_file_defaults(table: str) -> dict[str, str]:
     """Return defaults.toml for a table, by key. The key of a property string's part may omit the option's name."""
     kind = load_removal_kinds().get(table)
-    found = {}
-    for option, default in load_defaults().get(kind.file if kind else FILES.get(table, ""), {}).items():
+    file = kind.file if kind else FILES.get(table, "")
+
+    defaults = {}
+    for option, default in load_defaults().get(file, {}).items():
         if isinstance(default, str):
-            found[option] = default
+            defaults[option] = default
         else:
-            found |= default | {f"{option}-{part}": text for part, text in default.items()}
-    return {spell_key(name): text for name, text in found.items()}
+            defaults |= default
+            defaults |= {f"{option}-{part}": text for part, text in default.items()}
+    return {spell_key(name): text for name, text in defaults.items()}

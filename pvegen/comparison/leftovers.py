@@ -24,10 +24,10 @@ def list_dropped_entries(old: View, new: View, targets: Targets) -> list[Dropped
 def describe_deleted_access(names: Iterable[str], view: View, targets: Targets) -> list[DroppedObject]:
     """Return how the users, tokens and permissions that a node has reported can be removed."""
     objects = filter(None, map(parse_access_object, names))
-    found = [decide_fate(one, view) for one in objects]
+    dropped = [decide_fate(item, view) for item in objects]
     if not view.undoes_deletions:
-        found = [one._replace(needs_format_3=bool(one.exclusive_tables)) for one in found]
-    return _check_advice(found, view, targets)
+        dropped = [item._replace(needs_format_3=bool(item.exclusive_tables)) for item in dropped]
+    return _check_advice(dropped, view, targets)
 
 
 def _check_advice(dropped: list[DroppedObject], view: View, targets: Targets) -> list[DroppedObject]:
@@ -38,12 +38,13 @@ def _check_advice(dropped: list[DroppedObject], view: View, targets: Targets) ->
         data = convert_to_plain_data(view.description)
         data["exclusive"] = data.get("exclusive", {}) | {"tables": list(tables)}
         _, diagnostics = validate_description(Source("", ""), data, targets)
-        return sum(not one.is_warning for one in diagnostics)
+        return sum(not diagnostic.is_warning for diagnostic in diagnostics)
 
     # The data lacks the content of source files, which may cause errors of its own.
-    return [
-        one._replace(exclusive_tables=())
-        if one.exclusive_tables and count_errors(one.exclusive_tables) > count_errors(view.description.exclusive.tables)
-        else one
-        for one in dropped
-    ]
+    present_tables = view.description.exclusive.tables
+    checked = []
+    for item in dropped:
+        if item.exclusive_tables and count_errors(item.exclusive_tables) > count_errors(present_tables):
+            item = item._replace(exclusive_tables=())
+        checked.append(item)
+    return checked

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from pvegen.comparison.changed_steps import NO_STEP
 from pvegen.compose import Script
 from pvegen.describe.derivation.network import MAIN_BRIDGE_KEYS
 from pvegen.tables.edit import ChangedStep, Edit
 
-_NETWORK_STEPS = ("", "host", "address", "bridge", "mirror", "resolver")
+_NETWORK_STEPS = (NO_STEP, "host", "address", "bridge", "mirror", "resolver")
 
 
 def correct_network_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedStep]:
@@ -18,10 +19,10 @@ def correct_network_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedS
     if edit.kind != "changed" or edit.path[-1] not in ("nic", "nameservers", "search", *MAIN_BRIDGE_KEYS):
         return steps
     old, new = edit.old.scripts, edit.new.scripts
-    nodes = {one.node for one in steps if one.node in old and one.node in new}
+    nodes = {step.node for step in steps if step.node in old and step.node in new}
     nodes = {node for node in nodes if _has_address_step(old[node]) != _has_address_step(new[node])}
-    network = [one for one in edit.all_steps if one.node in nodes and one.step in _NETWORK_STEPS]
-    return [*(one for one in steps if one.node not in nodes), *network]
+    network = [step for step in edit.all_steps if step.node in nodes and step.step in _NETWORK_STEPS]
+    return [*(step for step in steps if step.node not in nodes), *network]
 
 
 def _has_address_step(script: Script) -> bool:

@@ -20,9 +20,11 @@ def name_path(path: Path, description: Description) -> str:
     value: Any = description
     for depth, part in enumerate(path):
         if isinstance(part, str):
-            name, separator = f"{name}{separator}{spell_key(part)}", "."
+            name += separator + spell_key(part)
+            separator = "."
             value = getattr(value, part, None)
             continue
+
         value = value[part]
         if object_name := _name_object(path[:depth], value, description):
             name, separator = object_name, ", "
@@ -39,7 +41,9 @@ def _name_object(path: Path, entry: Any, description: Description) -> str:
         return ""
     if collection := load_cluster_object_kinds().get(table):
         name = get_object_name(collection, entry, description)
-        return kind.prefix + (name.partition(":")[2] if collection.is_type_in_id else name)
+        if collection.is_type_in_id:
+            _type, _, name = name.partition(":")
+        return kind.prefix + name
     return kind.prefix + _identify_entry(path, entry, 0)
 
 

@@ -46,28 +46,29 @@ class PartChanges(NamedTuple):
 
 def compare_script_parts(old_scripts: Mapping[str, str], new_scripts: Mapping[str, str]) -> PartChanges:
     """Compares two builds of one description, each given as {file name: text}. Missing old scripts are skipped."""
-    changed = {name: (old_scripts[name], new) for name, new in new_scripts.items() if old_scripts.get(name, new) != new}
-    current = _identify_shell_library_version(next(iter(new_scripts.values())))
-    # A single script that is left from an earlier build is enough to count as a runtime change.
-    runtimes = (
-        (_identify_shell_library_version(old), _identify_shell_library_version(new)) for old, new in changed.values()
-    )
-    old_runtime, new_runtime = next(((old, new) for old, new in runtimes if old != new), (current, current))
-    chapters = {
-        name
-        for old, new in changed.values()
-        for name, _ in _extract_optional_shell_modules(new) - _extract_optional_shell_modules(old)
-    }
+    old_runtime = new_runtime = _identify_shell_library_version(next(iter(new_scripts.values())))
+    is_state_changing_code_changed = False
+    chapters: set[str] = set()
+    node_parts = []
+
+    for name, new in new_scripts.items():
+        old = old_scripts.get(name)
+        if old is None or old == new:
+            continue
+        # A single script that is left from an earlier build is enough to count as a runtime change.
+        if old_runtime == new_runtime:
+            old_version, new_version = _identify_shell_library_version(old), _identify_shell_library_version(new)
+            if old_version != new_version:
+                old_runtime, new_runtime = old_version, new_version
+        if not is_state_changing_code_changed:
+            is_state_changing_code_changed = _extract_state_changing_code(old) != _extract_state_changing_code(new)
+        for chapter, _text in _extract_optional_shell_modules(new) - _extract_optional_shell_modules(old):
+            chapters.add(chapter)
+        if _extract_node_specific_code(old) != _extract_node_specific_code(new):
+            node_parts.append(name)
+
     return PartChanges(
-        old_runtime,
-        new_runtime,
-        any(_extract_state_changing_code(old) != _extract_state_changing_code(new) for old, new in changed.values()),
-        tuple(sorted(chapters)),
-        tuple(
-            name
-            for name, (old, new) in changed.items()
-            if _extract_node_specific_code(old) != _extract_node_specific_code(new)
-        ),
+        old_runtime, new_runtime, is_state_changing_code_changed, tuple(sorted(chapters)), tuple(node_parts)
     )
 
 

@@ -1,6 +1,8 @@
 """Corrects the changed steps of an edit that drops objects, or that changes which objects are exclusive.
 
 The steps' values do not show whether a dropped object is removed: that depends on all edits together.
+
+A table is exclusive if [exclusive] lists it: plans then remove its undescribed objects, apart from the exceptions.
 """
 
 from __future__ import annotations
@@ -19,33 +21,50 @@ from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.edit import ChangedStep, Edit
 from pvegen.tables.fates import Fate
 
-_STEP = "exclusive"
+_REMOVAL_STEP = "exclusive"
 
 
 def correct_removal_steps(
     edit: Edit, steps: list[ChangedStep], edited: Description, all_dropped: Sequence[DroppedObject]
 ) -> list[ChangedStep]:
-    """Returns the steps with the risk "removes" if a plan removes something, and "left" where an object stays.
+    """Returns the steps with the risk REMOVES if a plan removes something, and LEFT_UNCHANGED where an object stays.
 
     `edited` is the old description with only this edit. `all_dropped` are the objects that all edits together drop.
     """
-    first = edit.new.description.node[0].name
+    first_node = edit.new.description.node[0].name  # it removes the cluster-wide objects
     dropped = _list_objects_dropped_by(edit, edited, all_dropped)
-    fates = {one.fate for one in dropped}
+    fates = {item.fate for item in dropped}
+
     if dropped and _only_drops(edit):
-        steps = [step._replace(risk=Risk.LEFT_UNCHANGED) if _makes_changes(step, edit) else step for step in steps]
-    # This step's other changes only tell it what is described.
-    steps = [step._replace(risk=Risk.HARMLESS) if step.step == _STEP else step for step in steps]
+        steps = _replace_risks(steps, _get_writing_risks(edit), Risk.LEFT_UNCHANGED)
+    # Unless it removes something, this step only learns what is described.
+    steps = _mark_as_harmless(steps, _REMOVAL_STEP)
+
     if Fate.REMOVED in fates or _widens_exclusive(edit) or _moves_to_format_3(edit):
-        steps = [step for step in steps if (step.node, step.step) != (first, _STEP)]
-        if fates <= {Fate.REMOVED}:
-            steps = [step._replace(risk=Risk.HARMLESS) if step.risk == Risk.LEFT_UNCHANGED else step for step in steps]
-        steps.append(ChangedStep(first, _STEP, Risk.REMOVES))
+        nothing_stays = fates <= {Fate.REMOVED}
+        if nothing_stays:
+            steps = _replace_risks(steps, [Risk.LEFT_UNCHANGED], Risk.HARMLESS)
+        steps = _mark_as_removing(steps, _REMOVAL_STEP, [first_node])
+
     if edit.path[0] == "exclusive":
         steps = _correct_host_steps(edit, steps)
-    if any(_loses_last_token(one, edit.new.description) for one in dropped):
-        steps.append(ChangedStep(first, "access", Risk.NEEDS_PASSWORD))
+    if any(_loses_last_token(item, edit.new.description) for item in dropped):
+        steps.append(ChangedStep(first_node, "access", Risk.NEEDS_PASSWORD))
     return steps
+
+
+def _replace_risks(steps: list[ChangedStep], old: Sequence[Risk], new: Risk) -> list[ChangedStep]:
+    return [step._replace(risk=new) if step.risk in old else step for step in steps]
+
+
+def _mark_as_harmless(steps: list[ChangedStep], name: str) -> list[ChangedStep]:
+    return [step._replace(risk=Risk.HARMLESS) if step.step == name else step for step in steps]
+
+
+def _mark_as_removing(steps: list[ChangedStep], name: str, nodes: Sequence[str]) -> list[ChangedStep]:
+    """Returns the steps, with the named one as a removal on these nodes, even if its values are unchanged."""
+    others = [step for step in steps if step.step != name or step.node not in nodes]
+    return others + [ChangedStep(node, name, Risk.REMOVES) for node in nodes]
 
 
 def _list_objects_dropped_by(
@@ -55,23 +74,27 @@ def _list_objects_dropped_by(
         return []
     edited = vary.copy_with_value(edited, ("exclusive",), edit.new.description.exclusive)
     try:
-        own = list_dropped_objects(derive_cluster_settings(edit.old.description), derive_cluster_settings(edited))
+        dropped = list_dropped_objects(derive_cluster_settings(edit.old.description), derive_cluster_settings(edited))
     except (ValueError, KeyError, StopIteration):  # one edit alone may leave the description invalid
         return []
-    names = {one.name for one in own}
-    return [one for one in all_dropped if one.name in names]
+    names = {item.name for item in dropped}
+    return [item for item in all_dropped if item.name in names]
 
 
 def _only_drops(edit: Edit) -> bool:
     """Returns whether an edit that drops objects adds and changes nothing."""
     rule = find_diff_rules(edit.path).only_drops
     answer = rule(edit) if rule else None
-    return edit.kind == "removed" if answer is None else answer
+    if answer is not None:
+        return answer
+    return edit.kind == "removed"
 
 
-def _makes_changes(step: ChangedStep, edit: Edit) -> bool:
-    """Returns whether the step has the risk of creating or changing the edited objects."""
-    return step.risk in ((Risk.FIREWALL,) if "firewall" in edit.path else (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
+def _get_writing_risks(edit: Edit) -> list[Risk]:
+    """Returns the usual risks of the steps that create or change the edited objects."""
+    if "firewall" in edit.path:
+        return [Risk.FIREWALL]
+    return [Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS]
 
 
 def _moves_to_format_3(edit: Edit) -> bool:
@@ -81,36 +104,55 @@ def _moves_to_format_3(edit: Edit) -> bool:
 
 def _widens_exclusive(edit: Edit) -> bool:
     """Returns whether the edit adds an exclusive table of Proxmox VE's objects, or drops an exception for them."""
-    tables, patterns = _list_widenings(edit)
-    return bool(set(edit.new.description.exclusive.object_tables) & tables) or bool(
-        edit.new.description.exclusive.object_tables and any(map(list_kinds_for_pattern, patterns))
-    )
+    object_tables = set(edit.new.description.exclusive.object_tables)
+    if not object_tables:
+        return False
+    if object_tables & _list_added_tables(edit):
+        return True
+    return any(list_kinds_for_pattern(pattern) for pattern in _list_dropped_exceptions(edit))
 
 
-def _list_widenings(edit: Edit) -> tuple[set[str], set[str]]:
-    """Returns the exclusive tables that the edit adds, and the exceptions that it drops."""
-    if edit.path == ("exclusive", "tables"):
-        return set(edit.now) - set(edit.was), set()
-    return set(), set(edit.was) - set(edit.now) if edit.path == ("exclusive", "except") else set()
+def _list_added_tables(edit: Edit) -> set[str]:
+    if edit.path != ("exclusive", "tables"):
+        return set()
+    return set(edit.now) - set(edit.was)
+
+
+def _list_dropped_exceptions(edit: Edit) -> set[str]:
+    if edit.path != ("exclusive", "except"):
+        return set()
+    return set(edit.was) - set(edit.now)
 
 
 def _correct_host_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedStep]:
     """Returns the steps of an edit of [exclusive], with the risks of the steps that remove accounts and root's keys."""
-    tables, patterns = _list_widenings(edit)
-    new = edit.new.description
-    nodes = [node.name for node in new.node]
-    for table, name, removers in (("account", "accounts", nodes), ("ssh.root_keys", "root-keys", nodes[:1])):
-        steps = [step._replace(risk=Risk.HARMLESS) if step.step == name else step for step in steps]
-        is_unprotected = any(can_match_host_kind(pattern, HOST_KINDS[table]) for pattern in patterns)
-        if table in tables or (table in new.exclusive.tables and is_unprotected):
-            steps = [step for step in steps if step.step != name or step.node not in removers]
-            steps += [ChangedStep(node, name, Risk.REMOVES) for node in removers]
+    nodes = [node.name for node in edit.new.description.node]
+
+    steps = _mark_as_harmless(steps, "accounts")
+    if _widens_host_table(edit, "account"):
+        steps = _mark_as_removing(steps, "accounts", nodes)
+
+    # The nodes share root's keys, so only the first removes them.
+    steps = _mark_as_harmless(steps, "root-keys")
+    if _widens_host_table(edit, "ssh.root_keys"):
+        steps = _mark_as_removing(steps, "root-keys", nodes[:1])
     return steps
+
+
+def _widens_host_table(edit: Edit, table: str) -> bool:
+    """Returns whether the edit makes a host table exclusive, or drops an exception for an exclusive one."""
+    if table in _list_added_tables(edit):
+        return True
+    if table not in edit.new.description.exclusive.tables:
+        return False
+    return any(can_match_host_kind(pattern, HOST_KINDS[table]) for pattern in _list_dropped_exceptions(edit))
 
 
 def _loses_last_token(dropped: DroppedObject, new: Description) -> bool:
     """Returns whether the object is the last token of a user who therefore needs a password."""
-    name = dropped.id.rpartition("!")[0]
-    if dropped.kind != "token" or not name.endswith("@pve") or any(token.user == name for token in new.token):
+    if dropped.kind != "token":
         return False
-    return any(user.name == name and user.needs_password is None for user in new.user)
+    user_name, _, _token_name = dropped.id.rpartition("!")
+    if not user_name.endswith("@pve") or any(token.user == user_name for token in new.token):
+        return False
+    return any(user.name == user_name and user.needs_password is None for user in new.user)

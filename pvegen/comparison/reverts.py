@@ -9,6 +9,7 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Collection, Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 from pvegen.comparison.committed_folder import CommittedFolder
 from pvegen.comparison.compare import compare_clusters
@@ -25,21 +26,29 @@ from pvegen.targets import Targets, get_builtin_targets
 MAX_COMMITS = 20
 
 
+class _Version(NamedTuple):
+    commit: str
+    view: View
+
+
 def find_reverted_scripts(path: str, now: View, nodes: Collection[str] | None, targets: Targets) -> dict[str, str]:
     """Finds the nodes whose new script is identical to an earlier, since replaced version in the git history.
 
     Returns {node: commit of that version}, which is empty if the description is not in git. `nodes` are the nodes whose
     scripts change. None selects the nodes of the latest committed change, which is already built.
     """
+    if nodes is not None and not nodes:
+        return {}
     target = targets.load(now.description.cluster.target)
-    history = [*_read_description_git_history(Path(path), now, targets)] if nodes is None or nodes else []
-    while history and hash_description(history[0][1]) == hash_description(now):
+    history = list(_read_description_git_history(Path(path), now, targets))
+    while history and hash_description(history[0].view) == hash_description(now):
         del history[0]
-    if len(history) < 2:
+    if len(history) < 2:  # a revert needs the replaced version, and the one that replaced it
         return {}
     if nodes is None:
-        previous = history[0][1]
+        previous = history[0].view
         nodes = compare_clusters(previous, targets.load(previous.description.cluster.target), now, target).run
+
     current = _plan_scripts_by_node(now, targets)
     differed: set[str] = set()
     reverted: dict[str, str] = {}
@@ -98,8 +107,8 @@ def _plan_scripts_by_node(view: View, targets: Targets) -> dict[str, Script]:
     return {script.node: script for script in plan_node_scripts(view, targets.load(view.description.cluster.target))}
 
 
-def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[tuple[str, View]]:
-    """Yields (commit, description) for the valid committed versions of a description, newest first.
+def _read_description_git_history(path: Path, now: View, targets: Targets) -> Iterator[_Version]:
+    """Yields the valid committed versions of a description, newest first.
 
     A commit also counts if it changes only an included file or a source file of the current description `now`.
     """
@@ -108,6 +117,6 @@ def _read_description_git_history(path: Path, now: View, targets: Targets) -> It
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         for commit in log.stdout.decode().split():
             if view := load_committed_description(path, commit, targets):
-                yield commit, view
+                yield _Version(commit, view)
     except (OSError, subprocess.TimeoutExpired):
         return

@@ -13,17 +13,18 @@ from pvegen.describe.model.source_file import SourceFile
 
 def list_changed_lines(change: KeyChange) -> list[str]:
     """Returns the hunks of a unified diff of the key's text, or of the texts in an added table."""
+    lines = []
     if change.table is not None:
-        values = [("", leaf.value) for leaf in list_leaf_keys(change.table) if _is_text(leaf.value, leaf.path[-1])]
+        for leaf in list_leaf_keys(change.table):
+            if _is_text(leaf.value, leaf.path[-1]):
+                lines += _diff_lines([], _split_lines(leaf.value))
     elif is_summarized(change.was) or is_summarized(change.now):
-        values = [(change.was, change.now)]
-    else:
-        values = []
-    lines = [line for was, now in values for line in _diff_lines(_split_lines(was), _split_lines(now))]
+        lines += _diff_lines(_split_lines(change.was), _split_lines(change.now))
+
     if format_lines := find_diff_rules(change.path).format_lines:
-        lines += _diff_lines(
-            format_lines(change.path, change.was), format_lines(change.path, change.table or change.now)
-        )
+        old_lines = format_lines(change.path, change.was)
+        new_lines = format_lines(change.path, change.table or change.now)
+        lines += _diff_lines(old_lines, new_lines)
     return lines
 
 
@@ -54,4 +55,4 @@ def _split_lines(value: SourceFile | str | None) -> list[str]:
 
 
 def _diff_lines(old: list[str], new: list[str]) -> list[str]:
-    return list(difflib.unified_diff(old, new, lineterm=""))[2:]
+    return list(difflib.unified_diff(old, new, lineterm=""))[2:]  # without the two file names

@@ -10,7 +10,9 @@ from __future__ import annotations
 import difflib
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from functools import cached_property
+from itertools import pairwise
 from typing import NamedTuple
 
 from pvegen.comparison import variants as vary
@@ -30,11 +32,15 @@ from pvegen.targets.validation import SHAPE
 
 _FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
 
+ChangedLines = dict[int, bool]
+"""Maps a line's number to True if a setting determines its text, and to False if only its presence."""
+
 
 class Influence(NamedTuple):
     """A description key or OS property that affects some lines of a script.
 
     `sets` is True if it determines the text of these lines, and False if it only determines whether they are present.
+    `leaf` is the key, and None for an OS property.
     """
 
     name: str
@@ -79,9 +85,8 @@ class Tracer:
         self._plan = plan_node_script_by_index(view, target, index)
         self.script = self._renderer.render_script(self._plan)
         self.lines = self.script.text.split("\n")
-        self._own = self._renderer.render_node_lines(self._plan)
-        self._printed: dict[str, dict[int, SourceLine]] = {}
-        self._effects: list[tuple[Influence, str, dict[int, bool]]] | None = None
+        self._own_lines = self._renderer.render_node_lines(self._plan)
+        self._source_lines: dict[str, dict[int, SourceLine]] = {}
 
     def list_steps(self) -> list[str]:
         """Returns the names of the script's steps, in order."""
@@ -89,12 +94,14 @@ class Tracer:
 
     def find_step_lines(self, name: str) -> tuple[int, int]:
         """Returns the first and last line number of a step in the built script. Raises KeyError for an unknown step."""
-        number = self.list_steps().index(name) if name in self.list_steps() else -1
-        if number < 0:
+        if name not in self.list_steps():
             raise KeyError(name)
-        starts = [i for i, (_, snippet) in enumerate(self.script.origins) if get_kind(snippet) == "step"]
-        here = starts[number]
-        return self.script.origins[here][0], self.script.origins[here + 1][0] - 1
+
+        ranges = []
+        for (start, snippet), (next_start, _) in pairwise(self.script.origins):
+            if get_kind(snippet) == "step":
+                ranges.append((start, next_start - 1))
+        return ranges[self.list_steps().index(name)]
 
     def trace_lines(self, first: int, last: int) -> Trace:
         """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
@@ -102,6 +109,7 @@ class Tracer:
         step = self._find_step_at_line(first) if get_kind(snippet) == "step" else ""
         title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
         printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
+        influences = self._find_settings_affecting_lines(first, last)
         return Trace(
             first,
             last,
@@ -112,15 +120,17 @@ class Tracer:
             printed_by,
             number,
             self._find_function_at_line(first) if is_shared_snippet(snippet) else "",
-            self._find_settings_affecting_lines("key", first, last),
-            self._find_settings_affecting_lines("fact", first, last),
+            keys=[influence for influence in influences if influence.leaf],
+            facts=[influence for influence in influences if not influence.leaf],
         )
 
     def _find_step_at_line(self, line: int) -> str:
-        """Returns the name of the step that contains a line."""
-        return next(
-            name for name in self.list_steps() if self.find_step_lines(name)[0] <= line <= self.find_step_lines(name)[1]
-        )
+        """Returns the name of the step that contains a line, or ""."""
+        for name in self.list_steps():
+            first, last = self.find_step_lines(name)
+            if first <= line <= last:
+                return name
+        return ""
 
     def _find_function_at_line(self, line: int) -> str:
         """Returns the shared function that contains a line in its body or leading comment, or ""."""
@@ -145,17 +155,17 @@ class Tracer:
         if get_kind(snippet) == "library":
             return snippet, library.find_source_line(snippet, self.lines, line - 1)
         file = snippet if is_shared_snippet(snippet) else "script.sh"
-        if file not in self._printed:
-            self._printed[file] = self._map_source_lines(file)
-        found = self._printed[file].get(line)
+        if file not in self._source_lines:
+            self._source_lines[file] = self._map_source_lines(file)
+        found = self._source_lines[file].get(line)
         return (found.snippet, found.number) if found else (snippet, 0)
 
     def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
         """Maps line numbers of the script to template lines, for one shared file or for the node-specific code."""
         if file == "script.sh":
-            last = len(self.lines) - 1
-            numbers = [*range(1, len(self._own) + 1), last]
-            texts = [*self._own, self.lines[last - 1]]
+            last = len(self.lines) - 1  # the call of main, after the shared code
+            numbers = [*range(1, len(self._own_lines) + 1), last]
+            texts = [*self._own_lines, self.lines[last - 1]]
         else:
             start = next(first for first, snippet in self.script.origins if snippet == file)
             end = next(first for first, _ in self.script.origins if first > start)
@@ -167,72 +177,64 @@ class Tracer:
             return {}
         return dict(zip(numbers, match_lines_to_template_positions(texts, printed), strict=False))
 
-    def _find_settings_affecting_lines(self, kind: str, first: int, last: int) -> list[Influence]:
-        found: list[Influence] = []
-        if first > len(self._own):  # the runtime, and the last line
-            return found
-        for part, sort, changed in self._map_settings_to_script_lines():
-            touched = [sets for line, sets in changed.items() if first <= line <= last]
-            if sort == kind and touched:
-                found.append(part._replace(sets=any(touched)))
-        return sorted(found, key=lambda part: not part.sets)
+    def _find_settings_affecting_lines(self, first: int, last: int) -> list[Influence]:
+        if first > len(self._own_lines):  # the runtime, and the last line
+            return []
 
-    def _map_settings_to_script_lines(self) -> list[tuple[Influence, str, dict[int, bool]]]:
-        """Determines which script lines each description key and OS property affects. The result is cached.
+        influences = []
+        for influence, changed in self._lines_by_setting:
+            sets_text = [sets for line, sets in changed.items() if first <= line <= last]
+            if sets_text:
+                influences.append(influence._replace(sets=any(sets_text)))
+        return sorted(influences, key=lambda influence: not influence.sets)
 
-        Each line number maps to True if the setting determines the line's text, and to False if only its presence.
-        """
-        if self._effects is None:
-            self._effects = [*self._map_description_keys_to_script_lines(), *self._map_os_properties_to_script_lines()]
-        return self._effects
+    @cached_property
+    def _lines_by_setting(self) -> list[tuple[Influence, ChangedLines]]:
+        return [*self._map_description_keys_to_script_lines(), *self._map_os_properties_to_script_lines()]
 
-    def _map_description_keys_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+    def _map_description_keys_to_script_lines(self) -> Iterator[tuple[Influence, ChangedLines]]:
         description = self._view.description
         for leaf in vary.list_leaf_keys(description):
             if leaf.path == ("cluster", "target"):
-                named = Target("another", self._target.title, self._target.data)
-                renamed = vary.copy_with_value(description, leaf.path, "another")
-                variants: Iterator[tuple[Description, Target]] = iter([(renamed, named)])
+                renamed_target = Target("another", self._target.title, self._target.data)
+                variants = [(vary.copy_with_value(description, leaf.path, "another"), renamed_target)]
             elif self._can_affect_node(leaf):
-                variants = (
-                    (changed, self._target) for changed in vary.generate_description_variants(description, leaf)
-                )
+                descriptions = vary.generate_description_variants(description, leaf)
+                variants = [(variant, self._target) for variant in descriptions]
             else:
                 continue
-            yield (
-                Influence(format_key_path(leaf.path, description), False, leaf),
-                "key",
-                self._find_lines_changed_by_variants(variants),
-            )
+            influence = Influence(format_key_path(leaf.path, description), sets=False, leaf=leaf)
+            yield influence, self._find_lines_changed_by_variants(variants)
 
     def _can_affect_node(self, leaf: Leaf) -> bool:
         """Returns whether a description key might affect this node's script. Unset keys of other nodes cannot."""
-        own = leaf.path[:1] != ("node",) or leaf.path[1] == self._index
-        return own or (leaf.value is not None and leaf.value != leaf.key.default)
+        is_of_other_node = leaf.path[0] == "node" and leaf.path[1] != self._index
+        is_set = leaf.value is not None and leaf.value != leaf.key.default
+        return is_set or not is_of_other_node
 
-    def _map_os_properties_to_script_lines(self) -> Iterator[tuple[Influence, str, dict[int, bool]]]:
+    def _map_os_properties_to_script_lines(self) -> Iterator[tuple[Influence, ChangedLines]]:
         description = self._view.description
-        named = Target(self._target.name, self._target.title + "x", self._target.data)
-        yield Influence("title", False), "fact", self._find_lines_changed_by_variants(iter([(description, named)]))
+        retitled = Target(self._target.name, self._target.title + "x", self._target.data)
+        yield Influence("title", sets=False), self._find_lines_changed_by_variants([(description, retitled)])
         for section, keys in SHAPE.items():
             for key in keys:
                 variants = (
                     (description, changed) for changed in vary.generate_os_property_variants(self._target, section, key)
                 )
-                yield Influence(f"{section}.{key}", False), "fact", self._find_lines_changed_by_variants(variants)
+                yield Influence(f"{section}.{key}", sets=False), self._find_lines_changed_by_variants(variants)
 
-    def _find_lines_changed_by_variants(self, variants: Iterator[tuple[Description, Target]]) -> dict[int, bool]:
+    def _find_lines_changed_by_variants(self, variants: Iterable[tuple[Description, Target]]) -> ChangedLines:
         """Renders the node's script with each altered set of settings, and returns the lines that ever change."""
-        changed: dict[int, bool] = {}
+        changed: ChangedLines = {}
         for description, target in variants:
             try:
                 plan = plan_node_script_by_index(derive_cluster_settings(description), target, self._index)
                 if plan == self._plan:
                     continue
-                made = self._renderer.render_node_lines(plan)
+                lines = self._renderer.render_node_lines(plan)
             except (ValueError, KeyError, SnippetError):  # this variant is invalid
                 continue
-            for line, sets in _diff_header_and_body(self._own, made).items():
+            for line, sets in _diff_header_and_body(self._own_lines, lines).items():
                 changed[line] = changed.get(line, False) or sets
         return changed
 
@@ -242,40 +244,51 @@ def format_settings_behind_lint_finding(
 ) -> str:
     """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none."""
     view = next(view for view in views if view.node(node))
-    index = next(one.index for one in view.nodes if one.name == node)
+    index = next(candidate.index for candidate in view.nodes if candidate.name == node)
     tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))
     traced = tracer.trace_lines(line, line)
-    names = [part.name for part in (*traced.keys, *traced.facts) if part.sets]
+    names = [influence.name for influence in (*traced.keys, *traced.facts) if influence.sets]
     return " " + catalogue.format_message("review", "finding", names=", ".join(names)) if names else ""
 
 
-def _diff_header_and_body(old: list[str], new: list[str]) -> dict[int, bool]:
+def _diff_header_and_body(old: list[str], new: list[str]) -> ChangedLines:
     """Returns the lines that differ between two versions of a script.
 
     The header and the body are compared separately, because the header repeats values of the body.
     """
-    a, b = (next((i for i, line in enumerate(lines) if line.startswith("node=")), 0) for lines in (old, new))
-    rest = find_differing_lines(old[a:], new[b:])
-    return find_differing_lines(old[:a], new[:b]) | {line + a: sets for line, sets in rest.items()}
+    old_start, new_start = _find_body_start(old), _find_body_start(new)
+    in_header = find_differing_lines(old[:old_start], new[:new_start])
+    in_body = find_differing_lines(old[old_start:], new[new_start:])
+    return in_header | {old_start + line: sets for line, sets in in_body.items()}
 
 
-def find_differing_lines(old: list[str], new: list[str]) -> dict[int, bool]:
+def _find_body_start(lines: list[str]) -> int:
+    return next((index for index, line in enumerate(lines) if line.startswith("node=")), 0)
+
+
+def find_differing_lines(old: list[str], new: list[str]) -> ChangedLines:
     """Returns the numbers (from 1) of the lines in `old` that are changed or missing in `new`.
 
     Each number maps to True if the line was replaced by exactly one other line, and otherwise to False.
     """
+    # difflib is slow, so it gets only the lines between the common start and the common end.
     start = 0
     while start < min(len(old), len(new)) and old[start] == new[start]:
         start += 1
     end = 0
     while end < min(len(old), len(new)) - start and old[-1 - end] == new[-1 - end]:
         end += 1
-    middle, other = old[start : len(old) - end], new[start : len(new) - end]
-    found = {}
-    for tag, i1, i2, j1, j2 in difflib.SequenceMatcher(None, middle, other, autojunk=False).get_opcodes():
+    old_middle, new_middle = old[start : len(old) - end], new[start : len(new) - end]
+
+    changed = {}
+    for tag, old_from, old_to, new_from, new_to in difflib.SequenceMatcher(
+        None, old_middle, new_middle, autojunk=False
+    ).get_opcodes():
         if tag in ("replace", "delete"):
-            found.update({start + i + 1: tag == "replace" and i2 - i1 == j2 - j1 for i in range(i1, i2)})
-    return found
+            is_line_by_line = tag == "replace" and old_to - old_from == new_to - new_from
+            for index in range(old_from, old_to):
+                changed[start + index + 1] = is_line_by_line
+    return changed
 
 
 def format_key_path(path: Path, description: Description) -> str:

@@ -63,8 +63,8 @@ def list_alternative_values(leaf: Leaf) -> list[Any]:
         items = leaf.value or (None,)
         changed = [_pick_alternative_value(kind.item, item, example[0], quoted) for item in items]
         return [(*items[:i], item, *items[i + 1 :]) for i, item in enumerate(changed) if item is not None]
-    found = _pick_alternative_value(kind, leaf.value, example, quoted)
-    return [] if found is None else [found]
+    alternative = _pick_alternative_value(kind, leaf.value, example, quoted)
+    return [] if alternative is None else [alternative]
 
 
 def _vary_map(kind: MapOf, entries: FrozenMap, example: dict[str, Any]) -> Iterator[FrozenMap]:
@@ -89,23 +89,39 @@ def _pick_alternative_value(kind: Kind, value: Any, example: Any, quoted: list[s
     if isinstance(example if value is None else value, bool):
         return not value
     if kind.base == "integer":
-        low, high = kind.schema["minimum"], kind.schema["maximum"]
-        near = low if value is None else value + 1 if value < high else value - 1
-        candidates = (near, example) if low <= near <= high else ()
-        return next((one for one in candidates if one != value and is_valid_for_value_type(kind, one)), None)
+        return _pick_alternative_integer(kind, value, example)
     if kind.schema.get("enum"):
         return next((word for word in kind.schema["enum"] if word != value), None)
     if isinstance(value, ipaddress.IPv4Interface | ipaddress.IPv6Interface):
         # The next address often belongs to the next node, so this takes one from the other half of the network.
         other = type(value.ip)(int(value.ip) ^ max(value.network.num_addresses // 2, 1))
         return ipaddress.ip_interface(f"{other}/{value.network.prefixlen}")
+
     for text in (*_list_similar_texts(str(example)), *quoted):
         try:
-            found = kind.parse(text)
+            candidate = kind.parse(text)
         except InvalidValue:
             continue
-        if found != value and type(found) is (type(value) if value is not None else type(found)):
-            return found
+        if candidate != value and (value is None or type(candidate) is type(value)):
+            return candidate
+    return None
+
+
+def _pick_alternative_integer(kind: Kind, value: int | None, example: int) -> int | None:
+    low: int = kind.schema["minimum"]
+    high: int = kind.schema["maximum"]
+    if value is None:
+        neighbour = low
+    elif value < high:
+        neighbour = value + 1
+    else:
+        neighbour = value - 1
+    if not low <= neighbour <= high:
+        return None
+
+    for candidate in (neighbour, example):
+        if candidate != value and is_valid_for_value_type(kind, candidate):
+            return candidate
     return None
 
 
@@ -116,7 +132,14 @@ def _list_similar_texts(example: str) -> Iterator[str]:
     """
     positions = [at for at, character in enumerate(example) if character.isalnum()]
     for at in reversed(positions[-_MAX_CHANGED_CHARACTERS:]):
-        for other in "78" if example[at].isdigit() else "BC" if example[at].isupper() else "bc":
+        # At least one of two replacements differs from the character.
+        if example[at].isdigit():
+            replacements = "78"
+        elif example[at].isupper():
+            replacements = "BC"
+        else:
+            replacements = "bc"
+        for other in replacements:
             yield example[:at] + other + example[at + 1 :]
     yield example
 
@@ -128,11 +151,12 @@ def copy_with_value(table: Any, path: Path, value: Any) -> Any:
     first, rest = path[0], path[1:]
     if isinstance(table, tuple):
         return tuple(copy_with_value(item, rest, value) if i == first else item for i, item in enumerate(table))
-    now = getattr(table, str(first))
-    if now is None and rest:
-        now = table.KEYS[str(first)].kind()
+    inner = getattr(table, str(first))
+    if inner is None and rest:
+        inner = table.KEYS[str(first)].kind()
     values = {name: getattr(table, name) for name in table.KEYS}
-    return type(table)(**values | {str(first): copy_with_value(now, rest, value)})
+    values[str(first)] = copy_with_value(inner, rest, value)
+    return type(table)(**values)
 
 
 def generate_description_variants(description: Description, leaf: Leaf) -> Iterator[Description]:
@@ -140,16 +164,16 @@ def generate_description_variants(description: Description, leaf: Leaf) -> Itera
 
     If the key is a node's name, references to the node are updated as well.
     """
-    is_node = len(leaf.path) == 3 and leaf.path[0] == "node"
-    for value in (
-        _list_possible_join_members(description, leaf)
-        if is_node and leaf.path[2] == "joins"
-        else list_alternative_values(leaf)
-    ):
-        if is_node and leaf.path[2] == "name":
-            yield rename_node(description, int(leaf.path[1]), value)
-        else:
-            yield copy_with_value(description, leaf.path, value)
+    match leaf.path:
+        case ("node", int(index), "name"):
+            for name in list_alternative_values(leaf):
+                yield rename_node(description, index, name)
+        case ("node", _, "joins"):
+            for member in _list_possible_join_members(description, leaf):
+                yield copy_with_value(description, leaf.path, member)
+        case _:
+            for value in list_alternative_values(leaf):
+                yield copy_with_value(description, leaf.path, value)
 
 
 def rename_node(description: Description, number: int, name: str) -> Description:

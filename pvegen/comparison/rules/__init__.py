@@ -31,14 +31,19 @@ def assess_edit(edit: Edit) -> list[ChangedStep]:
 
 
 def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
-    key = edit.list_keys()[0]
     if edit.kind != "changed":
         return edit.steps
     if is_immutable_setting(edit.old.description, edit.path):
         return edit.set_risk(Risk.IMMUTABLE, lambda step: step.risk in (Risk.CLUSTER_WIDE, Risk.AFFECTS_GUESTS))
-    if edit.now == key.default and (steps := _assess_deleted_key(edit)) is not None:
-        return steps
-    return edit.set_risk(key.risk, lambda step: step.risk != Risk.HARMLESS) if key.risk else edit.steps
+
+    key = edit.list_keys()[0]
+    if edit.now == key.default:
+        steps = _assess_deleted_key(edit)
+        if steps is not None:
+            return steps
+    if key.risk:
+        return edit.set_risk(key.risk, lambda step: step.risk != Risk.HARMLESS)
+    return edit.steps
 
 
 def _assess_deleted_key(edit: Edit) -> list[ChangedStep] | None:

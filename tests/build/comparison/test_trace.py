@@ -42,7 +42,7 @@ ADDRESS = re.compile(r"(?<![\w.:])(?:\d+\.\d+\.\d+\.\d+|[0-9a-f]+:[0-9a-f:]+)(?!
 
 
 def list_node_specific_lines(one: Tracer) -> range:
-    return range(1, len(one._own) + 1)
+    return range(1, len(one._own_lines) + 1)
 
 
 @pytest.mark.core("local")
