@@ -1,6 +1,9 @@
 """Makes changes in the text of a description, each in the file that has the setting.
 
 The files are parsed once for each kind of change, and not for each change, so that the time grows linearly.
+
+A path is that of the merged description. Its `written` path is the one within the file that has it.
+tables/pull_rules.py defines entries, and ordered and grouped arrays.
 """
 
 from __future__ import annotations
@@ -28,21 +31,23 @@ def edit_texts(files: DescriptionFiles, texts: Texts, changes: Sequence[Change])
     grouped: dict[str, list[Change]] = defaultdict(list)
     by_kind: dict[str, list[Change]] = defaultdict(list)
     for change in changes:
-        if (table := change.entry.table) in load_rules()[table].GROUPED:
+        table = change.entry.table
+        if table in load_rules()[table].GROUPED:
             grouped[table].append(change)
         else:
             by_kind[change.kind].append(change)
+
     for change in by_kind["reorder"]:
         draft.reorder(change.order)
-    for those in _group_by_depth(by_kind["set"]):
-        draft.set_values(those)
-    for those in _group_by_depth(by_kind["add"]):
-        draft.add(those)
+    for batch in _group_by_depth(by_kind["set"]):
+        draft.set_values(batch)
+    for batch in _group_by_depth(by_kind["add"]):
+        draft.add(batch)
     # Deletions come last, so that a renamed object stays where its kind was.
     if by_kind["delete"]:
         draft.delete(by_kind["delete"])
-    for table, those in grouped.items():
-        draft.regroup(table, those)
+    for table, batch in grouped.items():
+        draft.regroup(table, batch)
     return draft.texts
 
 
@@ -67,25 +72,24 @@ class _Draft:
         entries = self._reload()
         places = [self._locate(entries[name].path) for name in names if name in entries]
         wanted = [written for _, written in places]
+        moves = {place: path for place, path in zip(sorted(wanted), wanted, strict=True) if place != path}
         # An ordered array is in one file.
         for editor in dict(places):
-            editor.move_items(
-                {place: path for place, path in zip(sorted(wanted), wanted, strict=True) if place != path}
-            )
+            editor.move_items(moves)
 
     def set_values(self, changes: Iterable[Change]) -> None:
         entries = self._reload()
         edits: dict[str, list[Values]] = defaultdict(list)
         for change in changes:
             edits[change.entry.name].append(change.values)
-        self._edit_tables((entries[name], those) for name, those in edits.items() if name in entries)
+        self._edit_tables((entries[name], entry_edits) for name, entry_edits in edits.items() if name in entries)
 
     def add(self, changes: Sequence[Change]) -> None:
         entries = self._reload()
         arrays: dict[Path, list[Change]] = defaultdict(list)
         for change in changes:
             entry = change.entry
-            if isinstance(entry.path[-1], str):
+            if isinstance(entry.path[-1], str):  # a single table, such as [datacenter]
                 _set_values(self._locate, entry._replace(values={}), [entry.values])
             elif not entry.parent:
                 arrays[entry.path[:-1]].append(change)
@@ -93,40 +97,58 @@ class _Draft:
                 arrays[(*entries[entry.parent].path, entry.path[-2])].append(change)
             else:
                 raise MissingParent(entry.parent)
-        ends = {one.path[:-1]: int(one.path[-1]) + 1 for one in entries.values() if isinstance(one.path[-1], int)}
+
+        lengths = {}
+        for entry in entries.values():
+            array, index = entry.path[:-1], entry.path[-1]
+            if isinstance(index, int):
+                lengths[array] = index + 1
+
         items: dict[Path, list[Values]] = {}
-        for array, those in arrays.items():
-            if those[0].order:
-                items |= _place_in_order(array, those, entries)
+        for array, additions in arrays.items():
+            if additions[0].order:
+                items |= _place_in_order(array, additions, entries)
             else:
-                items[(*array, ends.get(array, 0))] = [change.entry.values for change in those]
+                items[(*array, lengths.get(array, 0))] = [change.entry.values for change in additions]
         _insert(self._locate, items)
 
     def delete(self, changes: Iterable[Change]) -> None:
         entries = self._reload()
-        _delete(self._locate, [entries[one.entry.name].path for one in changes if one.entry.name in entries])
+        _delete(self._locate, [entries[change.entry.name].path for change in changes if change.entry.name in entries])
 
     def regroup(self, table: str, changes: Sequence[Change]) -> None:
+        """Edit a grouped array. Each of its tables is replaced by none, one or several."""
         self._reload()
-        wanted = {one.entry.name: {} if one.kind == "delete" else one.entry.values | one.values for one in changes}
-        present = [one for one in list_toml_tables(self._description) if one.table == table]
-        *replacements, added = load_rules()[table].regroup([one.values for one in present], wanted)
-        array, pairs = changes[0].entry.path[:-1], list(zip(present, replacements, strict=True))
-        self._edit_tables(
-            (entry, [dict.fromkeys(entry.values) | tables[0]])
-            for entry, tables in pairs
-            if tables and tables[0] != entry.values
-        )
-        following = [(index + 1, one) for index, tables in enumerate(replacements) for one in tables[1:]]
-        following += [(len(present), one) for one in added]
+        array = changes[0].entry.path[:-1]
+        wanted = {}
+        for change in changes:
+            wanted[change.entry.name] = {} if change.kind == "delete" else change.entry.values | change.values
+        present = [entry for entry in list_toml_tables(self._description) if entry.table == table]
+        *replacements, added = load_rules()[table].regroup([entry.values for entry in present], wanted)
+
+        edits = []
+        insertions = []
+        emptied_indexes = []
+        for index, (entry, tables) in enumerate(zip(present, replacements, strict=True)):
+            if not tables:
+                emptied_indexes.append(index)
+                continue
+            first, *further = tables
+            if first != entry.values:
+                edits.append((entry, [dict.fromkeys(entry.values) | first]))  # None deletes a key
+            insertions += [(index + 1, values) for values in further]
+        insertions += [(len(present), values) for values in added]
+
+        self._edit_tables(edits)
         items: dict[Path, list[Values]] = defaultdict(list)
-        for index, values in following:
+        for index, values in insertions:
             items[(*array, index)].append(values)
         _insert(self._locate, items)
+
+        # Each insertion before an emptied table has moved it by one.
         self._reload()
-        inserted = [index for index, _ in following]
-        emptied = [index for index, tables in enumerate(replacements) if not tables]
-        _delete(self._locate, [(*array, index + bisect_right(inserted, index)) for index in emptied])
+        inserted_indexes = [index for index, _ in insertions]
+        _delete(self._locate, [(*array, index + bisect_right(inserted_indexes, index)) for index in emptied_indexes])
 
     def _reload(self) -> dict[str, Entry]:
         self._source, data, _ = self._files.parse(self.texts)
@@ -140,12 +162,12 @@ class _Draft:
     def _edit_tables(self, edits: Iterable[tuple[Entry, Sequence[Values]]]) -> None:
         """A table of an array is edited on its own. Any other table may be spread over several files."""
         in_arrays: dict[TomlEditor, dict[Path, Callable[[TomlEditor, Path], None]]] = defaultdict(dict)
-        for entry, those in edits:
+        for entry, entry_edits in edits:
             if isinstance(entry.path[-1], int):
                 editor, written = self._locate(entry.path)
-                in_arrays[editor][written] = partial(_edit_table, entry, those)
+                in_arrays[editor][written] = partial(_edit_table, entry, entry_edits)
             else:
-                _set_values(self._locate, entry, those)
+                _set_values(self._locate, entry, entry_edits)
         for editor, functions in in_arrays.items():
             editor.edit_tables(functions)
 
@@ -184,13 +206,18 @@ def _set_values(locate: _Locator, entry: Entry, edits: Sequence[Values]) -> None
                 # An alternative key takes over the line, with its comment.
                 editor.rename_key((*written[:-1], deleted.pop(0)), key)
             editor.set_value(written, value)
+
         for key in deleted:
-            # Several files may add to one list.
-            count = len(present[key]) if isinstance(present[key], list) else 0
-            places = [locate((*entry.path, key, index)) for index in range(count or 1)]
-            for editor, written in dict(places).items():
-                editor.delete(written[:-1])
+            _delete_key(locate, (*entry.path, key), present[key])
         present |= values
+
+
+def _delete_key(locate: _Locator, path: Path, value: Any) -> None:
+    """Delete a key in each file that has it. Several files may add to one list, so each item is located."""
+    count = len(value) if value and isinstance(value, list) else 1
+    item_by_editor = dict(locate((*path, index)) for index in range(count))
+    for editor, item_path in item_by_editor.items():
+        editor.delete(item_path[:-1])
 
 
 def _edit_list(locate: _Locator, path: Path, old: list[Any], new: list[Any]) -> None:
@@ -206,17 +233,18 @@ def _insert(locate: _Locator, items: Mapping[Path, Sequence[Any]]) -> None:
     for path, values in items.items():
         index = int(path[-1])
         editor, written = locate((*path[:-1], max(index - 1, 0)))
-        by_editor[editor][(*written[:-1], int(written[-1]) + 1 if index else 0)] = values
-    for editor, those in by_editor.items():
-        editor.insert_items(those)
+        written_index = int(written[-1]) + 1 if index else 0
+        by_editor[editor][(*written[:-1], written_index)] = values
+    for editor, insertions in by_editor.items():
+        editor.insert_items(insertions)
 
 
 def _delete(locate: _Locator, paths: Iterable[Path]) -> None:
     by_editor: dict[TomlEditor, list[Path]] = defaultdict(list)
     for editor, written in map(locate, paths):
         by_editor[editor].append(written)
-    for editor, those in by_editor.items():
-        editor.delete(*those)
+    for editor, written_paths in by_editor.items():
+        editor.delete(*written_paths)
 
 
 class MissingParent(Exception):

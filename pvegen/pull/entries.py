@@ -52,11 +52,12 @@ def get_table_class(table: str) -> type[Table]:
 def list_entries(description: Description) -> dict[str, Entry]:
     """Return the entries that `pvegen pull` covers, by name."""
     tables = list(list_toml_tables(description))
-    return {
-        entry.name: entry
-        for rules in list_rules()
-        for entry in rules.adapt_entries([one for one in tables if one.table in rules.TABLES], description)
-    }
+    entries = {}
+    for rules in list_rules():
+        covered = [entry for entry in tables if entry.table in rules.TABLES]
+        for entry in rules.adapt_entries(covered, description):
+            entries[entry.name] = entry
+    return entries
 
 
 def list_settings(description: Description) -> Settings:
@@ -99,21 +100,38 @@ def _compute_checksum(value: object) -> str:
 def list_toml_tables(description: Description) -> Iterator[Entry]:
     """Yield one entry for each table of a description, including its maps, such as [sysctl]."""
 
+    def make_entry(path: Path, values: Values) -> Entry:
+        return Entry(format_table_name(path), escape_non_ascii(name_path(path, description)), path, values)
+
     def walk(table: Table, path: Path) -> Iterator[Entry]:
-        keys = [key for key in table.list_explicit_keys() if not isinstance(table.KEYS[key].kind, type)]
-        values = {key: _convert_value(getattr(table, key), is_content=key in table.CONTENT_KEYS) for key in keys}
-        maps = {(*path, key): values.pop(key) for key in keys if isinstance(values[key], dict)}
-        for here, found in ({path: values} | maps).items():
-            if here:
-                yield Entry(format_table_name(here), escape_non_ascii(name_path(here, description)), here, found)
+        values, maps = _split_values_and_maps(table)
+        if path:  # the top level is no entry
+            yield make_entry(path, values)
+        for key, map_values in maps.items():
+            yield make_entry((*path, key), map_values)
+
         for key, declared in table.KEYS.items():
             inner = getattr(table, key)
             if isinstance(inner, Table):
                 yield from walk(inner, (*path, key))
-            for number, item in enumerate(inner if declared.many else ()):
-                yield from walk(item, (*path, key, number))
+            elif declared.many:
+                for number, item in enumerate(inner):
+                    yield from walk(item, (*path, key, number))
 
     return walk(description, ())
+
+
+def _split_values_and_maps(table: Table) -> tuple[Values, dict[str, Values]]:
+    values, maps = {}, {}
+    for key in table.list_explicit_keys():
+        if isinstance(table.KEYS[key].kind, type):  # a nested table
+            continue
+        value = _convert_value(getattr(table, key), is_content=key in table.CONTENT_KEYS)
+        if isinstance(value, dict):
+            maps[key] = value
+        else:
+            values[key] = value
+    return values, maps
 
 
 def _convert_value(value: Any, *, is_content: bool) -> Any:
@@ -138,7 +156,7 @@ def _parse_table(kind: type[Table], data: Mapping[str, Any]) -> Any:
     values: dict[str, Any] = {}
     for name, key in kind.KEYS.items():
         if isinstance(key.kind, type) and key.many:
-            values[name] = tuple(_parse_table(key.kind, one) for one in given.get(name, ()))
+            values[name] = tuple(_parse_table(key.kind, item) for item in given.get(name, ()))
         elif isinstance(key.kind, type):
             values[name] = _parse_table(key.kind, given.get(name, {}))
         elif name in given:

@@ -34,7 +34,10 @@ class DescriptionFiles:
     def parse(self, texts: Texts) -> Read:
         """Return the merged TOML data of edited files."""
         main = parse_description_bytes(self.main, texts[self.main].encode())
-        return merge_included_files(main, lambda name: texts[name].encode()) if "include" in main[1] else main
+        _, data, _ = main
+        if "include" not in data:
+            return main
+        return merge_included_files(main, lambda name: texts[name].encode())
 
     def load(self, texts: Texts, targets: Targets) -> LoadResult:
         """Load and check edited files as `pvegen check` does."""
@@ -51,7 +54,8 @@ class DescriptionFiles:
     def format_diff(self, texts: Texts) -> Iterator[str]:
         """Yield the lines of a unified diff."""
         for name in self.list_edited(texts):
-            old, new = (one[name].removesuffix("\n").split("\n") for one in (self.texts, texts))
+            old = self.texts[name].removesuffix("\n").split("\n")
+            new = texts[name].removesuffix("\n").split("\n")
             yield from format_unified_diff(old, new, str(self.folder / name))
 
     def write(self, texts: Texts) -> None:
@@ -59,6 +63,7 @@ class DescriptionFiles:
         for name, content in self._contents.items():
             if (self.folder / name).read_bytes() != content:
                 raise pull_error("edited_meanwhile", file=self.folder / name)
+
         with ExitStack() as undo:
             for name in self.list_edited(texts):
                 path = (self.folder / name).resolve()

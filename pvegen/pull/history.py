@@ -31,7 +31,8 @@ class Setting(NamedTuple):
 class Undo(NamedTuple):
     """A setting that returns to its `value` before an apply. None stands for a missing entry, key or item.
 
-    `later_values` are its other values since then, and `folders` have made that apply or a later one.
+    `later_values` are its other values since then, and `folders` are the working folders that have made that apply or a
+    later one.
     """
 
     setting: Setting
@@ -43,25 +44,33 @@ class Undo(NamedTuple):
 
 def find_undos(history: Sequence[Apply], described: Settings) -> Iterator[Undo]:
     """Yield each setting that differs from the last apply, and has the value that some apply has replaced."""
-    states, own = [_flatten(one.settings) for one in history], _flatten(described)
-    for setting in own | states[-1] if states else ():
-        value = own.get(setting)
-        last = max((index for index, state in enumerate(states) if state.get(setting) == value), default=None)
-        if last is None or last == len(states) - 1:
+    if not history:
+        return
+    states = [_flatten(apply.settings) for apply in history]
+    described_state = _flatten(described)
+
+    for setting in described_state | states[-1]:
+        value = described_state.get(setting)
+        with_value = [index for index, state in enumerate(states) if state.get(setting) == value]
+        if not with_value or with_value[-1] == len(states) - 1:
             continue
+        replacing = with_value[-1] + 1  # the apply that has replaced the value
+
         # An entry that appears or disappears stands for its keys.
         existence = Setting(setting.table, setting.name)
-        if setting.key and len({existence in state for state in (own, states[last], states[last + 1])}) > 1:
+        exists = [existence in state for state in (described_state, states[replacing - 1], states[replacing])]
+        if setting.key and any(exists) and not all(exists):
             continue
-        later_values = {state.get(setting) for state in states[last + 1 :]}
-        folders = {folder for one in history[last + 1 :] for folder in one.folders}
-        yield Undo(setting, value, history[last + 1], later_values, folders)
+
+        later_values = {state.get(setting) for state in states[replacing:]}
+        folders = {folder for apply in history[replacing:] for folder in apply.folders}
+        yield Undo(setting, value, history[replacing], later_values, folders)
 
 
 def find_unfinished_undos(history: Sequence[Apply], unfinished: Apply, described: Settings) -> list[Undo]:
     """Return the undos of an apply that has not finished. Single steps may have been applied since."""
-    earlier = [one for one in history if one.time < unfinished.time]
-    return [one for one in find_undos([*earlier, unfinished], described) if one.apply is unfinished]
+    earlier = [apply for apply in history if apply.time < unfinished.time]
+    return [undo for undo in find_undos([*earlier, unfinished], described) if undo.apply is unfinished]
 
 
 def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: Targets) -> list[Undo]:
@@ -79,17 +88,27 @@ def filter_uncommitted(undos: Sequence[Undo], path: Path, view: View, targets: T
         value = load(commit).get(undo.setting)
         if not load(commit) or value not in undo.later_values:
             return False
+        if not parents:
+            return value is not None
         # A description that cannot be loaded may have had any value.
-        earlier = [load(parent).get(undo.setting) for parent in parents if load(parent)] if parents else [None]
+        earlier = [load(parent).get(undo.setting) for parent in parents if load(parent)]
         return value not in earlier
 
     if not undos:
         return []
     try:
         commits = list_description_commits(path, view, targets, f"--max-count={_MAX_COMMITS}")
+        if not commits:
+            return []
         if len(commits) == _MAX_COMMITS:
-            del commits[-1][1:]  # it stands for all earlier commits
-        return [one for one in undos if commits and not any(is_made_by(one, ids[0], ids[1:]) for ids in commits)]
+            oldest, *_parents = commits[-1]
+            commits[-1] = [oldest]  # it stands for all earlier commits
+
+        uncommitted = []
+        for undo in undos:
+            if not any(is_made_by(undo, commit, parents) for commit, *parents in commits):
+                uncommitted.append(undo)
+        return uncommitted
     except (OSError, subprocess.TimeoutExpired):
         return []
 
@@ -111,15 +130,16 @@ def list_description_commits(path: Path, view: View, targets: Targets, *options:
 
 
 def _flatten(settings: Settings) -> dict[Setting, object]:
-    found: dict[Setting, object] = {}
+    """Return a state: the value of each key, and True for each entry and list item that exists."""
+    state: dict[Setting, object] = {}
     for table, entries in settings.items():
         for name, values in entries.items():
             # A table of options, such as "datacenter" or "node[pve1].kernel", always exists.
             if "/" in name or name.endswith("]"):
-                found[Setting(table, name)] = True
+                state[Setting(table, name)] = True
             for key, value in values.items():
                 if isinstance(value, list):
-                    found |= {Setting(table, name, key, item): True for item in value}
+                    state |= {Setting(table, name, key, item): True for item in value}
                 else:
-                    found[Setting(table, name, key)] = value
-    return found
+                    state[Setting(table, name, key)] = value
+    return state

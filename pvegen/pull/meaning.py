@@ -15,6 +15,7 @@ from pvegen.tables.pull_rules import Entry, Values
 def is_unchanged(table: str, key: str, old: Values, new: Values) -> bool:
     """Return whether a key of an entry still means the same."""
     rules = load_rules()[table]
+    # A dialog of the web interface stores some defaults whenever it is saved.
     if key not in old and key in new and new[key] == rules.DIALOG_VALUES.get(f"{table}.{key}"):
         return True
     return _get_meaning(table, key, old) == _get_meaning(table, key, new) or rules.is_side_effect(key, old, new)
@@ -30,12 +31,13 @@ def is_applied(view: View, entry: Entry, key: str) -> bool:
 def subtract_items(table: str, key: str, items: Iterable[Any], others: Iterable[Any]) -> list[Any]:
     """Return the items of a list that another list lacks."""
     normalize = load_rules()[table].normalize
-    known = {normalize(key, item) for item in others}
-    return [item for item in items if normalize(key, item) not in known]
+    normalized_others = {normalize(key, item) for item in others}
+    return [item for item in items if normalize(key, item) not in normalized_others]
 
 
 def _get_meaning(table: str, key: str, values: Values) -> Any:
-    normalize, value = load_rules()[table].normalize, values.get(key, get_default(table, key))
+    normalize = load_rules()[table].normalize
+    value = values.get(key, get_default(table, key))
     if value in (None, "", []):
         return None
     return {normalize(key, item) for item in value} if isinstance(value, list) else normalize(key, value)
@@ -44,6 +46,7 @@ def _get_meaning(table: str, key: str, values: Values) -> Any:
 @cache
 def get_default(table: str, key: str) -> Any:
     """Return the value that describes a missing option, or None if only a missing key does."""
-    if f"{table}.{key}" in (stated := load_rules()[table].DEFAULTS):
-        return stated[f"{table}.{key}"]
+    defaults = load_rules()[table].DEFAULTS
+    if f"{table}.{key}" in defaults:
+        return defaults[f"{table}.{key}"]
     return find_key_default(table, get_table_class(table), key)

@@ -2,6 +2,15 @@
 
 Changes come from comparing two imports, never an import with the description: an import cannot see everything, and
 the description may be ahead of the cluster. The applied settings only show which settings the user has edited since.
+
+An entry therefore has four versions:
+
+                     at the last apply    today
+    description      `applied`            `described`
+    cluster          `then`, `old`        `now`, `new`
+
+A setting is one key, or a group of alternative keys. It is a conflict if it has changed in both rows.
+tables/pull_rules.py defines the rules of a table, and the sets of a snapshot's `reading`.
 """
 
 from __future__ import annotations
@@ -31,16 +40,16 @@ def find_differing_values(view: View, now: Snapshot, patterns: Sequence[str] = (
     """Compare the described keys with the cluster, for lack of a record. No change deletes an entry or a setting."""
     described = list_entries(view.description)
     then = now._replace(entries={name: described.get(name, entry) for name, entry in now.entries.items()})
-    found = find_differences(view, list_settings(view.description), then, now, patterns)
+    differences = find_differences(view, list_settings(view.description), then, now, patterns)
 
     def is_offered(change: Change) -> bool:
         has_value = any(value is not None for value in change.values.values())
         return change.kind == "add" or (has_value and any(is_applied(view, change.entry, key) for key in change.values))
 
-    found.changes = list(filter(is_offered, found.changes))
+    differences.changes = list(filter(is_offered, differences.changes))
     compared = [name for name, entry in described.items() if entry.values and name not in now.reading.unseen]
-    found.missing = [name for name in compared if not now.has(name)]
-    return found
+    differences.missing = [name for name in compared if not now.has(name)]
+    return differences
 
 
 class _Merge:
@@ -52,12 +61,13 @@ class _Merge:
         self._applied = {name: values for table in load_rules() for name, values in applied.get(table, {}).items()}
         self._deleted_by_user = (self._applied.keys() | now.recorded) - self._described.keys()
         self._parents_of_new_entries = {
-            one.parent for name, one in self._described.items() if name not in self._applied
+            entry.parent for name, entry in self._described.items() if name not in self._applied
         }
+        # The content of a firewall rule is its name, so an edit in the cluster renames it.
         self._new_names = {
             old: new for old, new in find_edited_entries(then.entries, now.entries) if new not in self._described
         }
-        self._found = Differences(then=then.entries, now=now.entries)
+        self._differences = Differences(then=then.entries, now=now.entries)
 
     def run(self, patterns: Sequence[str]) -> Differences:
         self._compare_orders()
@@ -68,42 +78,56 @@ class _Merge:
                 self._compare_entry(entry, now)
             elif (self._then.has(name) or name in self._then.guests) and not self._now.has(name):
                 self._delete_entry(entry)
+
+        # The user has deleted an entry that somebody has edited in the cluster.
         for old, new in self._new_names.items():
             if old in self._applied and old not in self._described:
                 change = Change("set", self._then.entries[old])
-                self._found.conflicts.append(Conflict(change, self._applied[old], None, self._now.entries[new].values))
+                self._differences.conflicts.append(
+                    Conflict(change, self._applied[old], None, self._now.entries[new].values)
+                )
+
         self._add_entries(patterns)
         present = self._described.keys() & self._now.entries.keys()
-        self._found.notes += [note for name, note in self._now.reading.notes.items() if name in present]
-        return self._found
+        self._differences.notes += [note for name, note in self._now.reading.notes.items() if name in present]
+        return self._differences
 
     def _compare_entry(self, entry: Entry, now: Entry) -> None:
-        table, rules = entry.table, load_rules()[entry.table]
-        applied, new = (rules.respell(one, entry.values) for one in (self._applied.get(entry.name, {}), now.values))
+        rules = load_rules()[entry.table]
+        applied = rules.respell(self._applied.get(entry.name, {}), entry.values)
+        new = rules.respell(now.values, entry.values)
         if then := self._then.entries.get(entry.name):
             old = rules.respell(self._add_deleted_guests(then), entry.values)
         else:
             old = {key: value for key, value in applied.items() if key in new}
+
         for keys in self._list_changed_settings(entry, old, new):
-            edited = entry.values | {key: _merge_value(entry, key, old, new) for key in keys}
-            edited |= dict.fromkeys(rules.list_obsolete_keys(edited, new))
-            edited = rules.drop_deleted_parts(entry._replace(values=edited), entry.values, self._now.recorded)
-            values = {key: value for key, value in edited.items() if value != entry.values.get(key)}
+            values = self._find_values_to_set(entry, keys, old, new)
             if not values:
                 continue
+
             change = Change("set", entry, values)
-            is_edited = not all(is_unchanged(table, key, applied, entry.values) for key in keys)
+            is_edited = not all(is_unchanged(entry.table, key, applied, entry.values) for key in keys)
             if self._has_new_secret(entry) and not any(key in new for key in keys):
-                self._found.secret.append(change)
+                self._differences.secret.append(change)
             elif is_edited or any(self._is_deletion_pending(entry, key, old) for key in values):
-                shown = ({key: one[key] for key in keys if key in one} for one in (applied, entry.values, new))
-                self._found.conflicts.append(Conflict(change, *shown))
+                sides = [_select_keys(side, keys) for side in (applied, entry.values, new)]
+                self._differences.conflicts.append(Conflict(change, *sides))
             else:
-                self._found.changes.append(change)
+                self._differences.changes.append(change)
+
+    def _find_values_to_set(self, entry: Entry, keys: Sequence[str], old: Values, new: Values) -> Values:
+        """Return the values with which a described entry keeps the change of one setting. None deletes a key."""
+        rules = load_rules()[entry.table]
+        edited = entry.values | {key: _merge_value(entry, key, old, new) for key in keys}
+        edited |= dict.fromkeys(rules.list_obsolete_keys(edited, new))
+        edited = rules.drop_deleted_parts(entry._replace(values=edited), entry.values, self._now.recorded)
+        return {key: value for key, value in edited.items() if value != entry.values.get(key)}
 
     def _has_new_secret(self, entry: Entry) -> bool:
         """Return whether the probe now hides a further option of an entry, whose key then seems to be cleared."""
-        then, now = (one.reading.hidden_options.get(entry.name, set()) for one in (self._then, self._now))
+        then = self._then.reading.hidden_options.get(entry.name, set())
+        now = self._now.reading.hidden_options.get(entry.name, set())
         return not now <= then
 
     def _is_deletion_pending(self, entry: Entry, key: str, old: Values) -> bool:
@@ -116,7 +140,7 @@ class _Merge:
         for key, items in self._applied.get(then.name, {}).items():
             if isinstance(items, list) and any(str(item) in guests for item in items):
                 # An object whose described guests are all gone has kept its own, which these would have replaced.
-                replaced = next((group for group in load_rules()[then.table].ALTERNATIVES if key in group), ())
+                replaced = _find_alternatives(then.table, key)
                 values = {other: value for other, value in values.items() if other not in replaced}
                 values[key] = [item for item in items if str(item) in guests or item in then.values.get(key, ())]
         return values
@@ -124,13 +148,15 @@ class _Merge:
     def _list_changed_settings(self, entry: Entry, old: Values, new: Values) -> Iterable[tuple[str, ...]]:
         """Return the keys of each setting that differs."""
         rules = load_rules()[entry.table]
-        unknown = {key for one in (self._then, self._now) for key in one.reading.unknown_keys.get(entry.name, ())}
+        unknown = {
+            key for snapshot in (self._then, self._now) for key in snapshot.reading.unknown_keys.get(entry.name, ())
+        }
         keys = [key for key in old | new if key not in unknown and f"{entry.table}.{key}" not in rules.IGNORED]
         changed = [key for key in keys if old.get(key) != new.get(key)]
         if entry.table in rules.ORDERED:
             # Its content is its name, which only one edit may change.
             return [tuple(changed)]
-        return dict.fromkeys(next((group for group in rules.ALTERNATIVES if key in group), (key,)) for key in changed)
+        return dict.fromkeys(_find_alternatives(entry.table, key) or (key,) for key in changed)
 
     def _delete_entry(self, entry: Entry) -> None:
         if entry.name not in self._applied:
@@ -138,35 +164,44 @@ class _Merge:
         applied = load_rules()[entry.table].respell(self._applied[entry.name], entry.values)
         is_edited = not all(is_unchanged(entry.table, key, applied, entry.values) for key in applied | entry.values)
         if is_edited or entry.name in self._parents_of_new_entries:
-            self._found.conflicts.append(Conflict(Change("delete", entry), applied, entry.values, None))
+            self._differences.conflicts.append(Conflict(Change("delete", entry), applied, entry.values, None))
         else:
-            self._found.changes.append(Change("delete", entry))
+            self._differences.changes.append(Change("delete", entry))
 
     def _add_entries(self, patterns: Sequence[str]) -> None:
-        reading, parents = self._now.reading, {"", *self._described}
-        arrays = {self._now.entries[names[0]].parent: tuple(names) for names in list_ordered_arrays(self._now.entries)}
+        parents = {"", *self._described}  # "" is the parent of a top-level entry
         edited = set(self._new_names.values())
+        order_by_parent = {}
+        for names in list_ordered_arrays(self._now.entries):
+            order_by_parent[self._now.entries[names[0]].parent] = tuple(names)
+
         for name in self._list_undescribed_names():
             entry = self._now.entries.get(name)
             is_wanted = (self._is_new(name) and name not in edited) or matches_any_pattern(name, patterns)
             if name in self._deleted_by_user or (entry and self._is_deleted_part(entry)):
-                self._found.deleted += [name] * is_wanted
+                if is_wanted:
+                    self._differences.deleted.append(name)
             elif entry is None:
-                self._found.undescribable += [name] * is_wanted
+                if is_wanted:
+                    self._differences.undescribable.append(name)
             elif is_wanted and entry.parent in parents:
                 parents.add(name)
                 is_ordered = entry.table in load_rules()[entry.table].ORDERED
-                order = arrays[entry.parent] if is_ordered else ()
-                self._found.changes.append(Change("add", self._prepare_addition(entry), order=order))
-            elif name not in reading.built_in or self._has_changed(entry):
-                self._found.undescribed.append(name)
+                order = order_by_parent[entry.parent] if is_ordered else ()
+                self._differences.changes.append(Change("add", self._prepare_addition(entry), order=order))
+            elif name not in self._now.reading.built_in or self._has_changed(entry):
+                self._differences.undescribed.append(name)
 
     def _list_undescribed_names(self) -> Iterator[str]:
         """Yield the cluster's objects that are neither described nor left to others."""
-        known = {*self._described, *(one.name for one in list_cluster_objects(self._view)), *self._now.reading.foreign}
-        known |= {new for old, new in self._new_names.items() if old in known or old in self._deleted_by_user}
+        skipped = {
+            *self._described,
+            *(item.name for item in list_cluster_objects(self._view)),
+            *self._now.reading.foreign,
+        }
+        skipped |= {new for old, new in self._new_names.items() if old in skipped or old in self._deleted_by_user}
         for name in dict.fromkeys([*self._now.entries, *sorted(self._now.reading.existing)]):
-            if name not in known and not matches_any_pattern(name, self._view.description.exclusive.exceptions):
+            if name not in skipped and not matches_any_pattern(name, self._view.description.exclusive.exceptions):
                 yield name
 
     def _is_new(self, name: str) -> bool:
@@ -196,23 +231,40 @@ class _Merge:
         return entry._replace(values={key: values[key] for key in kept})
 
     def _compare_orders(self) -> None:
+        """Find the ordered arrays whose entries the cluster has moved. Only entries with all four versions count."""
         old_names = {new: old for old, new in self._new_names.items()}
-        now = [old_names.get(name, name) for name in self._now.entries]
-        positions = [
-            {name: index for index, name in enumerate(one)}
-            for one in (self._applied, self._described, self._then.entries, now)
-        ]
+        applied_index = _index_names(self._applied)
+        old_index = _index_names(self._then.entries)
+        new_index = _index_names(old_names.get(name, name) for name in self._now.entries)
+
         for names in list_ordered_arrays(self._described):
-            common = [name for name in names if all(name in one for one in positions)]
-            applied, described, old, new = (sorted(common, key=one.__getitem__) for one in positions)
+            described = [name for name in names if name in applied_index and name in old_index and name in new_index]
+            applied = sorted(described, key=lambda name: applied_index[name])
+            old = sorted(described, key=lambda name: old_index[name])
+            new = sorted(described, key=lambda name: new_index[name])
             if new in (old, described):
                 continue
-            moved = next(name for name, other in zip(new, described, strict=True) if name != other)
-            change = Change("reorder", self._described[moved], order=tuple(new))
+
+            first_moved = next(name for name, other in zip(new, described, strict=True) if name != other)
+            change = Change("reorder", self._described[first_moved], order=tuple(new))
             if applied == described:
-                self._found.changes.append(change)
+                self._differences.changes.append(change)
             else:
-                self._found.conflicts.append(Conflict(change, *({"order": one} for one in (applied, described, new))))
+                conflict = Conflict(change, {"order": applied}, {"order": described}, {"order": new})
+                self._differences.conflicts.append(conflict)
+
+
+def _find_alternatives(table: str, key: str) -> tuple[str, ...]:
+    """Return the group of alternative keys that includes this one, or ()."""
+    return next((group for group in load_rules()[table].ALTERNATIVES if key in group), ())
+
+
+def _select_keys(values: Values, keys: Iterable[str]) -> Values:
+    return {key: values[key] for key in keys if key in values}
+
+
+def _index_names(names: Iterable[str]) -> dict[str, int]:
+    return {name: index for index, name in enumerate(names)}
 
 
 def _merge_value(entry: Entry, key: str, old: Values, new: Values) -> Any:

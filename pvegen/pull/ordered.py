@@ -51,4 +51,5 @@ def _find_most_similar(entry: Entry, candidates: Sequence[Entry]) -> str | None:
     for other in candidates:
         keys = entry.values | other.values
         shares[other.name] = sum(entry.values.get(key) == other.values.get(key) for key in keys) / len(keys)
-    return max((name for name in shares if shares[name] >= 0.5), key=shares.__getitem__, default=None)
+    similar = [name for name, share in shares.items() if share >= 0.5]
+    return max(similar, key=lambda name: shares[name], default=None)

@@ -1,4 +1,9 @@
-"""Relates the changes and warnings of plans to entries."""
+"""Relates the changes and warnings of plans to entries.
+
+An entry is an object or table of the description, with a name such as "user/anna@pve" or "file[/etc/motd on pve1]".
+A host table is one without rules for `pvegen pull`. Plans show commands and lines of files, not keys, so most
+comparisons here look for the same words.
+"""
 
 from __future__ import annotations
 
@@ -15,25 +20,31 @@ from pvegen.pve.text import escape_non_ascii
 _DROPPED = "undescribed: "
 _NAMES = re.compile(r"\S+/\S*[^\s,.](?:, \S+/\S*[^\s,.])*")
 _HOST_ENTRY_ID = re.compile(r"\[([^][]+?)(?: on [^][]+)?\]$")
+# The part of a name before the ID, such as "user/" or "firewall/node/pve1/".
 _OBJECT_KIND = re.compile(r"^(firewall/(node|group)/[^/]+|firewall/[^/]+|[^/]+)/")
 
 
 def is_part_of(object_name: str, entry_name: str) -> bool:
     """Return whether a name in a plan is that of an entry, or of its part: a role, a membership or a job's guests."""
     if object_name.startswith("member/"):
-        return entry_name == f"user/{object_name.partition(':')[2]}"
+        _group, _, user = object_name.partition(":")
+        return entry_name == f"user/{user}"
     if object_name == f"{entry_name}/guest-selection":
         return True
-    return entry_name in (object_name.replace("/|", "/"), object_name.rpartition(":")[0])
+    as_enabled_rule = object_name.replace("/|", "/")  # a disabled firewall rule starts with "|"
+    without_role = object_name.rpartition(":")[0]
+    return entry_name in (as_enabled_rule, without_role)
 
 
 def is_changed_by(changes: Iterable[Change], table: str, name: str, key: str = "") -> bool:
     """Return whether a planned change concerns an entry. Of a host table, only the step is compared."""
-    return any(
-        is_part_of(change.object, name)
-        or (is_applied_by(change.step, table, name, key) and (table not in load_rules() or _may_concern(change, name)))
-        for change in changes
-    )
+    is_host_table = table not in load_rules()
+    for change in changes:
+        if is_part_of(change.object, name):
+            return True
+        if is_applied_by(change.step, table, name, key) and (is_host_table or _may_concern(change, name)):
+            return True
+    return False
 
 
 def _may_concern(change: Change, name: str) -> bool:
@@ -55,10 +66,10 @@ def is_undone_by(changes: Iterable[Change], undo: Undo) -> bool:
 
 def _names_entry(change: Change, table: str, name: str) -> bool:
     """Return whether a change has the ID of an entry of a host table, such as the path in "file[/etc/motd]"."""
-    found = _HOST_ENTRY_ID.search(name)
-    if found is None or table == "node" or table in load_rules():
+    entry_id = _HOST_ENTRY_ID.search(name)
+    if entry_id is None or table == "node" or table in load_rules():
         return True
-    return _split_words(found[1]) <= _split_words(" ".join([change.step, change.object, *change.details]))
+    return _split_words(entry_id[1]) <= _split_words(" ".join([change.step, change.object, *change.details]))
 
 
 def _shows_setting(change: Change, undo: Undo) -> bool:
@@ -75,6 +86,7 @@ def _shows_setting(change: Change, undo: Undo) -> bool:
         return True
     else:
         terms = [_OBJECT_KIND.sub("", name)]
+
     # A command can repeat the options that stay as they are.
     differences = [line for line in change.details if line.startswith(("-", "+"))]
     lines = [change.object, *(differences or change.details)]
@@ -86,11 +98,14 @@ def _split_words(text: str) -> set[str]:
 
 
 def hide_dropped_names(plan: SavedPlan, is_hidden: Callable[[str], bool]) -> SavedPlan:
-    """Return a copy of a plan for its summary, whose warnings leave out some of those objects."""
+    """Return a copy of a plan for its summary, whose warnings about dropped objects leave out the hidden names."""
     warnings = []
     for warning in plan.warnings:
-        if not (warning.startswith(_DROPPED) and (found := _NAMES.search(warning))):
+        match = _NAMES.search(warning) if warning.startswith(_DROPPED) else None
+        if match is None:
             warnings.append(warning)
-        elif names := [name for name in found[0].split(", ") if not is_hidden(name)]:
-            warnings.append(warning.replace(found[0], ", ".join(names)))
+            continue
+        shown_names = [name for name in match[0].split(", ") if not is_hidden(name)]
+        if shown_names:
+            warnings.append(warning.replace(match[0], ", ".join(shown_names)))
     return plan._replace(warnings=tuple(warnings))

@@ -26,8 +26,10 @@ class Proposal:
         self.rejected: list[tuple[Change, str]] = []
         while changes:
             self.rejected = self._take(changes)
+            if len(self.rejected) == len(changes):
+                break
             # A change may need a later one, such as a job its new storage.
-            changes = [change for change, _ in self.rejected] if len(self.rejected) < len(changes) else []
+            changes = [change for change, _ in self.rejected]
 
     def list_added_objects(self) -> list[str]:
         """Return the names of the objects and firewall entries that only the edited description has."""
@@ -40,6 +42,7 @@ class Proposal:
         taken = {
             name for name in old | new if name not in old or name not in new or old[name].values != new[name].values
         }
+
         # Undescribed objects have an effect too, so this compares the cluster with and without the taken changes.
         before = {name: entry for name, entry in differences.now.items() if name not in taken}
         before |= {name: entry for name, entry in differences.then.items() if name in taken}
@@ -61,10 +64,11 @@ class Proposal:
         if loaded.view is not None:
             self.texts, self.view = texts, loaded.view
             return []
-        errors = [one for one in loaded.diagnostics if not one.is_warning]
+
+        errors = [diagnostic for diagnostic in loaded.diagnostics if not diagnostic.is_warning]
         if invalid := self._find_invalid_additions(changes, texts, errors):
-            rejected = [(one, invalid[one.entry.name]) for one in changes if one.entry.name in invalid]
-            return rejected + self._take([one for one in changes if one.entry.name not in invalid])
+            rejected = [(change, invalid[change.entry.name]) for change in changes if change.entry.name in invalid]
+            return rejected + self._take([change for change in changes if change.entry.name not in invalid])
         return self._take_parts(changes, _format_error(errors[0]))
 
     def _take_parts(self, changes: Sequence[Change], error: str) -> list[tuple[Change, str]]:
@@ -79,15 +83,20 @@ class Proposal:
         source, data, _ = self._files.parse(texts)
         entries = list_entries(parse_covered_tables(data))
         names: dict[tuple[str, Path], str] = {}
-        for entry in (entries.get(one.entry.name) for one in changes if one.kind == "add"):
-            if entry and entry.table not in load_rules()[entry.table].GROUPED:
+        for change in changes:
+            entry = entries.get(change.entry.name)
+            if change.kind == "add" and entry and entry.table not in load_rules()[entry.table].GROUPED:
                 file, path = source.find_origin(entry.path)
                 names[file.name, path] = entry.name
+
         invalid: dict[str, str] = {}
         for error in errors:
-            places = ((error.source.name, error.path[:length]) for length in range(len(error.path), 0, -1))
-            if name := next((names[place] for place in places if place in names), None):
-                invalid.setdefault(name, _format_error(error))
+            # The innermost added table around the error gets it.
+            for length in range(len(error.path), 0, -1):
+                place = (error.source.name, error.path[:length])
+                if place in names:
+                    invalid.setdefault(names[place], _format_error(error))
+                    break
         return invalid
 
 
@@ -100,10 +109,15 @@ def _halve_changes(changes: Sequence[Change]) -> list[list[Change]]:
     by_owner: dict[str, list[Change]] = {}
     by_entry: dict[str, list[Change]] = {}
     for change in changes:
-        by_owner.setdefault(next(iter(change.entry.owners), change.entry.name), []).append(change)
+        owner = change.entry.owners[0] if change.entry.owners else change.entry.name
+        by_owner.setdefault(owner, []).append(change)
         by_entry.setdefault(change.entry.name, []).append(change)
-    groups = next(
-        (list(parts.values()) for parts in (by_owner, by_entry) if len(parts) > 1), [[one] for one in changes]
-    )
+
+    if len(by_owner) > 1:
+        groups = list(by_owner.values())
+    elif len(by_entry) > 1:
+        groups = list(by_entry.values())
+    else:
+        groups = [[change] for change in changes]
     middle = len(groups) // 2
     return [list(chain(*groups[:middle])), list(chain(*groups[middle:]))]

@@ -10,6 +10,7 @@ from pvegen.pull.entries import Settings, hide_template_values
 
 FORMAT = 1
 MAX_APPLIES = 20
+_TIME_LIMIT = 2**33  # in the year 2242
 
 
 class Apply(NamedTuple):
@@ -50,7 +51,8 @@ class NewerRecord(Exception):
 
 def format_record(record: Record) -> bytes:
     """Return the content of the record's file: one line of JSON."""
-    history, baseline = [one._asdict() for one in record.history], record.baseline and record.baseline._asdict()
+    history = [apply._asdict() for apply in record.history]
+    baseline = record.baseline._asdict() if record.baseline else None
     data = {"format": FORMAT, "history": history, "baseline": baseline}
     if record.unfinished:
         data["unfinished"] = record.unfinished._asdict()
@@ -65,7 +67,7 @@ def parse_record(text: str) -> Record:
         data = json.loads(text)
         if data["format"] > FORMAT:
             raise NewerRecord
-        history = [Apply(**_check_fields(one)) for one in data["history"]]
+        history = [Apply(**_check_fields(fields)) for fields in data["history"]]
         baseline = Baseline(**_check_fields(data["baseline"])) if data["baseline"] else None
         unfinished = Apply(**_check_fields(data["unfinished"])) if "unfinished" in data else None
         seen_removals = {key: list(map(str, folders)) for key, folders in data.get("seen_removals", {}).items()}
@@ -75,15 +77,21 @@ def parse_record(text: str) -> Record:
 
 
 def _check_fields(fields: dict[str, Any]) -> dict[str, Any]:
+    """Return the fields of an apply or a baseline. Raises ValueError if one has the wrong type."""
     types = {"time": int, "folders": list, "settings": dict}
-    values = [value for table in fields["settings"].values() for entry in table.values() for value in entry.values()]
-    items = [item for value in values for item in (value if isinstance(value, list) else [value])]
-    if not (
-        all(isinstance(value, types.get(name, str)) for name, value in fields.items())
-        and all(isinstance(item, str | int) for item in (*items, *fields.get("folders", ())))
-        and 0 <= fields["time"] < 2**33
-    ):
+    if not all(isinstance(value, types.get(name, str)) for name, value in fields.items()):
         raise ValueError
+    if not 0 <= fields["time"] < _TIME_LIMIT:
+        raise ValueError
+
+    scalars = list(fields.get("folders", ()))
+    for table in fields["settings"].values():
+        for entry in table.values():
+            for value in entry.values():
+                scalars += value if isinstance(value, list) else [value]
+    if not all(isinstance(scalar, str | int) for scalar in scalars):
+        raise ValueError
+
     # Version 0.8.0 has recorded the template values themselves.
     return fields | {"settings": hide_template_values(fields["settings"])}
 
@@ -91,9 +99,10 @@ def _check_fields(fields: dict[str, Any]) -> dict[str, Any]:
 def merge_histories(applies: Iterable[Apply]) -> list[Apply]:
     """Return one history from the applies that any node knows. A repeated apply only adds its folder."""
     history: list[Apply] = []
-    for one in sorted(applies, key=lambda one: one.time):
-        if history and history[-1].settings == one.settings:
-            history[-1] = history[-1]._replace(folders=list(dict.fromkeys([*history[-1].folders, *one.folders])))
+    for apply in sorted(applies, key=lambda apply: apply.time):
+        if history and history[-1].settings == apply.settings:
+            folders = dict.fromkeys([*history[-1].folders, *apply.folders])
+            history[-1] = history[-1]._replace(folders=list(folders))
         else:
-            history.append(one)
+            history.append(apply)
     return history[-MAX_APPLIES:]

@@ -1,4 +1,7 @@
-"""Finds the removals at a console that a description would undo, and whether git has ever had them."""
+"""Finds the removals at a console that a description would undo, and whether git has ever had them.
+
+Such a removal was made by a script that ran on the node's console, so the workstation's record of applies lacks it.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ def filter_described(removals: Sequence[ConsoleRemoval], view: View) -> list[Con
     keys_by_node = {node.name: list_described_keys(view, node) for node in view.nodes}
 
     def is_described(removal: ConsoleRemoval) -> bool:
-        if not removal.node:
+        if not removal.node:  # a cluster-wide object
             return removal.name in objects
         return removal.name in keys_by_node.get(removal.node, {}).get(removal.step, ())
 
@@ -44,9 +47,12 @@ def filter_uncommitted_removals(
     try:
         commits = list_description_commits(path, view, targets, "--topo-order")
         uncommitted = set(removals) if commits else set()
-        missing_later: dict[str, set[ConsoleRemoval]] = {}
+
+        # A commit has made a removal if it lacks an object that its parent describes. An invalid description passes
+        # on what its children lack.
+        missing_in_children: dict[str, set[ConsoleRemoval]] = {}
         for commit, *parents in commits:
-            missing = missing_later.pop(commit, set())
+            missing = missing_in_children.pop(commit, set())
             if committed := load_committed_description(path, commit, targets):
                 described = set(filter_described(removals, committed))
                 uncommitted -= described & missing
@@ -54,10 +60,10 @@ def filter_uncommitted_removals(
             if not uncommitted:
                 break
             for parent in parents:
-                missing_later.setdefault(parent, set()).update(missing)
+                missing_in_children.setdefault(parent, set()).update(missing)
     except (OSError, subprocess.TimeoutExpired):
         return []
-    return [one for one in removals if one in uncommitted]
+    return [removal for removal in removals if removal in uncommitted]
 
 
 def name_removals(removals: Sequence[ConsoleRemoval]) -> list[str]:

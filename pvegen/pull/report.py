@@ -29,9 +29,9 @@ def join_names(names: Sequence[str]) -> str:
 
 def list_undo_lines(undos: Sequence[Undo]) -> Iterator[str]:
     """Yield a heading for each apply that is undone, and a line for each of its settings."""
-    for time, who in sorted({(one.apply.time, one.apply.who) for one in undos}):
+    for time, who in sorted({(undo.apply.time, undo.apply.who) for undo in undos}):
         yield pull_message("undoes", who=who, time=format_time(time))
-        names = dict.fromkeys(_name_undo(one) for one in undos if one.apply.time == time)
+        names = dict.fromkeys(_name_undo(undo) for undo in undos if undo.apply.time == time)
         yield from (f"  {escape_unprintable(name)}" for name in names)
 
 
@@ -84,6 +84,5 @@ def _format_side(side: str, values: Values | None) -> str:
         for key, value in (values or {}).items()
         if value is not None
     ]
-    return pull_message(
-        f"side_{side}", values=", ".join(pairs) or pull_message("absent" if values is None else "unset")
-    )
+    placeholder = pull_message("absent" if values is None else "unset")
+    return pull_message(f"side_{side}", values=", ".join(pairs) or placeholder)

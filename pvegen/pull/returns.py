@@ -1,4 +1,8 @@
-"""Finds the removed access that a clone has itself put back, which its scripts may therefore give back."""
+"""Finds the removed access that a clone has itself put back, which its scripts may therefore give back.
+
+A node remembers when it has removed a user, key or permission, so that an outdated clone of the git repository cannot
+restore it. Such an item is put back (a "return") if a later commit, or an uncommitted edit, adds it again.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ class CloneHistory:
         described = [entry for entry in entries if self._get_item(node, entry) in self._current_items.get(node, ())]
         try:
             with self._lock:  # the nodes ask in parallel, and need the same commits
-                return [one for one in described if self._is_put_back(node, one)]
+                return [entry for entry in described if self._is_put_back(node, entry)]
         except (OSError, subprocess.TimeoutExpired):
             return []
 
@@ -72,7 +76,7 @@ class CloneHistory:
         item = self._get_item(node, entry)
         if not self._parents:
             return False
-        if not self._has_item("HEAD", node, item):
+        if not self._has_item("HEAD", node, item):  # an uncommitted edit has added it
             return time.time() > entry.time
         later = [commit for commit, seconds in self._author_times.items() if seconds > entry.time]
         return any(self._has_item(commit, node, item) and self._was_missing(commit, node, item) for commit in later)
@@ -91,10 +95,13 @@ class CloneHistory:
 
     def _has_item(self, commit: str, node: str, item: Item) -> bool:
         items = self._load(commit) or {}
+        if node in items:
+            return item in items[node]
         # A commit that only adds the node, or renames it, has put nothing back.
-        return any(item in node_items for name, node_items in items.items() if name == node or node not in items)
+        return any(item in node_items for node_items in items.values())
 
     def _load(self, commit: str) -> dict[str, set[Item]] | None:
+        """Return the items of a commit by node, or None if its description is missing or invalid."""
         if commit not in self._items:
             view = load_committed_description(self._path, commit, self._targets)
             self._items[commit] = list_items_by_node(view) if view else None
@@ -111,7 +118,9 @@ def find_returns_of_build(folder: Path, node: str, entries: Sequence[RemovedAcce
 def list_items_by_node(view: View) -> dict[str, set[Item]]:
     """Return the items that each node's script describes, by their names in the lists of removals."""
     names = list_described_object_lines(view)
-    names += [f"user/{escape_non_ascii(one.name)}/enabled" for one in view.description.user if one.enable is not False]
+    names += [
+        f"user/{escape_non_ascii(user.name)}/enabled" for user in view.description.user if user.enable is not False
+    ]
     cluster_items = {("access", name) for name in names}
     items = {}
     for node in view.nodes:

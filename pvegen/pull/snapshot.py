@@ -41,7 +41,9 @@ def take_snapshot(facts: Facts, view: View, targets: Targets) -> Snapshot:
     reading = Reading()
     for rules in list_rules():
         rules.read(facts, view, targets.load(view.description.cluster.target), reading)
-    guests, lost_guests = (_group_guests(facts.lines[key]) for key in ("guest-reference", "lost-guest"))
+
+    guests = _group_guests(facts.lines["guest-reference"])
+    lost_guests = _group_guests(facts.lines["lost-guest"])
     recorded = set(facts.lines["described-access"])
     if not view.undoes_deletions:
         recorded = {name for name in recorded if name.partition("/")[0] in ACCESS_KINDS}
@@ -50,7 +52,8 @@ def take_snapshot(facts: Facts, view: View, targets: Targets) -> Snapshot:
 
 def _group_guests(references: list[str]) -> dict[str, set[str]]:
     guests: dict[str, set[str]] = {}
-    for name, _, guest in (line.partition(" ") for line in references):
+    for line in references:
+        name, _, guest = line.partition(" ")
         # A reference may be named after a part of its entry, as in job/nightly:exclude.
         for entry in (name, name.rpartition(":")[0]):
             guests.setdefault(entry, set()).add(guest)

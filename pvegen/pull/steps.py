@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from functools import cache
 
 from pvegen.pull.entries import Settings
@@ -14,29 +15,38 @@ def is_applied_by(step: str, table: str, name: str, key: str = "") -> bool:
         metadata = get_step_metadata(step)
     except KeyError:  # a node also reports on other subjects, such as "requirements"
         return False
-    # The steps of a description's own share their metadata, and each has one entry.
-    own_name = step.removeprefix(f"{metadata.name}-")
-    if step != metadata.name and f"[{own_name}]" not in name and f"[{own_name} " not in name:
-        return False
+
+    # All [[step]] entries share their metadata. Each applies only itself: "step[NAME]" or "step[NAME on NODES]".
+    if step != metadata.name:
+        entry_id = step.removeprefix(f"{metadata.name}-")
+        if f"[{entry_id}]" not in name and f"[{entry_id} " not in name:
+            return False
     return _find_declared_path(f"{table}.{key}") in metadata.applies
 
 
 @cache
 def _find_declared_path(path: str) -> str:
     """Return the longest start of a dotted path that some step lists in `applies`."""
-    declared = [one for step in load_step_metadata().values() for one in step.applies]
-    return max((one for one in declared if f"{path}.".startswith(f"{one}.")), key=len, default="")
+    declared = [prefix for step in load_step_metadata().values() for prefix in step.applies]
+    return max((prefix for prefix in declared if f"{path}.".startswith(f"{prefix}.")), key=len, default="")
 
 
 def add_step_settings(earlier: Settings, described: Settings, step: str) -> Settings:
     """Return the settings that are in effect after only one step of a description was applied."""
-    exclusive = described.get("exclusive", {}).get("exclusive", {}).get("tables", ()) if step == "exclusive" else ()
-    found: Settings = {}
+    # The step "exclusive" removes the undescribed entries of these tables.
+    exclusive_tables: Collection[str] = ()
+    if step == "exclusive":
+        exclusive_tables = described.get("exclusive", {}).get("exclusive", {}).get("tables", ())
+
+    settings: Settings = {}
     for table in earlier | described:
-        old, new = earlier.get(table, {}), described.get(table, {})
-        for name in (name for name in old | new if name in new or table not in exclusive):
-            values = {key: one for key, one in old.get(name, {}).items() if not is_applied_by(step, table, name, key)}
-            values |= {key: one for key, one in new.get(name, {}).items() if is_applied_by(step, table, name, key)}
-            if values:
-                found.setdefault(table, {})[name] = values
-    return found
+        old_entries, new_entries = earlier.get(table, {}), described.get(table, {})
+        for name in old_entries | new_entries:
+            if table in exclusive_tables and name not in new_entries:
+                continue
+            old, new = old_entries.get(name, {}), new_entries.get(name, {})
+            kept = {key: old[key] for key in old if not is_applied_by(step, table, name, key)}
+            applied = {key: new[key] for key in new if is_applied_by(step, table, name, key)}
+            if kept or applied:
+                settings.setdefault(table, {})[name] = kept | applied
+    return settings
