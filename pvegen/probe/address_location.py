@@ -8,7 +8,7 @@ from pvegen.describe.model import kinds
 from pvegen.probe.facts import Facts
 from pvegen.pve.versions import ANY_BRIDGE_SINCE, OLD_BRIDGE, parse_version
 
-_NAMES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge": kinds.BRIDGE}
+_NAME_RULES = {"nic": kinds.NIC, "bond": kinds.BOND, "vlan": kinds.VLAN_NAME, "bridge": kinds.BRIDGE}
 
 
 class AddressLocation(NamedTuple):
@@ -31,10 +31,11 @@ def find_main_address_interface(facts: Facts, address: str) -> AddressLocation |
     parent, number = link.get("parent", ""), link.get("id", "")
     on_vlan = link.get("kind") == "vlan" and carrier == f"{parent}.{number}" and number.isdecimal()
     # A parent that has its own address is described as a separate interface.
-    if on_vlan and parent in facts.links and not any(one.link == parent for one in facts.addresses):
+    if on_vlan and parent in facts.links and not any(other.link == parent for other in facts.addresses):
         main, keys = parent, {"address_vlan": int(number)}
     else:
         main, keys = carrier, {}
+
     if not is_supported_interface_name(facts, main):
         return None
     if facts.links[main].get("kind") == "bridge":
@@ -48,11 +49,12 @@ def find_routed_address(facts: Facts, host_address: str) -> str:
     Return `host_address` if its own interface has such a route, cannot be described, or has a DHCP lease, which only
     the main interface can keep.
     """
-    where = find_main_address_interface(facts, host_address)
-    if where is None or any(one.dynamic for one in facts.list_addresses(where.carrier, 4)):
+    location = find_main_address_interface(facts, host_address)
+    if location is None or any(address.dynamic for address in facts.list_addresses(location.carrier, 4)):
         return host_address
+
     routes = [route for route in facts.routes if route.to == "default" and "." in route.via]
-    if not routes or any(route.link == where.carrier for route in routes):
+    if not routes or any(route.link == location.carrier for route in routes):
         return host_address
     preferred = min(routes, key=lambda route: route.metric)
     addresses = facts.list_addresses(preferred.link, 4)
@@ -64,17 +66,19 @@ def _find_interface_with_address(facts: Facts, address: str) -> str:
 
     If several have it, prefer the interface with a default route, then the one with the largest subnet.
     """
-    outside = {route.link for route in facts.routes if route.to == "default"}
-    found = [one for one in facts.addresses if str(one.value.ip) == address]
-    found.sort(key=lambda one: (one.link not in outside, one.value.network.prefixlen))
-    return found[0].link if found else ""
+    routed_links = {route.link for route in facts.routes if route.to == "default"}
+    matches = [match for match in facts.addresses if str(match.value.ip) == address]
+    matches.sort(key=lambda match: (match.link not in routed_links, match.value.network.prefixlen))
+    return matches[0].link if matches else ""
 
 
 def is_supported_interface_name(facts: Facts, name: str) -> bool:
     """Return whether a description accepts this name for this kind of interface."""
     try:
-        _NAMES[facts.links[name]["kind"]].parse(name)
+        _NAME_RULES[facts.links[name]["kind"]].parse(name)
     except (KeyError, kinds.InvalidValue):
         return False
     is_old = parse_version(facts.one["pve"]) < parse_version(ANY_BRIDGE_SINCE)
-    return facts.links[name]["kind"] != "bridge" or not is_old or OLD_BRIDGE.fullmatch(name) is not None
+    if is_old and facts.links[name]["kind"] == "bridge":
+        return OLD_BRIDGE.fullmatch(name) is not None
+    return True

@@ -1,4 +1,9 @@
-"""Combines the facts of all nodes into one description. Settings that all nodes share are written once."""
+"""Combines the facts of all nodes into one description. Settings that all nodes share are written once.
+
+`data` is the description as TOML data, and `notes` has its comments by path; () is the top of the file. `ordered` has
+the nodes' facts by corosync ID, and `hosts` the main address of each node. Scripts leave the network of a node without
+`nic` unchanged.
+"""
 
 from __future__ import annotations
 
@@ -24,12 +29,12 @@ from pvegen.pve.harmless import load_declaration
 from pvegen.targets import Targets
 
 # These node keys move to [network] if all nodes have the same value.
-_COMMON = (
+_SHAREABLE_KEYS = (
     "gateway", "gateway6", "nic", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
     "nameservers", "search",
 )  # fmt: skip
 # These keys exist only in [network], not for a single node.
-_FOR_ALL = ("nameservers", "search")
+_CLUSTER_ONLY_KEYS = ("nameservers", "search")
 _DEFAULTS = {"bridge_name": "vmbr0"}
 
 
@@ -46,19 +51,27 @@ def import_cluster(
     describe = partial(_import_cluster, all_facts, targets, with_all_users=with_all_users)
     if not with_network:
         return describe({facts.node for facts in all_facts}, is_fallback=False)
+
     data, notes = describe((), is_fallback=False)
+    # Only the main interface can have a gateway, so try the one with the default route in its place.
     if not _has_all_gateways(data):
         describe_routed = partial(describe, prefers_default_route=True)
         routed_data, routed_notes = describe_routed((), is_fallback=False)
         if _keeps_nodes(routed_data, data, targets):
             describe, data, notes = describe_routed, routed_data, routed_notes
+
     without_nic = {table["name"] for table in data["node"] if not _has_nic(table, data)}
     on_loopback = {facts.node: set(facts.list_loopback_addresses()) for facts in all_facts}
     if any(on_loopback.values()):
         # Without `nic`, `addresses` has exactly those that the cluster uses. With it, they would move to the bridge.
-        tables = describe(on_loopback.keys(), is_fallback=False)[0]["node"]
-        without_nic |= {table["name"] for table in tables if on_loopback[table["name"]] & {*table.get("addresses", ())}}
-    return describe(without_nic, is_fallback=True) if without_nic else (data, notes)
+        data_without_nics, _ = describe(on_loopback.keys(), is_fallback=False)
+        for table in data_without_nics["node"]:
+            if on_loopback[table["name"]].intersection(table.get("addresses", ())):
+                without_nic.add(table["name"])
+
+    if without_nic:
+        return describe(without_nic, is_fallback=True)
+    return data, notes
 
 
 def _has_all_gateways(data: dict[str, Any]) -> bool:
@@ -90,14 +103,20 @@ def _import_cluster(
     prefers_default_route: bool = False,
 ) -> tuple[dict[str, Any], Notes]:
     """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`."""
-    configuration = corosync.parse_corosync_conf(
-        next(filter(None, (facts.lines["corosync"] for facts in all_facts)), [])
-    )
+    corosync_lines = next((facts.lines["corosync"] for facts in all_facts if facts.lines["corosync"]), [])
+    configuration = corosync.parse_corosync_conf(corosync_lines)
     ordered = _sort_by_node_id(all_facts, configuration)
     hosts = {facts.node: _find_host_address(facts, ordered, configuration) for facts in ordered}
-    running = {facts.node: _drop_runtime_only_network_state(facts, hosts[facts.node], targets) for facts in ordered}
-    # An existing address counts wherever it is configured.
-    ordered = [facts if facts.node in without_nic else running[facts.node][0] for facts in ordered]
+
+    runtime_notes = {}
+    for index, facts in enumerate(ordered):
+        persistent_facts, runtime_notes[facts.node] = _drop_runtime_only_network_state(
+            facts, hosts[facts.node], targets
+        )
+        # Without `nic`, an address counts wherever it is configured.
+        if facts.node not in without_nic:
+            ordered[index] = persistent_facts
+
     data: dict[str, Any] = {"format": 3, "cluster": {}, "network": {}}
     notes: Notes = {(): [import_message("head")]}
     data["cluster"] = _import_cluster_table(ordered, configuration, hosts, targets, notes)
@@ -111,17 +130,19 @@ def _import_cluster(
         data["link"] = links
     if configuration.device:
         data["qdevice"] = {"address": configuration.device}
+
     data["node"] = []
     for number, facts in enumerate(ordered):
         if facts.node in without_nic:
-            made = import_node_without_network(facts, hosts[facts.node], is_fallback=is_fallback)
+            node = import_node_without_network(facts, hosts[facts.node], is_fallback=is_fallback)
         else:
-            made = import_node(facts, hosts[facts.node], prefers_default_route=prefers_default_route)
-            made.notes.setdefault((), [])[:0] = running[facts.node][1]
-        _import_ssh_keys(facts, made, data)
-        made.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
-        data["node"].append(made.table)
-        notes |= {("node", number, *path): lines for path, lines in made.notes.items()}
+            node = import_node(facts, hosts[facts.node], prefers_default_route=prefers_default_route)
+            node.notes[()] = runtime_notes[facts.node] + node.notes.get((), [])
+        _import_ssh_keys(facts, node, data)
+        node.table |= _import_node_id_and_votes(configuration, facts.node, number + 1)
+        data["node"].append(node.table)
+        notes |= {("node", number, *path): lines for path, lines in node.notes.items()}
+
     context = make_import_context(ordered, data, targets, is_exclusive=with_all_users)
     import_tables("nodes", context, notes)
     import_tables("objects", context, notes)
@@ -129,18 +150,23 @@ def _import_cluster(
     import_tables("host", context, notes)
     import_recorded_tables(ordered, data)
     notes[()] += list_manual_time_servers(ordered)
+
     for facts, table in zip(ordered, data["node"], strict=True):
         if facts.node in without_nic:
             add_cluster_addresses(facts, table, data)
     _hoist_common_settings(data)
-    for number, table in enumerate(data["node"]):
-        for key in _FOR_ALL:
-            if key in table:
-                values = ", ".join(table.pop(key))
-                notes.setdefault(("node", number), []).append(import_message("own_dns", key=key, values=values))
+    _replace_differing_dns_with_notes(data, notes)
     drop_invalid_settings(data, notes, targets)
     import_tables("validated", context, notes)
     return data, notes
+
+
+def _replace_differing_dns_with_notes(data: dict[str, Any], notes: Notes) -> None:
+    for number, table in enumerate(data["node"]):
+        for key in _CLUSTER_ONLY_KEYS:
+            if key in table:
+                values = ", ".join(table.pop(key))
+                notes.setdefault(("node", number), []).append(import_message("own_dns", key=key, values=values))
 
 
 def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) -> list[Facts]:
@@ -148,66 +174,91 @@ def _sort_by_node_id(all_facts: Sequence[Facts], configuration: CorosyncConfig) 
     names = {corosync.parse_corosync_conf(facts.lines["corosync"]).name for facts in all_facts}
     if len(names) > 1 or (names == {""} and len(all_facts) > 1):
         raise UserError(import_message("several", clusters=", ".join(sorted(name or "-" for name in names))))
-    found = {facts.node: facts for facts in all_facts}
-    wanted = [member.name for member in configuration.members] or list(found)
-    if missing := [name for name in wanted if name not in found]:
+    by_name = {facts.node: facts for facts in all_facts}
+    wanted = [member.name for member in configuration.members] or list(by_name)
+    if missing := [name for name in wanted if name not in by_name]:
         raise UserError(import_message("missing", nodes=", ".join(missing), cluster=configuration.name))
-    return [found[name] for name in wanted]
+    return [by_name[name] for name in wanted]
 
 
 def _find_host_address(facts: Facts, ordered: Sequence[Facts], configuration: CorosyncConfig) -> str:
     """Return a node's main IP address: what its host name resolves to, or else its first corosync address."""
-    if any(str(one.value.ip) == facts.one.get("known-as") and one.value.version == 4 for one in facts.addresses):
-        return facts.one["known-as"]
-    for one in (facts, *ordered):
-        for address in one.look_up_host(facts.node):
+    resolved = facts.one.get("known-as", "")
+    if any(str(item.value.ip) == resolved and item.value.version == 4 for item in facts.addresses):
+        return resolved
+    for node_facts in (facts, *ordered):
+        for address in node_facts.look_up_host(facts.node):
             if "." in address:
                 return address
+
     member = next((member for member in configuration.members if member.name == facts.node), None)
     if member and re.fullmatch(r"[0-9.]+", member.links.get(0, "")):
         return member.links[0]
-    routed = [route.link for route in facts.routes if route.to == "default" and ":" not in route.via]
-    # Fall back on the first bridge in the network files that is not for masqueraded or routed guests, then on a NIC.
-    order = [name for name in dict.fromkeys((*facts.configured, *facts.links)) if name in facts.links]
-    order = [name for name in order if not facts.configured.get(name, {}).keys() & {"masquerade", "routed"}]
-    order.sort(key=lambda name: facts.links[name].get("kind") != "bridge")
-    return next((str(one.value.ip) for link in [*routed, *order] for one in facts.list_addresses(link, 4)), "")
+    return _guess_host_address(facts)
+
+
+def _guess_host_address(facts: Facts) -> str:
+    """Return the IPv4 address of the interface with the default route, or else of the first bridge or NIC, or ""."""
+    with_default_route = [route.link for route in facts.routes if route.to == "default" and ":" not in route.via]
+    candidates = []
+    for name in facts.configured | facts.links:
+        is_for_guests = facts.configured.get(name, {}).keys() & {"masquerade", "routed"}
+        if name in facts.links and not is_for_guests:
+            candidates.append(name)
+    candidates.sort(key=lambda name: facts.links[name].get("kind") != "bridge")
+
+    for name in with_default_route + candidates:
+        if addresses := facts.list_addresses(name, 4):
+            return str(addresses[0].value.ip)
+    return ""
 
 
 def _import_cluster_table(
     ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str], targets: Targets, notes: Notes
 ) -> dict[str, Any]:
     first = ordered[0]
+    comments: list[str] = []
+    notes[("cluster",)] = comments
+
     # A standalone node's records are stored under the name of its cluster.
-    earlier = next(iter(first.lines["store"]), first.one.get("described-as"))
-    table: dict[str, Any] = {"name": configuration.name or earlier or first.node[:15]}
-    notes[("cluster",)] = [] if configuration.name else [import_message("alone_managed" if earlier else "alone")]
-    found = {facts.node: _detect_os_and_pve_version(facts, targets) for facts in ordered}
-    table["target"] = found[first.node]
-    if len(set(found.values())) > 1:
-        notes[("cluster",)].append(
-            import_message("targets", said=", ".join(f"{name}: {one}" for name, one in found.items()))
-        )
+    earlier_name = next(iter(first.lines["store"]), first.one.get("described-as"))
+    table: dict[str, Any] = {"name": configuration.name or earlier_name or first.node[:15]}
+    if not configuration.name:
+        comments.append(import_message("alone_managed" if earlier_name else "alone"))
+
+    target_by_node = {facts.node: _detect_os_and_pve_version(facts, targets) for facts in ordered}
+    table["target"] = target_by_node[first.node]
+    if len(set(target_by_node.values())) > 1:
+        listing = ", ".join(f"{node}: {target}" for node, target in target_by_node.items())
+        comments.append(import_message("targets", said=listing))
+
     table["domain"] = _find_domain(first) or "localdomain"
     table["timezone"] = first.one.get("timezone") or "UTC"
-    lacking = [facts.node for facts in ordered if not _has_all_hosts_entries(facts, hosts)]
-    # Without a domain, the other nodes cannot be in DNS.
-    if lacking and (len(ordered) == 1 or _find_domain(first)):
+    if reason := _explain_unmanaged_hosts_file(ordered, hosts, table["domain"]):
         table["names"] = "dns"
-        notes[("cluster",)].append(import_message("names_dns", nodes=", ".join(lacking)))
-    elif further := [
-        line for facts in ordered for line in _list_conflicting_hosts_lines(facts, hosts, table["domain"])
-    ]:
-        table["names"] = "dns"
-        notes[("cluster",)].append(import_message("names_further", lines="; ".join(dict.fromkeys(further))))
+        comments.append(reason)
+
     other_options = list(dict.fromkeys(configuration.other_options))
     if configuration.coefficient is not None:
         if targets.load(table["target"]).corosync["token_coefficient_from"]:
             table["token_coefficient"] = configuration.coefficient
         else:
             other_options.append(f"totem.token_coefficient: {configuration.coefficient}")
-    notes[("cluster",)] += [import_message("corosync_option", option=option) for option in other_options]
+    comments.extend(import_message("corosync_option", option=option) for option in other_options)
     return table
+
+
+def _explain_unmanaged_hosts_file(ordered: Sequence[Facts], hosts: dict[str, str], domain: str) -> str:
+    """Return why the scripts must leave /etc/hosts unchanged, or "" if they can manage it."""
+    lacking = [facts.node for facts in ordered if not _has_all_hosts_entries(facts, hosts)]
+    # Without a domain, the other nodes cannot be in DNS.
+    if lacking and (len(ordered) == 1 or _find_domain(ordered[0])):
+        return import_message("names_dns", nodes=", ".join(lacking))
+
+    conflicting = [line for facts in ordered for line in _list_conflicting_hosts_lines(facts, hosts, domain)]
+    if conflicting:
+        return import_message("names_further", lines="; ".join(dict.fromkeys(conflicting)))
+    return ""
 
 
 def _find_domain(facts: Facts) -> str:
@@ -228,18 +279,19 @@ def _list_conflicting_hosts_lines(facts: Facts, hosts: dict[str, str], domain: s
 
     Such a line gives a node a loopback address or another machine's address, or does not list the node's FQDN first.
     """
-    own = {str(one.value.ip) for one in facts.addresses}
-    others = {there: names for there, names in facts.hosts.items() if there not in own and ":" not in there}
+    local_addresses = {str(item.value.ip) for item in facts.addresses}
+    others = {ip: names for ip, names in facts.hosts.items() if ip not in local_addresses and ":" not in ip}
     others["(loopback)"] = facts.one.get("on-loopback", "").split()
-    found = []
+
+    lines = []
     for node, address in hosts.items():
-        short, whole = node.lower(), f"{node}.{domain}".lower()
-        for there, names in others.items():
-            found += [f"{there} {name}" for name in names if there != address and name.lower() in (short, whole)]
-        first = facts.hosts.get(address, [whole])[0].lower()
-        if first != whole and (domain != "localdomain" or first.partition(".")[0] != short):
-            found.append(" ".join([address, *facts.hosts[address]]))
-    return found
+        short, fqdn = node.lower(), f"{node}.{domain}".lower()
+        for ip, names in others.items():
+            lines += [f"{ip} {name}" for name in names if ip != address and name.lower() in (short, fqdn)]
+        first_name = facts.hosts.get(address, [fqdn])[0].lower()
+        if first_name != fqdn and (domain != "localdomain" or first_name.partition(".")[0] != short):
+            lines.append(" ".join([address, *facts.hosts[address]]))
+    return lines
 
 
 def _detect_os_and_pve_version(facts: Facts, targets: Targets) -> str:
@@ -259,23 +311,24 @@ def _import_corosync_links(
 ) -> tuple[list[dict[str, Any]], list[str]]:
     """Return a [[link]] table for each corosync link that needs one, and comments on links that cannot be described."""
     tables, notes = [], []
-    following = 1
+    default_number = 1  # the number of a [[link]] without `number`
     for number in sorted({number for member in configuration.members for number in member.links}):
-        ends = {
+        addresses = {
             facts.node: _get_link_address(facts, _get_corosync_member(configuration, facts.node), number, hosts)
             for facts in ordered
         }
         priority = configuration.priorities.get(number)
-        if number == 0 and ends == hosts and priority is None:
+        if number == 0 and addresses == hosts and priority is None:
             continue
-        networks = {_find_network_of_address(facts, ends[facts.node]) for facts in ordered}
+        networks = {_find_network_of_address(facts, addresses[facts.node]) for facts in ordered}
         if len(networks) > 1 or "" in networks:
-            notes.append(import_message("link_left", number=number, addresses=", ".join(ends.values())))
+            notes.append(import_message("link_left", number=number, addresses=", ".join(addresses.values())))
             continue
+
         table: dict[str, Any] = {"network": networks.pop()}
-        if number != following:
+        if number != default_number:
             table["number"] = number
-        following = max(following, number + 1)
+        default_number = max(default_number, number + 1)
         if priority is not None:
             table["priority"] = priority
         tables.append(table)
@@ -288,15 +341,15 @@ def _get_corosync_member(configuration: CorosyncConfig, name: str) -> Member:
 
 def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> str:
     """Return a node's address on a corosync link. A host name in corosync.conf is looked up in /etc/hosts."""
-    said_there = member.links.get(number, "")
-    if number == 0 and said_there in ("", member.name):
+    ring_address = member.links.get(number, "")
+    if number == 0 and ring_address in ("", member.name):
         return hosts[member.name]
-    return hosts.get(said_there) or next(iter(facts.look_up_host(said_there)), said_there)
+    return hosts.get(ring_address) or next(iter(facts.look_up_host(ring_address)), ring_address)
 
 
 def _find_network_of_address(facts: Facts, address: str) -> str:
     """Return the network of one of the node's addresses, or "" if no interface has that address."""
-    return next((str(one.value.network) for one in facts.addresses if str(one.value.ip) == address), "")
+    return next((str(item.value.network) for item in facts.addresses if str(item.value.ip) == address), "")
 
 
 def _drop_runtime_only_network_state(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:
@@ -304,20 +357,23 @@ def _drop_runtime_only_network_state(facts: Facts, address: str, targets: Target
     return filter_persistent_network_state(facts, address, is_etcnet=manager == "etcnet")
 
 
-def _import_ssh_keys(facts: Facts, made: ImportedNode, data: dict[str, Any]) -> None:
+def _import_ssh_keys(facts: Facts, node: ImportedNode, data: dict[str, Any]) -> None:
     if data.get("ssh", {}).get("trust") == "keys":
-        made.table["ssh_user_key"] = facts.one.get("user-key", "")
-        made.table["ssh_host_keys"] = facts.lines["host-key"]
+        node.table["ssh_user_key"] = facts.one.get("user-key", "")
+        node.table["ssh_host_keys"] = facts.lines["host-key"]
 
 
-def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, usual: int) -> dict[str, int]:
+def _import_node_id_and_votes(configuration: CorosyncConfig, name: str, default_id: int) -> dict[str, int]:
     """Return a node's corosync ID and votes, if they differ from the defaults of pvecm."""
     member = next((member for member in configuration.members if member.name == name), None)
     if member is None:
         return {}
-    return ({"nodeid": member.number} if member.number != usual else {}) | (
-        {"votes": member.votes} if member.votes != 1 else {}
-    )
+    table = {}
+    if member.number != default_id:
+        table["nodeid"] = member.number
+    if member.votes != 1:
+        table["votes"] = member.votes
+    return table
 
 
 def _format_other_file(line: str) -> str:
@@ -331,13 +387,14 @@ def _format_other_file(line: str) -> str:
 def _hoist_common_settings(data: dict[str, Any]) -> None:
     """Move the settings that all nodes share into [network], and drop those that equal the default."""
     nodes = data["node"]
-    for key in _COMMON:
+    for key in _SHAREABLE_KEYS:
         values = [table.get(key) for table in nodes]
         if values[0] is not None and all(value == values[0] for value in values):
             for table in nodes:
                 del table[key]
             if _DEFAULTS.get(key) != values[0]:
                 data["network"][key] = values[0]
+
     for key in ("bond", "route"):
         tables = [table.get(key) for table in nodes]
         if len(nodes) > 1 and tables[0] and all(table == tables[0] for table in tables):

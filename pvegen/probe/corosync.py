@@ -57,20 +57,24 @@ class CorosyncConfig:
 
 def parse_corosync_conf(lines: Sequence[str]) -> CorosyncConfig:
     """Parse the lines of corosync.conf, skipping any that are not understood."""
-    found, sections = CorosyncConfig(), list[tuple[str, dict[str, str]]]()
+    config = CorosyncConfig()
+    open_sections: list[tuple[str, dict[str, str]]] = []
     for line in lines:
         if line.endswith("{"):
-            sections.append((line.removesuffix("{").strip(), {}))
-        elif line.startswith("}") and sections:
-            _store_corosync_section(found, *sections.pop())
-        elif ":" in line and sections:
-            key, _, value = line.partition(":")
-            sections[-1][1][key.strip()] = value.strip()
-            path = ".".join([*(name for name, _ in sections), key.strip()])
-            if _is_other_option(path, value.strip()):
-                found.other_options.append(f"{path}: {value.strip()}")
-    found.members.sort(key=lambda member: member.number)
-    return found
+            open_sections.append((line.removesuffix("{").strip(), {}))
+        elif line.startswith("}") and open_sections:
+            section, values = open_sections.pop()
+            _store_corosync_section(config, section, values)
+        elif ":" in line and open_sections:
+            key, value = map(str.strip, line.split(":", 1))
+            _, values = open_sections[-1]
+            values[key] = value
+            path = ".".join(name for name, _ in open_sections) + f".{key}"
+            if _is_other_option(path, value):
+                config.other_options.append(f"{path}: {value}")
+
+    config.members.sort(key=lambda member: member.number)
+    return config
 
 
 def _is_other_option(path: str, value: str) -> bool:
@@ -80,22 +84,22 @@ def _is_other_option(path: str, value: str) -> bool:
     return not _DESCRIBED_OPTION.fullmatch(path)
 
 
-def _store_corosync_section(found: CorosyncConfig, section: str, values: dict[str, str]) -> None:
+def _store_corosync_section(config: CorosyncConfig, section: str, values: dict[str, str]) -> None:
     if section == "node":
         links = {number: values[key] for number in range(8) if (key := f"ring{number}_addr") in values}
         name = values.get("name", links.get(0, ""))
-        found.members.append(
+        config.members.append(
             Member(name, _parse_number(values, "nodeid", 0), _parse_number(values, "quorum_votes", 1), links)
         )
     elif section == "totem":
-        found.name = values.get("cluster_name", "")
+        config.name = values.get("cluster_name", "")
         if "token_coefficient" in values:
-            found.coefficient = _parse_number(values, "token_coefficient", 0)
+            config.coefficient = _parse_number(values, "token_coefficient", 0)
     elif section == "net":
-        found.device = values.get("host", "")
+        config.device = values.get("host", "")
     elif section == "interface" and "knet_link_priority" in values:
         link = _parse_number(values, "linknumber", _parse_number(values, "ringnumber", 0))
-        found.priorities[link] = _parse_number(values, "knet_link_priority", 0)
+        config.priorities[link] = _parse_number(values, "knet_link_priority", 0)
 
 
 def _parse_number(values: dict[str, str], key: str, default: int) -> int:

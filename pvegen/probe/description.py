@@ -36,9 +36,10 @@ def format_description(
         raise UserError(import_message("no_ipv4", nodes=", ".join(without_ipv4)))
     import_tables("complete", make_import_context(nodes, data, targets, is_exclusive=exclusive), notes)
     data["cluster"]["commit_scripts"] = False
+
     view = _load_or_refuse(dump_commented_toml(data, notes), targets)
     warnings = list_undo_warnings(nodes, view)
-    notes[()][:0] = warnings
+    notes[()] = warnings + notes[()]  # the comments at the top of the file
     if list_collected_tables(nodes):
         notes[()].append(import_message("apply_once"))
     return ImportedDescription(dump_commented_toml(data, notes), warnings)
@@ -49,9 +50,10 @@ def _load_or_refuse(text: str, targets: Targets) -> View:
     loaded = load_description_text("", text, targets)
     if loaded.view is not None:
         return loaded.view
-    causes = [
-        f"  {'.'.join(part for part in one.path if isinstance(part, str))}: {format_error_reason(one)} ({one.code})"
-        for one in loaded.diagnostics
-        if not one.is_warning
-    ]
+
+    causes = []
+    for diagnostic in loaded.diagnostics:
+        if not diagnostic.is_warning:
+            key = ".".join(part for part in diagnostic.path if isinstance(part, str))
+            causes.append(f"  {key}: {format_error_reason(diagnostic)} ({diagnostic.code})")
     raise UserError("\n".join([import_message("unbuildable"), *map(escape_unprintable, dict.fromkeys(causes))]))

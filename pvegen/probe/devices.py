@@ -21,8 +21,12 @@ class Device(NamedTuple):
 
 def list_devices(facts: Facts) -> list[Device]:
     """Returns the node's devices. The facts of older probes have none."""
-    lines = (line.split() for line in facts.lines["disk"])
-    return [Device(words[1], words[2], words[3:]) for words in lines if words[:1] == ["device"] and len(words) > 3]
+    devices = []
+    for line in facts.lines["disk"]:
+        match line.split():
+            case ["device", disk, device_type, *names] if names:
+                devices.append(Device(disk, device_type, names))
+    return devices
 
 
 def find_whole_disk(facts: Facts, name: str) -> str:

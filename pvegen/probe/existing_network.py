@@ -17,18 +17,20 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
     are imported too.
     """
     node = ImportedNode({"name": facts.node})
-    found = next((one for one in facts.addresses if str(one.value.ip) == address), None)
-    if found is None:
+    main = next((item for item in facts.addresses if str(item.value.ip) == address), None)
+    if main is None:
         node.add_note((), "no_address", address=address or "-")
         return node
-    node.table["address"] = str(found.value)
+    node.table["address"] = str(main.value)
+
     on_loopback = facts.list_loopback_addresses()
     if is_fallback and on_loopback:
         node.add_note((), "kept", link="lo", address=on_loopback[0])
     elif is_fallback:
-        is_open_vswitch = "ovs_type" in facts.configured.get(found.link, {}).get("further", "").split()
-        node.add_note((), "open_vswitch" if is_open_vswitch else "kept", link=found.link, address=address)
-    if found.dynamic:
+        other_options = facts.configured.get(main.link, {}).get("further", "").split()
+        is_open_vswitch = "ovs_type" in other_options
+        node.add_note((), "open_vswitch" if is_open_vswitch else "kept", link=main.link, address=address)
+    if main.dynamic:
         node.add_note((), "leased", address=address)
     if is_fallback:
         import_resolv_conf(facts, node, keeps_other_servers=False)
@@ -44,9 +46,14 @@ def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, A
     for text in filter(None, texts):
         with suppress(ValueError):  # an invalid network is dropped from the description later
             networks.append(ipaddress.ip_network(text))
+
     main = [ipaddress.ip_interface(table["address"])] if "address" in table else []
-    candidates = [*main, *(one.value for one in facts.addresses)]
+    candidates = [*main, *(address.value for address in facts.addresses)]
     # A link must have exactly one address on each node, so take the first in each network.
-    chosen = [next((one for one in candidates if one.ip in network), None) for network in networks]
-    if addresses := [str(one) for one in dict.fromkeys(chosen) if one and one not in main]:
-        table["addresses"] = addresses
+    chosen = []
+    for network in networks:
+        first = next((address for address in candidates if address.ip in network), None)
+        if first and first not in main and first not in chosen:
+            chosen.append(first)
+    if chosen:
+        table["addresses"] = [str(address) for address in chosen]

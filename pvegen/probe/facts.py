@@ -1,12 +1,17 @@
-"""Parses the output of the probe, which may have been truncated, edited or re-encoded in transit."""
+"""Parses the output of the probe, which may have been truncated, edited or re-encoded in transit.
+
+The output is the line "pvegen-facts FORMAT", one line "KEYWORD VALUE" for each fact, "lines COUNT" and "end".
+"""
 
 from __future__ import annotations
 
 import ipaddress
 import re
 from collections import defaultdict
+from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pvegen.document.source import Path
 from pvegen.support import textfile
@@ -18,18 +23,18 @@ HOST_TABLE = "host-table"
 
 FORMAT = 1
 MAX_SIZE = 1 << 20
-_HEAD = re.compile(r"((?:> ?)*)pvegen-facts ([0-9]{1,4})\s*")
+_HEAD = re.compile(r"(?P<quote>(?:> ?)*)pvegen-facts (?P<format>[0-9]{1,4})\s*")
 # The file may have fewer lines than this count, because users remove confidential ones.
 _COUNT = re.compile(r"lines ([0-9]{1,7})")
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:@-]{0,63}")
 _COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 # The limit for each kind of fact. A node has about ten interfaces, and a cluster up to about 32 nodes.
-_MOST = 1000
-MAX_LINES = 10 * _MOST
+_MAX_ITEMS = 1000
+MAX_LINES = 10 * _MAX_ITEMS
 """Further lines of a configuration file are ignored."""
 
 
-_ONCE = ("time-server", "host-key")
+_DEDUPLICATED_KEYWORDS = ("time-server", "host-key")
 
 
 class BrokenFacts(Exception):
@@ -117,47 +122,59 @@ class Facts:
 
     def get_records(self, kind: str) -> dict[str, str]:
         """Return the recorded settings of one kind (see records.sh). The value is "" if the probe has not given one."""
-        found: dict[str, str] = {}
+        records: dict[str, str] = {}
         for line in self.lines["record"]:
-            first, key, value = [*line.split(" ", 2), "", ""][:3]
-            if first == kind:
-                found[key] = found.get(key) or value
-        return found
+            record_kind, key, value = [*line.split(" ", 2), "", ""][:3]
+            if record_kind == kind:
+                records[key] = records.get(key) or value
+        return records
 
 
 def parse_facts(source: str, data: bytes) -> Facts:
     """Parse the output of probe.sh, which collects a node's configuration. Unusable input raises only BrokenFacts."""
     if len(data) > MAX_SIZE:
         raise BrokenFacts("too_large")
-    lines = _decode_lines(data)
-    # A login banner may precede the facts, and a mail program may have quoted them.
-    heads = ((number, _HEAD.fullmatch(line)) for number, line in enumerate(lines))
-    start, head = next(((number, head) for number, head in heads if head), (0, None))
-    if head is None:
-        raise BrokenFacts("foreign")
-    if int(head[2]) != FORMAT:
-        raise BrokenFacts("newer")
-    quote = head[1].rstrip()
-    body = [line.removeprefix(quote).strip() for line in lines[start + 1 :]]
-    if "end" not in body:
-        raise BrokenFacts("cut")
-    body = [line for line in body[: body.index("end")] if line]
-    counted = _COUNT.fullmatch(body[-1]) if body else None
-    if counted and len(body) > int(counted[1]) + 1:
-        raise BrokenFacts("wrapped")
+
     facts = Facts(source)
-    for line in body:
+    for line in _extract_body(_decode_lines(data)):
         key, _, value = line.partition(" ")
-        if key in _TAKEN:
-            _TAKEN[key](facts, value.strip())
-        elif key in _SINGLE:
+        if key in _PARSERS:
+            _PARSERS[key](facts, value.strip())
+        elif key in _SINGLE_KEYWORDS:
             facts.one.setdefault(key, value.strip())
         else:
             _add_config_line(facts, key, value.strip())
+
     facts.node = facts.one.get("node", "").partition(".")[0]
     if not _NAME.fullmatch(facts.node) or "pve" not in facts.one:
         raise BrokenFacts("incomplete")
     return facts
+
+
+def _extract_body(lines: list[str]) -> list[str]:
+    """Return the lines between the head and "end". A mail program may have quoted or wrapped them."""
+    start, head = _find_head(lines)
+    if int(head["format"]) != FORMAT:
+        raise BrokenFacts("newer")
+
+    quote = head["quote"].rstrip()
+    body = [line.removeprefix(quote).strip() for line in lines[start + 1 :]]
+    if "end" not in body:
+        raise BrokenFacts("cut")
+    body = [line for line in body[: body.index("end")] if line]
+
+    counted = _COUNT.fullmatch(body[-1]) if body else None
+    if counted and len(body) > int(counted[1]) + 1:
+        raise BrokenFacts("wrapped")
+    return body
+
+
+def _find_head(lines: list[str]) -> tuple[int, re.Match[str]]:
+    """Return the index and the parts of the first line of the facts. A login banner may precede it."""
+    for index, line in enumerate(lines):
+        if head := _HEAD.fullmatch(line):
+            return index, head
+    raise BrokenFacts("foreign")
 
 
 def _decode_lines(data: bytes) -> list[str]:
@@ -179,7 +196,7 @@ def _decode_line(line: bytes) -> str:
         return line.decode("latin-1")
 
 
-_SINGLE = (
+_SINGLE_KEYWORDS = (
     "user", "node", "pve", "timezone", "domain", "trust", "user-key", "known-as", "described-as", "tells",
     "name-servers", "search-domains", "resolver", "on-loopback",
 )  # fmt: skip
@@ -192,42 +209,41 @@ def _parse_os_release_line(facts: Facts, value: str) -> None:
 
 def _parse_interface_line(links: dict[str, dict[str, str]], value: str) -> None:
     """Store one "INTERFACE KEY VALUE" line of probe.sh's output. Repeated values are joined with spaces."""
-    name, key, *rest = [*value.split(maxsplit=2), "", ""][:3]
-    if _NAME.fullmatch(name) and key and len(links) < _MOST:
-        found = links.setdefault(name, {})
-        found[key] = f"{found.get(key, '')} {rest[0]}".strip()
+    name, key, text = [*value.split(maxsplit=2), "", "", ""][:3]
+    if _NAME.fullmatch(name) and key and len(links) < _MAX_ITEMS:
+        attributes = links.setdefault(name, {})
+        attributes[key] = f"{attributes.get(key, '')} {text}".strip()
 
 
 def _parse_ip_address_line(facts: Facts, value: str) -> None:
     words = value.split()
-    try:
-        if len(words) == 3 and len(facts.addresses) < _MOST:
-            facts.addresses.append(Address(words[0], ipaddress.ip_interface(words[1]), words[2] == "dynamic"))
-    except ValueError:
-        return
+    if len(words) == 3 and len(facts.addresses) < _MAX_ITEMS:
+        link, address, origin = words
+        with suppress(ValueError):
+            facts.addresses.append(Address(link, ipaddress.ip_interface(address), origin == "dynamic"))
 
 
 def _parse_ip_route_line(facts: Facts, value: str) -> None:
     words = value.split()
-    if len(words) in (3, 4) and len(facts.routes) < _MOST:
+    if len(words) in (3, 4) and len(facts.routes) < _MAX_ITEMS:
         metric = words[3] if len(words) == 4 and re.fullmatch(r"[0-9]{1,10}", words[3]) else "0"
-        facts.routes.append(Route(words[0], words[1], words[2], int(metric)))
+        facts.routes.append(Route(to=words[0], via=words[1], link=words[2], metric=int(metric)))
 
 
 def _parse_etc_hosts_line(facts: Facts, value: str) -> None:
     address, *names = value.split() or [""]
-    if names and len(facts.hosts) < _MOST:
-        facts.hosts.setdefault(address, []).extend(names[:_MOST])
+    if names and len(facts.hosts) < _MAX_ITEMS:
+        facts.hosts.setdefault(address, []).extend(names[:_MAX_ITEMS])
 
 
 def _add_config_line(facts: Facts, key: str, value: str) -> None:
-    found = facts.lines[key]
+    lines = facts.lines[key]
     # A configuration file may contain the same line twice.
-    if value and len(found) < MAX_LINES and (key not in _ONCE or value not in found):
-        found.append(value)
+    if value and len(lines) < MAX_LINES and (key not in _DEDUPLICATED_KEYWORDS or value not in lines):
+        lines.append(value)
 
 
-_TAKEN: dict[str, Any] = {
+_PARSERS: dict[str, Callable[[Facts, str], None]] = {
     "link": lambda facts, value: _parse_interface_line(facts.links, value),
     "configured": lambda facts, value: _parse_interface_line(facts.configured, value),
     "release": _parse_os_release_line,

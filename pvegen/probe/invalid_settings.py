@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import Any
+from typing import Any, NamedTuple
 
 from pvegen.describe.model.declarations import REQUIRED, Table
 from pvegen.describe.model.description import Description
@@ -18,57 +18,81 @@ from pvegen.targets import Targets
 
 Data = dict[str, Any]
 Notes = dict[Path, list[str]]
+_Grant = tuple[str, str, str]
+"""The path of an ACL, one of `_ACL_HOLDER_KEYS`, and a user, group or token in that list."""
 
-# The lists of an ACL's holders.
-_APART = ("groups", "users", "tokens")
+_ACL_HOLDER_KEYS = ("groups", "users", "tokens")
 # Without one of these keys, a backup job would run for all guests, or on every day.
 _JOB_LIMITS = ("guests", "pool", "days")
-_NAMES = ("name", "id", "to", "network", "dev")
+_ID_KEYS = ("name", "id", "to", "network", "dev")
+
+
+class _Place(NamedTuple):
+    """The place of an error: a table, its key or "", and the index in that key's list or None."""
+
+    table: Path
+    key: str = ""
+    item: int | None = None
 
 
 def drop_invalid_settings(data: Data, notes: Notes, targets: Targets) -> None:
     """Remove invalid settings until the description can be built. A node's name and address are never removed."""
+    # Why a table has lost a key, by the table's id(). Its later errors are taken for consequences of that.
     reasons: dict[int, str] = {}
-    had = _collect_acl_roles(data)
-    while True:
-        taken: set[Path] = set()
-        for error in sorted(
-            validate_imported_data(data, targets).errors, key=lambda one: _get_path_sort_key(one.path), reverse=True
-        ):
-            table, key, item = _split_error_path(data, error.path)
-            if not taken & {table, (*table, key)} and _drop_setting(data, notes, (table, key, item), error, reasons):
-                taken |= {table, (*table, key)}
-        if not taken and not _drop_incomplete_acls(data, notes, had):
-            return
+    original_roles = _collect_acl_roles(data)
+
+    has_dropped = True
+    while has_dropped:
+        errors = validate_imported_data(data, targets).errors
+        has_dropped = _drop_one_setting_per_table(data, notes, errors, reasons)
+        if not has_dropped:
+            has_dropped = _drop_incomplete_acls(data, notes, original_roles)
 
 
-def _collect_acl_roles(data: Data) -> dict[tuple[str, str], set[str]]:
-    """Map each pair of an ACL path and a user, group or token to its roles."""
-    found: dict[tuple[str, str], set[str]] = {}
+def _drop_one_setting_per_table(data: Data, notes: Notes, errors: list[Diagnostic], reasons: dict[int, str]) -> bool:
+    """Return whether anything was removed. One removal may fix a table's other errors, so these wait."""
+    edited_paths: set[Path] = set()
+    for error in sorted(errors, key=lambda error: _get_path_sort_key(error.path), reverse=True):
+        place = _split_error_path(data, error.path)
+        paths = {place.table, (*place.table, place.key)}
+        if paths & edited_paths:
+            continue
+        is_dropped = _drop_setting(data, notes, place, error, reasons)
+        if is_dropped:
+            edited_paths |= paths
+    return bool(edited_paths)
+
+
+def _collect_acl_roles(data: Data) -> dict[_Grant, set[str]]:
+    roles: dict[_Grant, set[str]] = {}
     for acl in data.get("acl", ()):
-        for who in (f"{key}:{one}" for key in _APART for one in acl.get(key, ())):
-            found.setdefault((acl["path"], who), set()).update(acl["roles"])
-    return found
+        for key in _ACL_HOLDER_KEYS:
+            for holder in acl.get(key, ()):
+                roles.setdefault((acl["path"], key, holder), set()).update(acl["roles"])
+    return roles
 
 
-def _drop_incomplete_acls(data: Data, notes: Notes, had: dict[tuple[str, str], set[str]]) -> bool:
+def _drop_incomplete_acls(data: Data, notes: Notes, original_roles: dict[_Grant, set[str]]) -> bool:
     """Remove an imported ACL entirely if some of its roles were dropped as invalid.
 
     Otherwise the generated scripts would revoke the dropped roles.
     """
-    parts = {place for place, roles in _collect_acl_roles(data).items() if roles != had[place]}
-    for number, acl in reversed([*enumerate(data.get("acl", ()))] if parts else []):
-        for key in _APART:
-            if key in acl:
-                acl[key] = [one for one in acl[key] if (acl["path"], f"{key}:{one}") not in parts]
-                if not acl[key]:
-                    del acl[key]
-        if not acl.keys() & set(_APART):
+    comments = notes.setdefault(("acl",), [])
+    incomplete = {grant for grant, roles in _collect_acl_roles(data).items() if roles != original_roles[grant]}
+    if not incomplete:
+        return False
+
+    for number, acl in reversed(list(enumerate(data["acl"]))):
+        for key in acl.keys() & _ACL_HOLDER_KEYS:
+            acl[key] = [holder for holder in acl[key] if (acl["path"], key, holder) not in incomplete]
+            if not acl[key]:
+                del acl[key]
+        if acl.keys().isdisjoint(_ACL_HOLDER_KEYS):
             _remove_table(data, notes, ("acl", number))
-    notes.setdefault(("acl",), []).extend(
-        import_message("other_thing", thing=f"acl {path} {who.partition(':')[2]}") for path, who in sorted(parts)
-    )
-    return bool(parts)
+
+    for path, _, holder in sorted(incomplete):
+        comments.append(import_message("other_thing", thing=f"acl {path} {holder}"))
+    return True
 
 
 def _get_path_sort_key(path: Path) -> list[tuple[bool, int, str]]:
@@ -76,29 +100,30 @@ def _get_path_sort_key(path: Path) -> list[tuple[bool, int, str]]:
     return [(isinstance(part, int), part if isinstance(part, int) else 0, str(part)) for part in path]
 
 
-def _split_error_path(data: Data, path: Path) -> tuple[Path, str, int | None]:
-    """Split the key path of a validation error into (path of the table, key, index in the key's list)."""
-    here: Any = data
-    for number, part in enumerate(path):
-        if isinstance(here, list) and int(part) >= len(here):  # the table has just been removed
-            return path[: number + 1], "", None
-        inner = here.get(part) if isinstance(here, dict) else here[part]
-        if not isinstance(inner, dict) and not (isinstance(inner, list) and inner and isinstance(inner[0], dict)):
-            item = path[number + 1] if len(path) > number + 1 else None
-            return path[:number], str(part), item if isinstance(item, int) else None
-        here = inner
-    return path, "", None
+def _split_error_path(data: Data, path: Path) -> _Place:
+    """Follow the path of a validation error until it leaves the tables."""
+    container: Any = data
+    for depth, part in enumerate(path):
+        if isinstance(container, list) and int(part) >= len(container):  # the table has just been removed
+            return _Place(path[: depth + 1])
+
+        value = container.get(part) if isinstance(container, dict) else container[part]
+        is_array_of_tables = isinstance(value, list) and value and isinstance(value[0], dict)
+        if not isinstance(value, dict) and not is_array_of_tables:
+            item = path[depth + 1] if len(path) > depth + 1 else None
+            return _Place(path[:depth], str(part), item if isinstance(item, int) else None)
+        container = value
+    return _Place(path)
 
 
-def _drop_setting(
-    data: Data, notes: Notes, place: tuple[Path, str, int | None], error: Diagnostic, reasons: dict[int, str]
-) -> bool:
+def _drop_setting(data: Data, notes: Notes, place: _Place, error: Diagnostic, reasons: dict[int, str]) -> bool:
     """Remove the smallest invalid part: a list item, a key or a table. Return whether anything was removed."""
     path, key, item = place
     table = _get_value_at(data, path)
     why = reasons.get(id(table)) or format_error_reason(error)
     if not isinstance(table, dict):
         return False
+
     collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))
     is_essential = collection is not None and collection.is_indivisible and key not in ("comment", "alias")
     is_essential |= path[:-1] == ("backup",) and key in _JOB_LIMITS
@@ -107,29 +132,39 @@ def _drop_setting(
         if item is not None and _has_independent_items(path, key):
             value = value.pop(item)
             why = format_error_reason(error)
-        if value is table.get(key) or not table[key]:
+            if not table[key]:
+                del table[key]
+        else:
             del table[key]
         reasons[id(table)] = why
         shown = json.dumps(value, ensure_ascii=False)
         notes.setdefault(path, []).insert(0, import_message("no_key", key=spell_key(key), value=shown, why=why))
         return True
-    if ("ceph",) in (path, (*path, key)) and "ceph" in data:
+
+    concerns_ceph = path == ("ceph",) or (path == () and key == "ceph")
+    if concerns_ceph and "ceph" in data:
         # Ceph cannot be described without its network or monitors, or on a target that lacks it.
         del data["ceph"]
         notes.setdefault(("ceph",), []).insert(0, import_message("ceph_left", why=why))
         return True
-    if len(path) < 2 or not isinstance(path[-1], int) or path[:-1] == ("node",):
+
+    is_in_array = len(path) >= 2 and isinstance(path[-1], int)
+    if not is_in_array or path[:-1] == ("node",):
         return False
-    name = next((str(table[name]) for name in ((collection.id,) if collection else _NAMES) if name in table), "")
-    more = _remove_table(data, notes, path)
-    notes.setdefault(path[:-1], [])[:0] = [import_message("no_table", table=path[-2], name=name, why=why), *more]
+    id_keys = (collection.id,) if collection else _ID_KEYS
+    name = next((str(table[id_key]) for id_key in id_keys if id_key in table), "")
+    table_comments = _remove_table(data, notes, path)
+    notes.setdefault(path[:-1], [])[:0] = [
+        import_message("no_table", table=path[-2], name=name, why=why),
+        *table_comments,
+    ]
     return True
 
 
 def _has_independent_items(path: Path, key: str) -> bool:
     """Return whether one item can be removed from this list without changing the meaning of the rest."""
     if path[:1] == ("acl",):
-        return key in _APART
+        return key in _ACL_HOLDER_KEYS
     return path[-1:] == ("kernel",) or (path[:1] == ("node",) and key == "addresses")
 
 
@@ -156,19 +191,21 @@ def _remove_table(data: Data, notes: Notes, path: Path) -> list[str]:
 
     The comments of the following tables stay attached to them.
     """
-    above, number = path[:-1], int(path[-1])
-    tables = _get_value_at(data, above)
+    array, number = path[:-1], int(path[-1])
+    tables = _get_value_at(data, array)
     del tables[number]
     if not tables:
         del _get_value_at(data, path[:-2])[path[-2]]
-    depth = len(above)
-    below = [noted for noted in notes if noted[:depth] == above and len(noted) > depth]
-    moved = {noted: notes.pop(noted) for noted in below}
-    left = []
-    for noted, lines in moved.items():
-        at = int(noted[depth])
-        if at == number:
-            left += lines
+
+    depth = len(array)
+    note_paths = [note_path for note_path in notes if note_path[:depth] == array and len(note_path) > depth]
+    moved = {note_path: notes.pop(note_path) for note_path in note_paths}
+    table_comments = []
+    for note_path, lines in moved.items():
+        index = int(note_path[depth])
+        if index == number:
+            table_comments += lines
         else:
-            notes[(*above, at - (at > number), *noted[depth + 1 :])] = lines
-    return left
+            new_index = index - 1 if index > number else index
+            notes[(*array, new_index, *note_path[depth + 1 :])] = lines
+    return table_comments

@@ -23,8 +23,8 @@ def import_bridge_options(facts: Facts, name: str) -> dict[str, Any]:
 
 def list_bridge_ports(facts: Facts, name: str) -> list[str]:
     """Return the ports of a bridge, in the order of the network configuration."""
-    found = [one for one, link in facts.links.items() if link.get("master") == name]
-    return _sort_ports_in_config_file_order(facts, name, found)
+    ports = [port for port, link in facts.links.items() if link.get("master") == name]
+    return _sort_ports_in_config_file_order(facts, name, ports)
 
 
 def import_bond(facts: Facts, name: str) -> dict[str, Any]:
@@ -34,6 +34,8 @@ def import_bond(facts: Facts, name: str) -> dict[str, Any]:
         "name": name,
         "nics": _sort_ports_in_config_file_order(facts, name, link.get("nics", "").split()),
     }
+
+    # Values that equal the defaults of a description are omitted.
     mode, policy = (link.get(key, "").partition(" ")[0] for key in ("mode", "hash-policy"))
     if mode and mode != "active-backup":
         table["mode"] = mode
@@ -60,7 +62,10 @@ def get_configured_mtu(facts: Facts, name: str) -> int | None:
     """Return the MTU that the network files set for an interface, or None if they set none or several."""
     # An interface may have one stanza for each address family.
     given = set(facts.configured.get(name, {}).get("mtu", "").split())
-    return int(min(given)) if len(given) == 1 and re.fullmatch(r"[0-9]{1,6}", min(given)) else None
+    if len(given) != 1:
+        return None
+    [mtu] = given
+    return int(mtu) if re.fullmatch(r"[0-9]{1,6}", mtu) else None
 
 
 def list_ports_with_smaller_mtu(facts: Facts, name: str, mtu: int) -> list[str]:
@@ -68,17 +73,17 @@ def list_ports_with_smaller_mtu(facts: Facts, name: str, mtu: int) -> list[str]:
 
     Setting the MTU of the bridge or bond in the description would change these ports too.
     """
-    below = {one: link.get("mtu", "") for one, link in facts.links.items() if link.get("master") == name}
-    return [one for one, given in below.items() if given.isdecimal() and int(given) < mtu]
+    mtu_by_port = {port: link.get("mtu", "") for port, link in facts.links.items() if link.get("master") == name}
+    return [port for port, port_mtu in mtu_by_port.items() if port_mtu.isdecimal() and int(port_mtu) < mtu]
 
 
-def _sort_ports_in_config_file_order(facts: Facts, name: str, found: list[str]) -> list[str]:
+def _sort_ports_in_config_file_order(facts: Facts, name: str, active: list[str]) -> list[str]:
     """Return the active ports of a bridge or bond that the network configuration lists, in the listed order.
 
     If the configuration lists none of them by name, return all active ports.
     """
-    below = facts.configured.get(name, {}).get("below", "").split()
+    listed = facts.configured.get(name, {}).get("below", "").split()
     # A bond with `bond-slaves none` gets its NICs from their own `bond-master` lines.
-    if below == ["none"] and facts.links[name].get("kind") != "bond":
+    if listed == ["none"] and facts.links[name].get("kind") != "bond":
         return []
-    return [one for one in dict.fromkeys(below) if one in found] or found
+    return [port for port in dict.fromkeys(listed) if port in active] or active

@@ -1,4 +1,8 @@
-"""Converts one node's facts into its [[node]] table. Settings that no key can express become comments."""
+"""Converts one node's facts into its [[node]] table. Settings that no key can express become comments.
+
+`facts.links` has the running interfaces, and `facts.configured` their settings in the network files.
+A comment with the path () belongs to the [[node]] table itself.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +20,8 @@ from pvegen.probe.address_location import (
     is_supported_interface_name,
 )
 from pvegen.probe.facts import Address, Facts, Route
+
+_DEFAULT_IPV6_METRIC = 1024  # the kernel's
 
 
 @dataclass
@@ -36,23 +42,25 @@ def import_node(facts: Facts, host_address: str, *, prefers_default_route: bool 
     The main interface is the one with that address. With `prefers_default_route` it is the one with the default route,
     because no other can have a described gateway. The table may have no `nic` setting.
     """
-    made = ImportedNode({"name": facts.node})
+    node = ImportedNode({"name": facts.node})
     address = find_routed_address(facts, host_address) if prefers_default_route else host_address
-    where = find_main_address_interface(facts, address)
-    if where is None:
-        return made
-    _import_main_interface(facts, made, where, address)
+    location = find_main_address_interface(facts, address)
+    if location is None:
+        return node
+
+    _import_main_interface(facts, node, location, address)
     if address != host_address:
-        made.table["hosts_address"] = host_address
-    _import_other_interfaces(facts, made, where)
-    _import_static_routes(facts, made, where)
+        node.table["hosts_address"] = host_address
+    _import_other_interfaces(facts, node, location)
+    _import_static_routes(facts, node, location)
+
     for name, configured in facts.configured.items():
         if further := dict.fromkeys(configured.get("further", "").split()):
-            made.add_note((), "further", link=name, options=", ".join(further))
+            node.add_note((), "further", link=name, options=", ".join(further))
     if on_loopback := facts.list_loopback_addresses():
-        made.add_note((), "loopback", addresses=", ".join(on_loopback))
-    _add_nic_comments(facts, made)
-    return made
+        node.add_note((), "loopback", addresses=", ".join(on_loopback))
+    _add_nic_comments(facts, node)
+    return node
 
 
 def get_host_address(table: dict[str, Any]) -> str:
@@ -60,31 +68,30 @@ def get_host_address(table: dict[str, Any]) -> str:
     return str(table.get("hosts_address") or table.get("address", "")).partition("/")[0]
 
 
-def _import_main_interface(facts: Facts, made: ImportedNode, where: AddressLocation, address: str) -> None:
+def _import_main_interface(facts: Facts, node: ImportedNode, location: AddressLocation, address: str) -> None:
     """Add the node's main addresses, gateways and DNS servers, and the interface that has them."""
-    table, configured = made.table, facts.configured.get(where.carrier, {})
-    _import_addresses(facts, table, where.carrier, address)
-    if configured.get("method") == "dhcp" or any(one.dynamic for one in facts.list_addresses(where.carrier, 4)):
+    table, configured = node.table, facts.configured.get(location.carrier, {})
+    _import_addresses(facts, table, location.carrier, address)
+    if configured.get("method") == "dhcp" or any(item.dynamic for item in facts.list_addresses(location.carrier, 4)):
         table["hosts_address"] = table["address"].partition("/")[0]
         table["address"] = "keep"
+
     for route in facts.routes:
         key = "gateway6" if ":" in route.via else "gateway"
-        if _is_main_default_route(route, where) and table["address"] != "keep":
+        if _is_main_default_route(route, location) and table["address"] != "keep":
             table.setdefault(key, route.via)
-            # 1024 is the kernel's default metric for IPv6.
-            if route.metric not in (0, 1024 if ":" in route.via else 0):
-                made.add_note((), "metric", via=route.via, metric=route.metric)
-    if facts.links[where.main]["kind"] == "bridge":
-        nic, *further = [*links.list_bridge_ports(facts, where.main), ""]
-        table |= {"nic": nic} if nic else {}
-        table |= {"ports": further[:-1]} if further[:-1] else {}
-        table |= links.import_bridge_options(facts, where.main)
-    table |= where.keys
-    _import_mtu(facts, made, table, (), where.main)
-    _import_dns_servers(facts, made, configured)
+            if _has_custom_metric(route, is_ipv6=":" in route.via):
+                node.add_note((), "metric", via=route.via, metric=route.metric)
+
+    if facts.links[location.main]["kind"] == "bridge":
+        table |= _import_bridge_ports(facts, location.main, first_key="nic")
+        table |= links.import_bridge_options(facts, location.main)
+    table |= location.keys
+    _import_mtu(facts, node, table, (), location.main)
+    _import_dns_servers(facts, node, configured)
 
 
-def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, str]) -> None:
+def _import_dns_servers(facts: Facts, node: ImportedNode, configured: dict[str, str]) -> None:
     """Import the DNS servers from the network configuration, if they are in effect (which requires resolvconf).
 
     If it has none, they come from /etc/resolv.conf.
@@ -92,19 +99,23 @@ def _import_dns_servers(facts: Facts, made: ImportedNode, configured: dict[str, 
     servers, search = (configured.get(f"dns-{name}", "").split() for name in ("nameservers", "search"))
     # etcnet would need a network restart to take over the servers of /etc/resolv.conf.
     if not servers and "/etc/altlinux-release" not in facts.release:
-        import_resolv_conf(facts, made, keeps_other_servers=True)
+        import_resolv_conf(facts, node, keeps_other_servers=True)
         return
+
     if "name-servers" in facts.one and facts.one["name-servers"].split()[: len(servers)] != servers:
-        made.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
+        node.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
         return
-    made.table |= {"nameservers": servers} if servers else {}
+    if servers:
+        node.table["nameservers"] = servers
+
     if "search-domains" in facts.one and not {*search} <= {*facts.one["search-domains"].split()}:
-        made.add_note((), "other_search", values=" ".join(search))
+        node.add_note((), "other_search", values=" ".join(search))
         return
-    made.table |= {"search": search} if search else {}
+    if search:
+        node.table["search"] = search
 
 
-def import_resolv_conf(facts: Facts, made: ImportedNode, *, keeps_other_servers: bool) -> None:
+def import_resolv_conf(facts: Facts, node: ImportedNode, *, keeps_other_servers: bool) -> None:
     """Import the DNS servers that respond and the search domains, unless a program generates /etc/resolv.conf.
 
     Without `keeps_other_servers`, the node's script would rewrite a file that has more than the described servers.
@@ -113,20 +124,22 @@ def import_resolv_conf(facts: Facts, made: ImportedNode, *, keeps_other_servers:
     servers, search = (facts.one.get(key, "").split() for key in ("name-servers", "search-domains"))
     if facts.one.get("resolver") != "static" or not servers:
         return
+
     silent = facts.lines["silent-name-server"]
     if silent:
-        made.add_note((), "silent_servers", values=", ".join(silent))
+        node.add_note((), "silent_servers", values=", ".join(silent))
     responding = [server for server in servers if server not in silent]
     if not responding:
         return
     can_omit_silent = keeps_other_servers and servers[: len(responding)] == responding
     if not all(map(_is_canonical_address, responding)) or (silent and not can_omit_silent):
-        made.add_note((), "resolver_kept", values=", ".join(servers))
+        node.add_note((), "resolver_kept", values=", ".join(servers))
         return
-    made.table["nameservers"] = responding
+
+    node.table["nameservers"] = responding
     # A description would spell a domain with a final dot or capitals differently, which changes the file.
     if search and all(domain == domain.lower().rstrip(".") for domain in search):
-        made.table["search"] = search
+        node.table["search"] = search
 
 
 def _is_canonical_address(text: str) -> bool:
@@ -137,118 +150,136 @@ def _is_canonical_address(text: str) -> bool:
         return False
 
 
-def _is_main_default_route(route: Route, where: AddressLocation) -> bool:
-    return route.to == "default" and route.link == where.carrier and route.via != "-"
+def _has_custom_metric(route: Route, *, is_ipv6: bool) -> bool:
+    if is_ipv6 and route.metric == _DEFAULT_IPV6_METRIC:
+        return False
+    return route.metric != 0
 
 
-def _import_other_interfaces(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
+def _is_main_default_route(route: Route, location: AddressLocation) -> bool:
+    return route.to == "default" and route.link == location.carrier and route.via != "-"
+
+
+def _import_other_interfaces(facts: Facts, node: ImportedNode, location: AddressLocation) -> None:
     """Add the tables for bonds, VLANs, additional bridges and NICs that have an address."""
     # Keep the order of the network files, which is also the order that scripts use.
     order = [*(name for name in facts.configured if name in facts.links), *facts.links]
     for name in dict.fromkeys(order):
         kind = facts.links[name].get("kind", "")
         # The node's own keys describe the main bridge and its VLAN. A bond or VLAN used instead needs a table.
-        own = name == where.main or name == where.carrier
-        if own and (kind in ("bridge", "nic") or name != where.main):
+        is_main = name == location.main or name == location.carrier
+        if is_main and (kind in ("bridge", "nic") or name != location.main):
             continue
         if not is_supported_interface_name(facts, name):
-            made.add_note((), "other_link", link=name, kind=kind)
+            node.add_note((), "other_link", link=name, kind=kind)
         elif kind == "bond":
-            _add_interface_table(facts, made, kind, name, links.import_bond(facts, name), own)
+            _add_interface_table(facts, node, kind, name, links.import_bond(facts, name), is_main)
         elif kind == "vlan":
-            _add_interface_table(facts, made, kind, name, links.import_vlan(facts, name), own)
+            _add_interface_table(facts, node, kind, name, links.import_vlan(facts, name), is_main)
         elif kind == "bridge":
-            _add_interface_table(facts, made, kind, name, _import_bridge(facts, name), own)
-        elif any(not one.dynamic for one in facts.addresses if one.link == name):
-            _add_interface_table(facts, made, "interface", name, {"name": name}, own)
+            _add_interface_table(facts, node, kind, name, _import_bridge(facts, name), is_main)
+        elif any(not address.dynamic for address in facts.addresses if address.link == name):
+            _add_interface_table(facts, node, "interface", name, {"name": name}, is_main)
+
+
+def _import_bridge_ports(facts: Facts, name: str, *, first_key: str) -> dict[str, Any]:
+    """Return the first port of a bridge under `first_key`, and any others under `ports`."""
+    ports = links.list_bridge_ports(facts, name)
+    table: dict[str, Any] = {}
+    if ports:
+        table[first_key] = ports[0]
+    if len(ports) > 1:
+        table["ports"] = ports[1:]
+    return table
 
 
 def _import_bridge(facts: Facts, name: str) -> dict[str, Any]:
-    port, *further = [*links.list_bridge_ports(facts, name), ""]
-    table: dict[str, Any] = {"name": name, **({"port": port} if port else {})}
-    table |= {"ports": further[:-1]} if further[:-1] else {}
+    table: dict[str, Any] = {"name": name, **_import_bridge_ports(facts, name, first_key="port")}
     for key in ("masquerade", "routed"):
-        if facts.configured.get(name, {}).get(key) and not port:
+        if facts.configured.get(name, {}).get(key) and "port" not in table:
             table[key] = True
             break
     return table | links.import_bridge_options(facts, name)
 
 
 def _add_interface_table(
-    facts: Facts, made: ImportedNode, kind: str, name: str, table: dict[str, Any], own: bool
+    facts: Facts, node: ImportedNode, kind: str, name: str, table: dict[str, Any], is_main: bool
 ) -> None:
     """Add the TOML table for one network interface to an imported node.
 
-    If `own` is true, the interface's addresses and MTU are already in the [[node]] table itself.
+    If `is_main` is true, the interface's addresses and MTU are already in the [[node]] table itself.
     """
-    tables = made.table.setdefault(kind, [])
+    tables = node.table.setdefault(kind, [])
     tables.append(table)
+    if is_main:
+        return
+
     path = (kind, len(tables) - 1)
-    if kind == "bond" and not own:
-        for one in (one for one in facts.addresses if one.link == name):
-            made.add_note(path, "address_there", address=one.value, link=name)
-    elif not own:
-        _import_addresses(facts, table, name, get_host_address(made.table))
-    if not own:
-        _import_mtu(facts, made, table, path, name)
+    if kind == "bond":
+        for address in facts.addresses:
+            if address.link == name:
+                node.add_note(path, "address_there", address=address.value, link=name)
+    else:
+        _import_addresses(facts, table, name, get_host_address(node.table))
+    _import_mtu(facts, node, table, path, name)
 
 
-def _import_mtu(facts: Facts, made: ImportedNode, table: dict[str, Any], path: Path, name: str) -> None:
+def _import_mtu(facts: Facts, node: ImportedNode, table: dict[str, Any], path: Path, name: str) -> None:
     """Import an interface's MTU from the network configuration. Any other unusual MTU becomes a comment."""
-    given, has = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
-    if given is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, given)):
-        made.add_note(path, "mtu_of_ports", link=name, mtu=given, ports=", ".join(smaller))
-    elif given is not None and has in ("", str(given)):
-        table["mtu"] = given
-    elif has not in ("", "1500"):
-        made.add_note(path, "mtu", link=name, mtu=has)
+    configured, running = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
+    if configured is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, configured)):
+        node.add_note(path, "mtu_of_ports", link=name, mtu=configured, ports=", ".join(smaller))
+    elif configured is not None and running in ("", str(configured)):
+        table["mtu"] = configured
+    elif running not in ("", "1500"):
+        node.add_note(path, "mtu", link=name, mtu=running)
 
 
-def _import_addresses(facts: Facts, table: dict[str, Any], link: str, known_as: str = "") -> None:
+def _import_addresses(facts: Facts, table: dict[str, Any], link: str, preferred: str = "") -> None:
     """Import an interface's static IP addresses into its TOML table.
 
     The first IPv4 and IPv6 addresses become `address` and `address6`, and the rest go to `addresses`. The address
-    `known_as` counts as the first.
+    `preferred` counts as the first.
     """
     further = []
     for version, key in ((4, "address"), (6, "address6")):
         static = sorted(
-            _filter_static_addresses(facts.list_addresses(link, version)), key=lambda one: str(one.value.ip) != known_as
+            _filter_static_addresses(facts.list_addresses(link, version)),
+            key=lambda address: str(address.value.ip) != preferred,
         )
-        found = [str(one.value) for one in static]
-        if found:
-            table[key] = found[0]
-        further += found[1:]
+        addresses = [str(address.value) for address in static]
+        if addresses:
+            table[key] = addresses[0]
+        further += addresses[1:]
     if further:
         table["addresses"] = further
 
 
 def _filter_static_addresses(addresses: Iterable[Address]) -> list[Address]:
     """Drop the IPv6 addresses that were configured automatically. An IPv4 lease is kept."""
-    return [one for one in addresses if one.value.version == 4 or not one.dynamic]
+    return [address for address in addresses if address.value.version == 4 or not address.dynamic]
 
 
-def _import_static_routes(facts: Facts, made: ImportedNode, where: AddressLocation) -> None:
+def _import_static_routes(facts: Facts, node: ImportedNode, location: AddressLocation) -> None:
     """Import a node's static routes, except host routes to a gateway, which the generated scripts add themselves."""
     routers = {route.via for route in facts.routes}
     for route in facts.routes:
-        if _is_main_default_route(route, where) or route.to in routers:
+        if _is_main_default_route(route, location) or route.to in routers:
             continue
         try:
             table: dict[str, Any] = {"to": str(ipaddress.ip_network(route.to))}
         except ValueError:
-            made.add_note((), "route", to=route.to, via=route.via, link=route.link)
+            node.add_note((), "route", to=route.to, via=route.via, link=route.link)
             continue
         table["via"] = route.link if route.via == "-" else route.via
-        # 1024 is the kernel's default metric for IPv6.
-        if route.metric and not (":" in route.to and route.metric == 1024):
+        if _has_custom_metric(route, is_ipv6=":" in route.to):
             table["metric"] = route.metric
-        made.table.setdefault("route", []).append(table)
+        node.table.setdefault("route", []).append(table)
 
 
-def _add_nic_comments(facts: Facts, made: ImportedNode) -> None:
+def _add_nic_comments(facts: Facts, node: ImportedNode) -> None:
     """Add a comment with the MAC address, driver and link state of each NIC."""
     for name, link in facts.links.items():
         if link.get("kind") == "nic":
             state = "nic_up" if link.get("carrier") == "1" else "nic_down"
-            made.add_note((), state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))
+            node.add_note((), state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))

@@ -13,30 +13,41 @@ from pvegen.pve.harmless import HIDDEN
 from pvegen.pve.options import Option, load_options
 
 
-def import_declared_option(one: ImportedTable, kind: str, name: str, text: str) -> bool:
+def import_declared_option(imported: ImportedTable, kind: str, name: str, text: str) -> bool:
     """Add an option of a kind of object, such as "storage", to its table. Return False if it is not declared."""
-    keys = {option.part: (key, option) for key, option in load_options()[kind].items() if option.name == name}
-    if not keys or text == HIDDEN:
+    keys_by_part = {option.part: (key, option) for key, option in load_options()[kind].items() if option.name == name}
+    if not keys_by_part or text == HIDDEN:
         return False
-    if "" in keys:
-        key, option = keys[""]
-        if option.is_repeated:
-            one.table.setdefault(key, []).append(text)
-            return True
-        try:
-            one.table[key] = _convert_value(option, text)
-        except ValueError:
-            return False
+    if "" not in keys_by_part:
+        _import_property_string(imported, keys_by_part, text)
         return True
-    unnamed = next(iter(keys.values()))[1].unnamed
+
+    key, option = keys_by_part[""]
+    if option.is_repeated:
+        imported.table.setdefault(key, []).append(text)
+        return True
+    try:
+        imported.table[key] = _convert_value(option, text)
+    except ValueError:
+        return False
+    return True
+
+
+def _import_property_string(imported: ImportedTable, keys_by_part: dict[str, tuple[str, Option]], text: str) -> None:
+    """Add each part of "PART=VALUE,PART=VALUE..." under its own key. The option's `unnamed` part needs no "PART="."""
+    _, any_part = next(iter(keys_by_part.values()))
     for part in filter(None, text.split(",")):
-        part_name, _, value = part.partition("=") if "=" in part else (unnamed, "", part)
-        if part_name not in keys:
-            one.left.append(f"{name} {part}")
+        if "=" in part:
+            part_name, value = part.split("=", 1)
+        else:
+            part_name, value = any_part.unnamed, part
+
+        if part_name not in keys_by_part:
+            imported.left.append(f"{any_part.name} {part}")
         # A list has no empty form in Proxmox VE, so "none" is the same as a missing part.
         elif (part_name, value) != ("remove-vanished", "none"):
-            one.table[keys[part_name][0]] = _convert_value(keys[part_name][1], value)
-    return True
+            key, option = keys_by_part[part_name]
+            imported.table[key] = _convert_value(option, value)
 
 
 def _convert_value(option: Option, text: str) -> Any:

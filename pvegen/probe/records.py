@@ -1,4 +1,7 @@
-"""Imports what node scripts have recorded on a node. A script undoes each record that its description lacks."""
+"""Imports what node scripts have recorded on a node. A script undoes each record that its description lacks.
+
+A record is the fact "record KIND KEY [VALUE]". It names a setting that a script has made, such as an account or a file.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from pvegen.tables import TABLES
 from pvegen.tables.declaration import load_declaration
 from pvegen.tables.entries import list_node_entries
 
-# The message that says what a script does to a record of each kind. Packages stay, so their records have none.
+# The message that says what a script does to a record of each kind. Packages ("install") stay, and have none.
 _UNDO_MESSAGES = {
     "accounts": "undo_account",
     "root-keys": "undo_root_key",
@@ -31,8 +34,10 @@ def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None
     for table in TABLES:
         if import_records := load_declaration(table).import_records:
             import_records(nodes, data)
+
     # Only the script tells a described policy from one that "keep" has preserved. Old sshd says "without-password".
-    if policies := {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}:
+    policies = {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}
+    if policies:
         data.setdefault("ssh", {})["root_login"] = "yes" if policies == {"yes"} else "prohibit-password"
 
 
@@ -46,9 +51,11 @@ def list_undo_warnings(nodes: Sequence[Facts], view: View) -> list[str]:
     lines = [import_message("undo_line", undo=text, nodes=", ".join(names)) for text, names in undone.items()]
     if lines:
         lines.insert(0, import_message("undo_warning"))
-    if unknown := [facts.node for facts in nodes if not facts.has_records]:
-        is_managed = any(facts.one.get("described-as") or facts.lines["time-server"] for facts in nodes)
-        lines += [import_message("undo_unknown", nodes=", ".join(unknown))] if is_managed else []
+
+    with_old_probe = [facts.node for facts in nodes if not facts.has_records]
+    is_managed = any(facts.one.get("described-as") or facts.lines["time-server"] for facts in nodes)
+    if with_old_probe and is_managed:
+        lines.append(import_message("undo_unknown", nodes=", ".join(with_old_probe)))
     return lines
 
 
@@ -68,7 +75,11 @@ def list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
         if list_records := load_declaration(table).list_records:
             keys |= list_records(view, node)
             continue
-        undone = [deletion for deletion in table.OUTLINE.deletions if deletion.fate == "undone"]
-        identifiers = {name for one in undone for name, _ in list_node_entries(one, view.description, node.node)}
+
+        # By default, the kind is the name of the undo step, and the keys are the IDs of the table's entries.
+        identifiers: set[str] = set()
+        for deletion in table.OUTLINE.deletions:
+            if deletion.fate == "undone":
+                identifiers.update(name for name, _ in list_node_entries(deletion, view.description, node.node))
         keys |= {step.name: identifiers for step in table.OUTLINE.undo_steps}
     return keys

@@ -32,6 +32,7 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     functions = [Path(__file__).with_name(name).read_text("utf-8") for name in ("logins.sh", "records.sh")]
     functions += [path.read_text("utf-8") for path in sorted(_TABLES_FOLDER.glob("*/records.sh"))]
     functions += [probe.shell_code for probe in tables]
+
     template = template.replace("{{ table_functions }}\n", "\n".join(functions))
     template = template.replace("{{ table_calls }}", "\n        ".join(calls))
     template = template.replace("{{ undo_steps }}", " ".join(list_undo_steps()))
@@ -40,4 +41,9 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
     template = template.replace("{{ harmless_options }}", shlex.quote(harmless_options))
     template = template.replace("{{ section_files }}", " | ".join(declaration["section-files"]))
     template = insert_library(template, before="main() {")
-    return _AWK_FILES.sub(lambda found: quote_awk_program(*re.findall(r'"([^"]+)"', found[1])), template)
+    return _AWK_FILES.sub(_expand_awk_call, template)
+
+
+def _expand_awk_call(call: re.Match[str]) -> str:
+    names = re.findall(r'"([^"]+)"', call[1])
+    return quote_awk_program(*names)

@@ -15,14 +15,14 @@ from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
-_SWITCH = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
+_BOOLEANS = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
 # These files store comments without percent-encoding. cluster_values in the node script has the same list.
 _VERBATIM_FILES = ("mapping/", "notifications.cfg", "ha/resources.cfg", "ha/groups.cfg")
 _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
 class ImportedTable(NamedTuple):
-    """A TOML table imported from a Proxmox VE configuration file, and the options that pvegen has no setting for."""
+    """A TOML table imported from a Proxmox VE configuration file. `left` has the options that have no key."""
 
     table: dict[str, Any]
     left: list[str]
@@ -41,55 +41,55 @@ def parse_config_sections(file: str, lines: Sequence[str]) -> Iterator[Section]:
 
     Values that are not harmless are replaced by HIDDEN, because the probes before version 0.5.0 exported some.
     """
-    last: Section | None = None
+    section: Section | None = None
     for line in lines:
         if head := _HEAD.fullmatch(line):
-            if last:
-                yield last
-            last = Section(head[1], head[2], [])
-        elif last:
+            if section:
+                yield section
+            section = Section(head[1], head[2], [])
+        elif section:
             option, _, value = line.partition(" ")
             if option in ("comment", "description") and file.startswith(_VERBATIM_FILES):
                 value = value.replace("%", "%25")
-            last.options.append((option, hide_unless_harmless(file, option, value.strip())))
-    if last:
-        yield last
+            section.options.append((option, hide_unless_harmless(file, option, value.strip())))
+    if section:
+        yield section
 
 
 def import_option(
-    one: ImportedTable, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str
+    imported: ImportedTable, keys: Mapping[str, Key], names: Mapping[str, str], option: str, text: str
 ) -> None:
     """Add one Proxmox VE option to an imported TOML table, or to the leftovers if pvegen has no setting for it.
 
     `keys` are the settings that the table supports, and `names` maps Proxmox VE's option names to them.
     """
     if text == HIDDEN:
-        one.left.append(import_message("hidden", option=option))
+        imported.left.append(import_message("hidden", option=option))
     elif option == "prune-backups":
         for part in text.split(","):
             keep = _KEEP.fullmatch(part)
             if keep and keep[1].replace("-", "_") in keys:
-                one.table[keep[1].replace("-", "_")] = int(keep[2])
+                imported.table[keep[1].replace("-", "_")] = int(keep[2])
             elif part == "keep-all=1":
-                one.table["keep_last"] = 0
+                imported.table["keep_last"] = 0
             else:
-                one.left.append(f"{option} {part}")
+                imported.left.append(f"{option} {part}")
     elif option in names:
-        one.table[names[option]] = convert_to_toml_value(keys[names[option]].kind, text)
+        imported.table[names[option]] = convert_to_toml_value(keys[names[option]].kind, text)
     else:
-        one.left.append(f"{option} {text}".strip())
+        imported.left.append(f"{option} {text}".strip())
 
 
-def add_imported_tables(name: str, found: list[ImportedTable], others: list[str], data: dict[str, Any]) -> Notes:
+def add_imported_tables(name: str, tables: list[ImportedTable], others: list[str], data: dict[str, Any]) -> Notes:
     """Add imported objects of one kind, such as storages, to the description.
 
     Return comments on the options, and on the `others`, that a description cannot express.
     """
     notes: Notes = {(name,): [import_message("other_thing", thing=other) for other in others]}
-    if found:
-        data[name] = [one.table for one in found]
-    for number, one in enumerate(found):
-        notes[name, number] = [import_message("option", option=option) for option in one.left]
+    if tables:
+        data[name] = [imported.table for imported in tables]
+    for number, imported in enumerate(tables):
+        notes[name, number] = [import_message("option", option=option) for option in imported.left]
     return notes
 
 
@@ -98,8 +98,8 @@ def convert_to_toml_value(kind: Kind | ListOf | MapOf | type, text: str) -> Any:
     if isinstance(kind, ListOf):
         return [convert_to_toml_value(kind.item, part) for part in re.split(r"[,; ]+", text) if part]
     base = kind.base if isinstance(kind, Kind) else ""
-    if "boolean" in base and text.lower() in _SWITCH:
-        return _SWITCH[text.lower()]
+    if "boolean" in base and text.lower() in _BOOLEANS:
+        return _BOOLEANS[text.lower()]
     if base == "integer" and re.fullmatch("-?[0-9]{1,18}", text):
         return int(text)
     return unquote(text) if isinstance(kind, Kind) and kind.free else text
