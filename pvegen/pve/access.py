@@ -32,15 +32,27 @@ _SERVERS = {"server2": "4.0", "port": "4.0", "mode": "4.0", "verify": "5.1", "bi
             "case_sensitive": "6.3", "sync_time": "8.0", "sync_scope": "8.0", "sync_removes": "8.0"}  # fmt: skip
 
 _REALMS: dict[str, Realm] = {
-    "pam": Realm("4.0", (), (), {}),
-    "pve": Realm("4.0", (), (), {}),
-    "ad": Realm("4.0", ("domain", "server1"), (), _SERVERS | {"base_dn": "6.2", "user_attr": "6.2"}, "bind_dn"),
-    "ldap": Realm("4.0", ("base_dn", "user_attr", "server1"), (), _SERVERS | {"bind_dn": "4.0"}, "bind_dn"),
+    "pam": Realm(since="4.0", needs=(), fixed=(), takes={}),
+    "pve": Realm(since="4.0", needs=(), fixed=(), takes={}),
+    "ad": Realm(
+        since="4.0",
+        needs=("domain", "server1"),
+        fixed=(),
+        takes=_SERVERS | {"base_dn": "6.2", "user_attr": "6.2"},
+        secret="bind_dn",
+    ),
+    "ldap": Realm(
+        since="4.0",
+        needs=("base_dn", "user_attr", "server1"),
+        fixed=(),
+        takes=_SERVERS | {"bind_dn": "4.0"},
+        secret="bind_dn",
+    ),
     "openid": Realm(
-        "7.0",
-        ("issuer_url", "client_id"),
-        ("username_claim",),
-        {"username_claim": "7.0", "autocreate": "7.0", "scopes": "7.2", "groups_claim": "8.4"},
+        since="7.0",
+        needs=("issuer_url", "client_id"),
+        fixed=("username_claim",),
+        takes={"username_claim": "7.0", "autocreate": "7.0", "scopes": "7.2", "groups_claim": "8.4"},
     ),
 }
 REALMS = {

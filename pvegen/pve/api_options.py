@@ -39,10 +39,10 @@ def list_api_option_names(table: str) -> list[str]:
 def _load_api_options() -> dict[str, dict[str, ApiOption]]:
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "api_options.toml"), "rb") as file:
         data = parse_toml_cached("api_options", file.read())
-    found: dict[str, dict[str, ApiOption]] = {}
+    by_table: dict[str, dict[str, ApiOption]] = {}
 
     def add(table: str, name: str, option: ApiOption) -> None:
-        found.setdefault(table, {})[normalize_option_name(name)] = option
+        by_table.setdefault(table, {})[normalize_option_name(name)] = option
 
     for (table, name), keys in _collect_keys_of_declared_options().items():
         if keys != [normalize_option_name(name)]:
@@ -50,26 +50,27 @@ def _load_api_options() -> dict[str, dict[str, ApiOption]]:
     for table, renamed in data["renamed"].items():
         for name, keys in renamed.items():
             add(table, name, ApiOption(tuple(keys)))
-    for table, names in (
-        {one.name: one.secret_options for one in load_cluster_object_kinds().values()} | data["secret"]
-    ).items():
+
+    collection_secrets = {kind.name: kind.secret_options for kind in load_cluster_object_kinds().values()}
+    for table, names in (collection_secrets | data["secret"]).items():
         for name in names:
             add(table, name, ApiOption(is_secret=True))
+
     for exception in data["exception"]:
         for table, names in exception["options"].items():
             for name in names:
                 add(table, name, ApiOption(reason=exception["reason"]))
-    return found
+    return by_table
 
 
 def _collect_keys_of_declared_options() -> dict[tuple[str, str], list[str]]:
     """Map (table, option) and (table, option.part) to the keys, for options.toml and the datacenter."""
     declared: dict[str, dict[str, Any]] = {**load_options(), "datacenter": datacenter.OPTIONS}
-    found: dict[tuple[str, str], list[str]] = {}
+    keys: dict[tuple[str, str], list[str]] = {}
     for kind, options in declared.items():
         table = "realm" if kind == "sync" else kind
         for key, option in options.items():
-            found.setdefault((table, option.name), []).append(key)
+            keys.setdefault((table, option.name), []).append(key)
             if option.part:
-                found[table, f"{option.name}.{option.part}"] = [key]
-    return found
+                keys[table, f"{option.name}.{option.part}"] = [key]
+    return keys

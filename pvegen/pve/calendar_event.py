@@ -25,12 +25,15 @@ def find_invalid_part(event: str) -> str | None:
     words = re.split(" +", event.removesuffix("UTC").rstrip(" "))
     if len(words) == 1 and words[0] in _KEYWORDS:
         return None
+
     for is_valid in (_is_weekday_list, _is_date, _is_time):
         if words and is_valid(words[0]):
             del words[0]
     if event.endswith(" "):
         return event
-    return (words[0] or event) if words else None
+    if not words:
+        return None
+    return words[0] or event  # the word is empty after a leading space
 
 
 def _is_weekday_list(word: str) -> bool:

@@ -46,7 +46,7 @@ OPTIONS: dict[str, Option] = {
     "next_id_lower": Option("next-id", "lower", "7.2"),
     "next_id_upper": Option("next-id", "upper", "7.2"),
     "description": Option("description", "", "7.1"),
-    **{key: Option(one.name, one.part, one.since) for key, one in load_options()["datacenter"].items()},
+    **{key: Option(option.name, option.part, option.since) for key, option in load_options()["datacenter"].items()},
 }
 
 # The upstream languages. ALT patches Proxmox VE and may support more.
@@ -74,8 +74,8 @@ KEYBOARDS = (
 # Since this version, jobs have IDs and are in jobs.cfg. Earlier versions store them as lines of vzdump.cron.
 NAMED_JOBS_SINCE = "7.1"
 ZSTD_SINCE = "6.2"
-_JOB = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "schedule": NAMED_JOBS_SINCE, "notes_template": "7.2"}
-_JOB |= {key: option.since for key, option in load_options()["backup"].items()}
+_JOB_KEYS_SINCE = {"pool": "6.0", "comment": NAMED_JOBS_SINCE, "schedule": NAMED_JOBS_SINCE, "notes_template": "7.2"}
+_JOB_KEYS_SINCE |= {key: option.since for key, option in load_options()["backup"].items()}
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 
@@ -94,7 +94,7 @@ def is_valid_backup_job_id(name: str) -> bool:
 
 def get_backup_setting_min_version(job: Any, name: str) -> str:
     """Return the first Proxmox VE version that supports a backup job's setting with its given value."""
-    return ZSTD_SINCE if (name, job.compress) == ("compress", "zstd") else _JOB.get(name, "4.0")
+    return ZSTD_SINCE if (name, job.compress) == ("compress", "zstd") else _JOB_KEYS_SINCE.get(name, "4.0")
 
 
 def get_datacenter_setting_min_version(name: str, value: object) -> str:

@@ -53,14 +53,15 @@ class DiskIdentity(NamedTuple):
 
     def overlaps(self, other: DiskIdentity) -> bool:
         """Returns whether the two have blocks in common."""
-        return self.disk == other.disk and len({self.partition, other.partition} - {""}) < 2
+        has_whole_disk = not self.partition or not other.partition
+        return self.disk == other.disk and (has_whole_disk or self.partition == other.partition)
 
 
 def identify_disk(path: str) -> DiskIdentity:
     """Returns the identity of a device in /dev/disk. Names that contain the same worldwide ID get the same one."""
-    found = re.fullmatch(r"(.*?)(?:-part([0-9]+))?", path.removeprefix("/dev/disk/by-id/"), re.DOTALL)
-    assert found
-    name, partition = found[1], found[2] or ""
+    match = re.fullmatch(r"(.*?)(?:-part([0-9]+))?", path.removeprefix("/dev/disk/by-id/"), re.DOTALL)
+    assert match
+    name, partition = match[1], match[2] or ""
     if worldwide := _WORLDWIDE_NAME.fullmatch(name):
         return DiskIdentity(worldwide[1], partition, True)
     is_unique = bool(_SERIAL_NAME.fullmatch(name)) and not _VIRTUAL_MODEL.search(name)
@@ -88,7 +89,9 @@ def describe_pool_storage(kind: str, name: str) -> PoolStorage:
 
 def is_storage_on_pool(storage: dict[str, object], kind: str, name: str, node: str) -> bool:
     """Returns whether a storage, given by its keys, is enabled for NODE and lies on that pool or in a part of it."""
-    own, nodes = describe_pool_storage(kind, name), storage.get("nodes")
-    if storage.get("type") != own.type or (isinstance(nodes, list | tuple) and nodes and node not in nodes):
+    pool_storage, nodes = describe_pool_storage(kind, name), storage.get("nodes")
+    if storage.get("type") != pool_storage.type:
         return False
-    return all(f"{storage.get(key)}/".startswith(f"{value}/") for key, value in own.location.items())
+    if isinstance(nodes, list | tuple) and nodes and node not in nodes:
+        return False
+    return all(f"{storage.get(key)}/".startswith(f"{value}/") for key, value in pool_storage.location.items())

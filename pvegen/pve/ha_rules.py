@@ -1,4 +1,7 @@
-"""The combinations of HA rules that Proxmox VE rejects (check_feasibility in PVE::HA::Rules, and its plugins)."""
+"""The combinations of HA rules that Proxmox VE rejects (check_feasibility in PVE::HA::Rules, and its plugins).
+
+A node rule limits resources to some nodes. A positive rule keeps its resources together, and a negative one apart.
+"""
 
 from __future__ import annotations
 
@@ -31,33 +34,39 @@ def parse_node_priorities(entries: Sequence[str]) -> dict[str, int]:
 
 def find_conflicts(rules: Sequence[Rule], node_count: int) -> Iterator[Conflict]:
     """Yield each conflict among the rules of a cluster with that many nodes."""
-    on_nodes, positive, negative = ([rule for rule in rules if rule.kind == kind] for kind in _KINDS)
-    for first, second in combinations(on_nodes, 2):
+    node_rules = [rule for rule in rules if rule.kind == "node"]
+    positive = [rule for rule in rules if rule.kind == "positive"]
+    negative = [rule for rule in rules if rule.kind == "negative"]
+
+    for first, second in combinations(node_rules, 2):
         if shared := first.resources & second.resources:
             yield Conflict("two_node_rules", [first, second], shared)
+
     for rule in (*positive, *negative):
         if len(rule.resources) < 2:
             yield Conflict("one_resource", [rule], rule.resources)
-        paired = _select_overlapping(on_nodes, rule.resources)
-        if ranked := [other for other in paired if len(set(other.nodes.values())) > 1]:
+        overlapping = _select_overlapping(node_rules, rule.resources)
+        if ranked := [other for other in overlapping if len(set(other.nodes.values())) > 1]:
             yield Conflict("priorities", [rule, *ranked], rule.resources & _unite_resources(ranked))
+
     for rule in negative:
         if len(rule.resources) > node_count:
             yield Conflict("too_few_nodes", [rule], rule.resources)
-        paired = _select_overlapping(on_nodes, rule.resources)
-        located = rule.resources & _unite_resources(paired)
-        if len({node for other in paired for node in other.nodes}) < len(located):
-            yield Conflict("too_few_allowed_nodes", [rule, *paired], located)
+        overlapping = _select_overlapping(node_rules, rule.resources)
+        limited = rule.resources & _unite_resources(overlapping)
+        allowed_nodes = {node for other in overlapping for node in other.nodes}
+        if len(allowed_nodes) < len(limited):
+            yield Conflict("too_few_allowed_nodes", [rule, *overlapping], limited)
+
     groups = _group_connected_rules(positive)
     for group in groups:
-        if len(paired := _select_overlapping(on_nodes, _unite_resources(group))) > 1:
-            yield Conflict("together_in_two_node_rules", [*group, *paired], _unite_resources(group))
+        overlapping = _select_overlapping(node_rules, _unite_resources(group))
+        if len(overlapping) > 1:
+            yield Conflict("together_in_two_node_rules", [*group, *overlapping], _unite_resources(group))
     for group, rule in product(groups, negative):
-        if len(shared := _unite_resources(group) & rule.resources) > 1:
+        shared = _unite_resources(group) & rule.resources
+        if len(shared) > 1:
             yield Conflict("together_and_apart", [*group, rule], shared)
-
-
-_KINDS = ("node", "positive", "negative")
 
 
 def _unite_resources(rules: Sequence[Rule]) -> frozenset[str]:

@@ -41,7 +41,9 @@ def get_harmless_options(file: str) -> dict[str, str]:
 def is_harmless(file: str, option: str, value: str) -> bool:
     """Return whether this value of an option in a file such as "storage.cfg" may leave a node."""
     form = get_harmless_options(file).get(option)
-    return form is not None and (not form or re.fullmatch(form, value) is not None)
+    if form is None:
+        return False
+    return form == "" or re.fullmatch(form, value) is not None
 
 
 def hide_unless_harmless(file: str, option: str, value: str) -> str:
@@ -58,6 +60,7 @@ def format_harmless_options(files: Iterable[str]) -> list[str]:
     for file in files:
         options_by_form: dict[str, list[str]] = {}
         for option, form in get_harmless_options(file).items():
-            options_by_form.setdefault(form and f"^({form})$", []).append(option)
+            anchored = f"^({form})$" if form else ""
+            options_by_form.setdefault(anchored, []).append(option)
         lines += [f"{file} {','.join(options)} {form}".strip() for form, options in options_by_form.items()]
     return lines

@@ -38,15 +38,17 @@ def normalize_path(path: str) -> str:
 
 def find_reservation(path: str) -> Reservation | None:
     """Return the reservation that covers a path, or None if it is free."""
-    below = normalize_path(path) + "/"
-    found = (one for one in _load_reservations() if any(fnmatchcase(below, f"{other}/*") for other in one.paths))
-    return next(found, None)
+    with_slash = normalize_path(path) + "/"
+    for reservation in _load_reservations():
+        if any(fnmatchcase(with_slash, f"{reserved}/*") for reserved in reservation.paths):
+            return reservation
+    return None
 
 
 def is_system_directory(path: str) -> bool:
     """Return whether a path is a parent of a reserved one. Another mode or owner there could break the system."""
-    below = normalize_path(path) + "/"
-    return any(other.startswith(below) for one in _load_reservations() for other in one.paths)
+    prefix = normalize_path(path) + "/"
+    return any(reserved.startswith(prefix) for reservation in _load_reservations() for reserved in reservation.paths)
 
 
 def get_configured_unit(path: str) -> str:

@@ -52,21 +52,32 @@ def load_options() -> dict[str, dict[str, Option]]:
     """Return the declared options of each kind of object, such as "storage", by their keys."""
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "options.toml"), "rb") as file:
         data = parse_toml_cached("options", file.read())
-    return {
-        kind: dict(key for name, fields in options.items() for key in _parse_option(name, dict(fields)))
-        for kind, options in data.items()
-    }
+
+    by_kind: dict[str, dict[str, Option]] = {kind: {} for kind in data}
+    for kind, options in data.items():
+        for name, fields in options.items():
+            by_kind[kind].update(_parse_option(name, dict(fields)))
+    return by_kind
 
 
 def _parse_option(name: str, fields: dict[str, Any]) -> Iterator[tuple[str, Option]]:
     """Yield the key of an option, or the keys of its parts."""
-    prefix, needs, first = fields.pop("key", name), fields.pop("needs", {}), fields.pop("since")
-    parts = fields.pop("parts", None) or {"": fields.pop("value")}
+    prefix = fields.pop("key", name)
+    needs = fields.pop("needs", {})
+    option_since = fields.pop("since")
+    parts = fields.pop("parts", None)
+    if not parts:
+        parts = {"": fields.pop("value")}
+    # The remaining fields hold for all parts.
+    common: dict[str, Any] = {
+        field: tuple(value) if isinstance(value, list) else value for field, value in fields.items()
+    }
+
     keys = {part: f"{prefix}_{part}".rstrip("_").replace("-", "_") for part in parts}
-    fields = {field: tuple(value) if isinstance(value, list) else value for field, value in fields.items()}
-    for part, (kind, example, doc, *since) in parts.items():
+    for part, (kind, example, doc, *part_since) in parts.items():
+        since = part_since[0] if part_since else option_since
         needed = tuple(keys[other] for other in needs.get(part, ()))
-        yield keys[part], Option(name, part, kind, example, doc, since[0] if since else first, needs=needed, **fields)
+        yield keys[part], Option(name, part, kind, example, doc, since, needs=needed, **common)
 
 
 def list_keys_of_type(kind: str, object_type: str) -> dict[str, str]:
@@ -88,13 +99,16 @@ def format_options(kind: str, table: Any, *, fixed: bool = False) -> list[str]:
     """Return a table's declared options as arguments for the shell function `want_thing`.
 
     `fixed` selects those that cannot be changed later, instead of the others. A property string includes only the
-    described parts.
+    described parts. The operator ":=" stores even a default value, and "+=" keeps the other parts.
     """
     words: list[str] = []
     parts: dict[str, list[str]] = {}
     for key, option in load_options()[kind].items():
         value = getattr(table, key)
-        if value is None or (getattr(table, "type", "") in option.fixed) != fixed:
+        if value is None:
+            continue
+        is_fixed = getattr(table, "type", "") in option.fixed
+        if is_fixed != fixed:
             continue
         if option.part:
             parts.setdefault(option.name, []).append(f"{option.part}={_format_value(option, value)}")

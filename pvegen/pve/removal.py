@@ -33,8 +33,10 @@ ACCESS_KINDS = ("user", "token", "member", "acl")
 """The kinds of objects that give access to the cluster. They are reported for as long as they outlive their entry."""
 
 HOST_KINDS = {
-    "account": RemovalKind("account", "account", "account/", "/etc/passwd", "", "NAME"),
-    "ssh.root_keys": RemovalKind("root-key", "ssh.root_keys", "root-key/", "priv/authorized_keys", "", "KEY"),
+    "account": RemovalKind("account", "account", "account/", "/etc/passwd", command="", form="NAME"),
+    "ssh.root_keys": RemovalKind(
+        "root-key", "ssh.root_keys", "root-key/", "priv/authorized_keys", command="", form="KEY"
+    ),
 }
 """The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
 
@@ -89,7 +91,8 @@ def _split_id(kind: RemovalKind, object_id: str) -> dict[str, str]:
 def parse_access_object(name: str) -> ClusterObject | None:
     """Return the user, token, membership or permission that has this name in plans, or None for any other name."""
     kind, _, object_id = name.partition("/")
-    if kind not in ACCESS_KINDS or object_id.count(":") != {"acl": 2, "member": 1}.get(kind, 0):
+    colons = {"acl": 2, "member": 1}.get(kind, 0)  # PATH:HOLDER:ROLE, GROUP:USER
+    if kind not in ACCESS_KINDS or object_id.count(":") != colons:
         return None
     # Only the bytes of non-ASCII characters are escaped.
     text = re.sub("(?:%[89A-F][0-9A-F])+", lambda found: unquote(found[0]), object_id)
@@ -98,8 +101,11 @@ def parse_access_object(name: str) -> ClusterObject | None:
 
 def get_holder_kind(holder: str) -> str:
     """Return whether the holder of a permission is a "group", a "token" or a "user"."""
+    if holder.startswith("@"):
+        return "group"
     # A user name may contain "!", but a realm may not.
-    return "group" if holder.startswith("@") else "token" if "!" in holder.rpartition("@")[2] else "user"
+    _, _, realm_and_token = holder.rpartition("@")
+    return "token" if "!" in realm_and_token else "user"
 
 
 @cache
@@ -120,7 +126,8 @@ def _build_removal_kind(name: str, stated: dict[str, Any]) -> RemovalKind:
             "built_in": collection.built_in,
         }
     values |= stated
-    return RemovalKind(name, **{**values, "built_in": tuple(values["built_in"])})
+    values["built_in"] = tuple(values["built_in"])
+    return RemovalKind(name, **values)
 
 
 def list_exclusive_tables() -> list[str]:

@@ -14,7 +14,11 @@ _EXCLUDED_CHARACTERS = {"PATH": ":", "POOL": ":", "NETWORK": "/", "JOB": "/", "K
 
 def matches_any_pattern(name: str, patterns: Iterable[str]) -> bool:
     """Return whether one of the patterns matches an object's name. `*` matches any text, including "/" and ":"."""
-    return any(re.fullmatch(".*".join(map(re.escape, escape_non_ascii(one).split("*"))), name) for one in patterns)
+    for pattern in patterns:
+        literals = escape_non_ascii(pattern).split("*")
+        if re.fullmatch(".*".join(map(re.escape, literals)), name):
+            return True
+    return False
 
 
 def list_kinds_for_pattern(pattern: str) -> list[RemovalKind]:
@@ -38,7 +42,10 @@ def make_object_pattern(name: str) -> str:
 
 
 def _can_match(pattern: str, kind: RemovalKind) -> bool:
-    """Return whether some name of this kind matches the pattern."""
+    """Return whether some name of this kind matches the pattern.
+
+    A name consists of the kind's prefix and form, such as "member/" and "GROUP:USER@REALM".
+    """
     # Each part is one literal character, or a placeholder in capitals.
     parts = [*kind.prefix, *re.findall("[A-Z]+|.", kind.form)]
     # The pairs (position in the pattern, position in the form) up to which both can match the same text.
@@ -49,11 +56,12 @@ def _can_match(pattern: str, kind: RemovalKind) -> bool:
             if (at, index) not in reached:
                 continue
             if character == "*":
-                reached |= {(at + 1, index), (at, index + 1)}
+                reached.add((at + 1, index))  # the star ends
+                reached.add((at, index + 1))  # the star covers the part
             if part.isupper():
-                reached.add((at, index + 1))
+                reached.add((at, index + 1))  # the placeholder ends
                 if character not in _EXCLUDED_CHARACTERS.get(part, ":/"):
-                    reached.add((at + 1, index))
+                    reached.add((at + 1, index))  # the placeholder covers the character
             elif character == part:
                 reached.add((at + 1, index + 1))
     return (len(pattern), len(parts)) in reached

@@ -1,4 +1,13 @@
-"""Formats the rules by which a node removes cluster-wide objects. `snippets/exclusive/model.awk` reads them."""
+"""Formats the rules by which a node removes cluster-wide objects. `snippets/exclusive/model.awk` reads them.
+
+    kind KIND PREFIX FILE TYPE,TYPE...   the sections of a file that are objects of this kind
+    command|nested|also KIND TEXT        these fields of removal.toml
+    built-in PREFIX ID...                objects that are never removed
+    refers PREFIX OPTION PREFIX          an option that names another object
+    locates PREFIX OPTION                an option with a path that may lie on a storage
+
+A prefix is the start of an object's name in plans, such as "user/".
+"""
 
 from __future__ import annotations
 
@@ -41,8 +50,8 @@ def list_kinds() -> list[RemovalKind]:
 def format_all_rules() -> str:
     """Return the rules for all kinds of objects, one on each line."""
     lines = [line for kind in list_kinds() for line in define_kind(kind)]
-    lines += [f"refers {' '.join(one)}" for one in list_references()]
-    lines += [f"locates {' '.join(one)}" for one in list_paths()]
+    lines += [f"refers {prefix} {option} {other}" for prefix, option, other in list_references()]
+    lines += [f"locates {prefix} {option}" for prefix, option in list_paths()]
     return "\n".join(lines)
 
 
@@ -68,7 +77,9 @@ def define_kind(kind: RemovalKind) -> Iterator[str]:
 def _list_section_types(kind: RemovalKind) -> list[str]:
     """Return the types whose removal is known. Another type, such as a storage plugin, might delete data with it."""
     if collection := load_cluster_object_kinds().get(kind.name):
-        return ["vm", "ct"] if collection.is_type_in_id else [*collection.types] or [collection.type]
+        if collection.is_type_in_id:
+            return ["vm", "ct"]
+        return list(collection.types) or [collection.type]
     types = {"storage": [*storage.TYPES], "realm": [*access.REALMS], "backup": ["vzdump"], "sync": ["realm-sync"]}
     return types.get(kind.name, [kind.name])
 
@@ -77,9 +88,9 @@ def list_references() -> list[tuple[str, str, str]]:
     """Return (prefix, option, prefix) for each option that names other objects."""
     kinds = load_removal_kinds()
     declared = [
-        (one.name, key, list_object_kinds_with_prefix(other)[0].name)
-        for one in load_cluster_object_kinds().values()
-        for key, other in one.refers.items()
+        (collection.name, key, list_object_kinds_with_prefix(other)[0].name)
+        for collection in load_cluster_object_kinds().values()
+        for key, other in collection.refers.items()
     ]
     return [(kinds[kind].prefix, key, kinds[other].prefix) for kind, key, other in (*REFERENCES, *declared)]
 

@@ -52,100 +52,131 @@ _ZFS_SERVER = ("portal", "target", "pool", "blocksize", "iscsiprovider")
 
 _TYPES: dict[str, StorageType] = {
     "dir": StorageType(
-        "4.0", ("path",), ("path",), {"is_mountpoint": "4.0", "shared": "4.0"}, _DISKS, (*_FILES, "none")
+        since="4.0",
+        needs=("path",),
+        fixed=("path",),
+        takes={"is_mountpoint": "4.0", "shared": "4.0"},
+        content=_DISKS,
+        can=(*_FILES, "none"),
     ),
     "btrfs": StorageType(
-        "7.0",
-        ("path",),
-        ("path",),
-        {"is_mountpoint": "7.0", "shared": "7.0", "nocow": "7.0"},
-        _DISKS,
-        (*_FILES, "none"),
-        ("btrfs", {"dpkg": "btrfs-progs", "rpm": "btrfs-progs"}),
+        since="7.0",
+        needs=("path",),
+        fixed=("path",),
+        takes={"is_mountpoint": "7.0", "shared": "7.0", "nocow": "7.0"},
+        content=_DISKS,
+        can=(*_FILES, "none"),
+        tool=("btrfs", {"dpkg": "btrfs-progs", "rpm": "btrfs-progs"}),
     ),
-    "lvm": StorageType("4.0", ("vgname",), ("vgname",), {"shared": "4.0", "saferemove": "4.0"}, ("images",), _DISKS),
-    "lvmthin": StorageType("4.0", ("vgname", "thinpool"), ("vgname", "thinpool"), {}, _DISKS, _DISKS),
-    "zfspool": StorageType("4.0", ("pool",), ("pool",), {"sparse": "4.0", "blocksize": "4.0"}, _DISKS, _DISKS),
+    "lvm": StorageType(
+        since="4.0",
+        needs=("vgname",),
+        fixed=("vgname",),
+        takes={"shared": "4.0", "saferemove": "4.0"},
+        content=("images",),
+        can=_DISKS,
+    ),
+    "lvmthin": StorageType(
+        since="4.0", needs=("vgname", "thinpool"), fixed=("vgname", "thinpool"), takes={}, content=_DISKS, can=_DISKS
+    ),
+    "zfspool": StorageType(
+        since="4.0",
+        needs=("pool",),
+        fixed=("pool",),
+        takes={"sparse": "4.0", "blocksize": "4.0"},
+        content=_DISKS,
+        can=_DISKS,
+    ),
     "nfs": StorageType(
-        "4.0",
-        ("server", "export"),
-        ("server", "export"),
-        {"options": "4.0"},
-        ("images",),
-        _FILES,
-        ("mount.nfs", {"dpkg": "nfs-common", "rpm": "nfs-clients"}),
+        since="4.0",
+        needs=("server", "export"),
+        fixed=("server", "export"),
+        takes={"options": "4.0"},
+        content=("images",),
+        can=_FILES,
+        tool=("mount.nfs", {"dpkg": "nfs-common", "rpm": "nfs-clients"}),
     ),
     "cifs": StorageType(
-        "5.2",
-        ("server", "share"),
-        ("server", "share"),
-        {"username": "5.2", "domain": "5.2", "smbversion": "5.2", "subdir": "7.4", "options": "8.0"},
-        ("images",),
-        _FILES,
-        ("mount.cifs", {"dpkg": "cifs-utils", "rpm": "cifs-utils"}),
-        "username",
+        since="5.2",
+        needs=("server", "share"),
+        fixed=("server", "share"),
+        takes={"username": "5.2", "domain": "5.2", "smbversion": "5.2", "subdir": "7.4", "options": "8.0"},
+        content=("images",),
+        can=_FILES,
+        tool=("mount.cifs", {"dpkg": "cifs-utils", "rpm": "cifs-utils"}),
+        secret="username",
     ),
     "iscsi": StorageType(
-        "4.0",
-        ("portal", "target"),
-        ("portal", "target"),
-        {},
-        ("images",),
-        ("images", "none"),
-        ("iscsiadm", {"dpkg": "open-iscsi", "rpm": "open-iscsi"}),
+        since="4.0",
+        needs=("portal", "target"),
+        fixed=("portal", "target"),
+        takes={},
+        content=("images",),
+        can=("images", "none"),
+        tool=("iscsiadm", {"dpkg": "open-iscsi", "rpm": "open-iscsi"}),
     ),
     "iscsidirect": StorageType(
-        "4.0",
-        ("portal", "target"),
-        ("portal", "target"),
-        {},
-        ("images",),
-        ("images", "none"),
-        ("iscsi-ls", {"dpkg": "libiscsi-bin", "rpm": "libiscsi-utils"}),
+        since="4.0",
+        needs=("portal", "target"),
+        fixed=("portal", "target"),
+        takes={},
+        content=("images",),
+        can=("images", "none"),
+        tool=("iscsi-ls", {"dpkg": "libiscsi-bin", "rpm": "libiscsi-utils"}),
     ),
-    "zfs": StorageType("4.0", _ZFS_SERVER, _ZFS_SERVER, {"sparse": "4.0"}, ("images",), ("images",)),
+    "zfs": StorageType(
+        since="4.0", needs=_ZFS_SERVER, fixed=_ZFS_SERVER, takes={"sparse": "4.0"}, content=("images",), can=("images",)
+    ),
     "rbd": StorageType(
-        "4.0",
-        ("pool",),
-        (),
-        {"monhost": "4.0", "username": "4.0", "keyring": "4.0", "krbd": "4.0", "namespace": "6.4", "data_pool": "7.2"},
-        ("images",),
-        _DISKS,
-        ("rbd", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
-        "monhost",
+        since="4.0",
+        needs=("pool",),
+        fixed=(),
+        takes={
+            "monhost": "4.0",
+            "username": "4.0",
+            "keyring": "4.0",
+            "krbd": "4.0",
+            "namespace": "6.4",
+            "data_pool": "7.2",
+        },
+        content=("images",),
+        can=_DISKS,
+        tool=("rbd", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
+        secret="monhost",
     ),
     "cephfs": StorageType(
-        "5.3",
-        (),
-        (),
-        dict.fromkeys(("monhost", "username", "keyring", "subdir", "fuse", "options"), "5.3") | {"fs_name": "7.1"},
-        ("backup",),
-        ("backup", "iso", "vztmpl", "snippets", "import"),
-        ("mount.ceph", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
-        "monhost",
+        since="5.3",
+        needs=(),
+        fixed=(),
+        takes=dict.fromkeys(("monhost", "username", "keyring", "subdir", "fuse", "options"), "5.3")
+        | {"fs_name": "7.1"},
+        content=("backup",),
+        can=("backup", "iso", "vztmpl", "snippets", "import"),
+        tool=("mount.ceph", {"dpkg": "ceph-common", "rpm": "ceph-common"}),
+        secret="monhost",
     ),
     "pbs": StorageType(
-        "6.2",
-        ("server", "datastore", "username"),
-        ("server", "datastore"),
-        {"fingerprint": "6.2", "port": "6.3", "namespace": "7.3", "encrypt": "6.3"},
-        ("backup",),
-        ("backup", "none"),
-        ("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}),
-        "username",
+        since="6.2",
+        needs=("server", "datastore", "username"),
+        fixed=("server", "datastore"),
+        takes={"fingerprint": "6.2", "port": "6.3", "namespace": "7.3", "encrypt": "6.3"},
+        content=("backup",),
+        can=("backup", "none"),
+        tool=("proxmox-backup-client", {"dpkg": "proxmox-backup-client", "rpm": "proxmox-backup-client"}),
+        secret="username",
     ),
     "esxi": StorageType(
-        "8.2",
-        ("server", "username"),
-        (),
-        {"port": "8.2", "shared": "8.2"},
-        ("import",),
-        ("import",),
-        (
+        since="8.2",
+        needs=("server", "username"),
+        fixed=(),
+        takes={"port": "8.2", "shared": "8.2"},
+        content=("import",),
+        can=("import",),
+        tool=(
             "/usr/libexec/pve-esxi-import-tools/esxi-folder-fuse",
             dict.fromkeys(("dpkg", "rpm"), "pve-esxi-import-tools"),
         ),
-        "username",
+        secret="username",
     ),
 }
 DOWNLOADS_SINCE = "7.0"
@@ -203,7 +234,7 @@ _MAXFILES_GONE = "9.0"
 # The built-in storages. Only their content types and retention can be configured.
 OWN = {"local": ("dir", "/var/lib/vz")}
 INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
-_INSTALLED = ("backup", "iso", "vztmpl")
+_LOCAL_CONTENT = ("backup", "iso", "vztmpl")
 
 
 def to_storage_option_name(key: str) -> str:
@@ -220,7 +251,7 @@ def list_legacy_options(target: Any) -> dict[str, str]:
 
 def get_content_types(storage: Any) -> tuple[str, ...]:
     """Return a storage's content types as described, or else Proxmox VE's default for it."""
-    return storage.content or (_INSTALLED if storage.id in OWN else TYPES[storage.type].content)
+    return storage.content or (_LOCAL_CONTENT if storage.id in OWN else TYPES[storage.type].content)
 
 
 def find_download_kind(name: str) -> DownloadKind | None:

@@ -26,11 +26,13 @@ def get_version_range(target: Any) -> tuple[Version, Version]:
 
     Raises ValueError if its definition lists no major version.
     """
-    series = sorted(int(one) for one in target.pve["series"])
+    series = sorted(int(major) for major in target.pve["series"])
     if not series:
         raise ValueError("a target without a series")
     newest = target.pve.get("newest", "")
-    return (series[0], 0), parse_version(newest) if newest else (series[-1], _NEWEST)
+    first = (series[0], 0)
+    last = parse_version(newest) if newest else (series[-1], _NEWEST)
+    return first, last
 
 
 def target_lacks_feature(target: Any, since: str, gone: str = "") -> bool:
