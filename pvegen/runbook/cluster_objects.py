@@ -26,13 +26,18 @@ def list_prompted_secrets(script: Script) -> Iterator[str]:
             yield f"account/{account['name']}"
     if not script.values["creates"]:
         return
+
+    # The node that creates the cluster also creates the cluster-wide objects.
     storages = steps.get("storage", {"storages": []})["storages"]
-    yield from (f"storage-key/{one['id']}" for one in storages if one["encrypt"])
-    yield from (f"storage/{one['id']}" for one in storages if one["secret"])
+    yield from (f"storage-key/{storage['id']}" for storage in storages if storage["encrypt"])
+    yield from (f"storage/{storage['id']}" for storage in storages if storage["secret"])
+
     access = steps.get("access", {"secrets": [], "users": [], "tokens": []})
     yield from access["secrets"]
-    yield from (f"user/{one['name']}" for one in access["users"] if one["secret"] == "needed")
-    yield from (f"token/{one['user']}!{one['name']}" for one in access["tokens"])
+    yield from (f"user/{user['name']}" for user in access["users"] if user["secret"] == "needed")
+    yield from (f"token/{token['user']}!{token['name']}" for token in access["tokens"])
+
+    # "things" are the objects of collections.toml. An optional secret ends with "?".
     things = [thing for values in steps.values() for thing in values.get("things", ())]
     yield from (thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?"))
     yield from (f"acme/{plugin}" for plugin in steps.get("acme", {}).get("plugins", ()))
@@ -43,49 +48,44 @@ def list_prompted_secrets(script: Script) -> Iterator[str]:
 def list_cluster_objects(view: View) -> list[tuple[str, str, str]]:
     """Return the type, name and a summary of each described cluster-wide object."""
     described = view.description
-    found = [
-        (
-            "storage",
-            one.id,
-            _join_nonempty(one.type, *get_content_types(one), one.nodes and f"on {', '.join(one.nodes)}"),
-        )
-        for one in described.storage
-    ]
-    found += [
-        ("realm", one.name, _join_nonempty(one.type, one.domain, one.server1, one.issuer_url))
-        for one in described.realm
-    ]
-    found += [("role", one.name, _join_nonempty(*one.privileges)) for one in described.role]
-    found += [("group", one.name, _join_nonempty(one.comment)) for one in described.group]
-    found += [("user", one.name, _join_nonempty(*(one.groups or ()))) for one in described.user]
+    rows = []
+    for storage in described.storage:
+        nodes = f"on {', '.join(storage.nodes)}" if storage.nodes else ""
+        rows.append(("storage", storage.id, _join_nonempty(storage.type, *get_content_types(storage), nodes)))
+
+    for realm in described.realm:
+        rows.append(("realm", realm.name, _join_nonempty(realm.type, realm.domain, realm.server1, realm.issuer_url)))
+    rows += [("role", role.name, _join_nonempty(*role.privileges)) for role in described.role]
+    rows += [("group", group.name, _join_nonempty(group.comment)) for group in described.group]
+    rows += [("user", user.name, _join_nonempty(*(user.groups or ()))) for user in described.user]
     for acl in described.acl:
-        given = f"{', '.join(acl.roles)}: {acl.path}"
-        found += [("acl", who, given) for who in (*acl.groups, *acl.users, *acl.tokens)]
-    found += [("pool", one.name, _join_nonempty(one.comment)) for one in described.pool]
-    found += [
-        ("backup", one.id, _join_nonempty(*one.days or (), one.time, one.schedule, one.storage))
-        for one in described.backup
-    ]
-    found += [("ACME account", one.name, _join_nonempty(one.directory, *one.contact)) for one in described.acme.account]
+        summary = f"{', '.join(acl.roles)}: {acl.path}"
+        rows += [("acl", holder, summary) for holder in (*acl.groups, *acl.users, *acl.tokens)]
+    rows += [("pool", pool.name, _join_nonempty(pool.comment)) for pool in described.pool]
+
+    for job in described.backup:
+        rows.append(("backup", job.id, _join_nonempty(*(job.days or ()), job.time, job.schedule, job.storage)))
+    for account in described.acme.account:
+        rows.append(("ACME account", account.name, _join_nonempty(account.directory, *account.contact)))
     for kind, table in (("datacenter", described.datacenter), ("firewall", described.firewall)):
         keys = [name for name in table.list_explicit_keys() if not table.KEYS[name].many]
-        found += [(kind, name, _format_value(getattr(table, name))) for name in keys]
-    return [*found, *_list_firewall_objects(view), *_list_ha_sdn_and_similar_objects(view)]
+        rows += [(kind, name, _format_value(getattr(table, name))) for name in keys]
+    return [*rows, *_list_firewall_objects(view), *_list_ha_sdn_and_similar_objects(view)]
 
 
 def _list_firewall_objects(view: View) -> Iterator[tuple[str, str, str]]:
     """Yield the type, name and a summary of each alias, IP set and rule. A rule is named by its list."""
     firewall = view.description.firewall
-    yield from (("firewall alias", one.name, str(one.cidr)) for one in firewall.alias)
-    yield from (("firewall IP set", one.name, _join_nonempty(*one.cidr or ())) for one in firewall.ipset)
+    yield from (("firewall alias", alias.name, str(alias.cidr)) for alias in firewall.alias)
+    yield from (("firewall IP set", ipset.name, _join_nonempty(*ipset.cidr or ())) for ipset in firewall.ipset)
     lists = [(node.name, node.firewall.rule) for node in view.description.node]
-    lists += [("cluster", firewall.rule), *((f"group {one.name}", one.rule) for one in firewall.group)]
+    lists += [("cluster", firewall.rule), *((f"group {group.name}", group.rule) for group in firewall.group)]
     yield from (("firewall rule", name, format_rule(rule)) for name, rules in lists for rule in rules)
 
 
 def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str]]:
     """Yield the type, name and a summary of each HA, notification, SDN or similar object."""
-    for name, one in load_cluster_object_kinds().items():
+    for name, collection in load_cluster_object_kinds().items():
         tables: Any = view.description
         for part in name.split("."):
             tables = getattr(tables, part, None) or ()
@@ -93,11 +93,11 @@ def _list_ha_sdn_and_similar_objects(view: View) -> Iterator[tuple[str, str, str
             values = [
                 _format_value(getattr(table, key))
                 for key in table.list_explicit_keys()
-                if key not in (one.id, "comment")
+                if key not in (collection.id, "comment")
             ]
             yield (
                 name.replace(".", " ").replace("ha ", "HA ").replace("acme ", "ACME "),
-                str(getattr(table, one.id)),
+                str(getattr(table, collection.id)),
                 _join_nonempty(*values),
             )
 
@@ -114,18 +114,20 @@ def _join_nonempty(*words: Any) -> str:
 
 def list_storage_rows(view: View, node: NodeView) -> list[Row]:
     """Return diagram rows for the storages that are enabled on a node, each with its server and network."""
-    networks = [one.network for interface in node.interfaces for one in interface.all_addresses]
-    found = []
+    networks = [address.network for interface in node.interfaces for address in interface.all_addresses]
+    rows = []
     for storage in view.description.storage:
         if storage.disable or (storage.nodes and node.name not in storage.nodes):
             continue
-        ends = []
+        addresses = []
         if server := get_storage_server(storage):
-            ends.append((server[0], "", next((one for one in networks if _is_in_network(server[0], one)), None)))
+            host = server[0]
+            server_network = next((network for network in networks if _is_in_network(host, network)), None)
+            addresses.append((host, "", server_network))
         place = storage.path or storage.vgname or storage.pool or storage.export or storage.share or storage.datastore
-        what = load_diagram_labels()["storage"].format(type=storage.type)
-        found.append(Row(0, storage.id, "storage", _join_nonempty(what, place), ends))
-    return found
+        label = load_diagram_labels()["storage"].format(type=storage.type)
+        rows.append(Row(0, storage.id, "storage", _join_nonempty(label, place), addresses))
+    return rows
 
 
 def _is_in_network(server: str, network: Any) -> bool:

@@ -41,10 +41,12 @@ def build_runbook_values(
     networks = list_node_networks(view)
     managed = [node for node in order if node.managed_interfaces]
     confirm_timeout = _find_confirm_timeout(rendered) if managed else ""
+
     first_script = f"{order[0].name}.sh"
     placeholders = _get_common_placeholders(view, target, renderer) | {"again": first_script}
     if confirm_timeout:
         placeholders["seconds"] = confirm_timeout
+
     cluster = view.description.cluster.name
     has_launcher = bool(view.description.bundle.signers)
     return {
@@ -94,7 +96,7 @@ def _collect_table_values(view: View, scripts: list[Script]) -> dict[str, Any]:
 
 def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> dict[str, str]:
     """Return the values of the message placeholders that are the same on every node."""
-    known = {
+    placeholders = {
         "cluster": view.description.cluster.name,
         "minutes": str(view.description.ssh.open_minutes),
         # Optional parts of messages, which the runbook's commands do not cause.
@@ -102,8 +104,8 @@ def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> 
         "then": "",
     }
     if view.is_cluster:
-        known["ports"] = renderer.messages.format_plain_message(f"cluster.ports_{target.pve['corosync']}")
-    return known
+        placeholders["ports"] = renderer.messages.format_plain_message(f"cluster.ports_{target.pve['corosync']}")
+    return placeholders
 
 
 def _find_confirm_timeout(rendered: list[RenderedScript]) -> str:
@@ -120,9 +122,8 @@ def _split_checksum_into_groups(digest: str) -> list[str]:
 def _build_node_template_values(view: View, node: NodeView, by_node: dict[str, Script]) -> dict[str, Any]:
     """Return the template values of one node: its role, interfaces, storages and checklist."""
     script = by_node[node.name]
-    rows = build_interface_tree(node, alone=not script.values["is_cluster"]) + cluster_objects.list_storage_rows(
-        view, node
-    )
+    rows = build_interface_tree(node, alone=not script.values["is_cluster"])
+    rows += cluster_objects.list_storage_rows(view, node)
     return {
         "name": node.name,
         "fqdn": node.fqdn,
@@ -139,14 +140,19 @@ def _build_node_template_values(view: View, node: NodeView, by_node: dict[str, S
 
 def _describe_node_role(node: NodeView, *, is_cluster: bool) -> str:
     """Return a label that says whether the node creates the cluster, joins it or is standalone."""
-    kind = "alone" if not is_cluster else "creates" if node.creates else "joins"
+    if not is_cluster:
+        kind = "alone"
+    elif node.creates:
+        kind = "creates"
+    else:
+        kind = "joins"
     return load_diagram_labels()[kind].format(member=node.member)
 
 
 def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     """Return the commands of the first visit to a node, in order."""
     node, name = script.node, f"{script.node}.sh"
-    member = by_node.get(script.values["member"])
+    member = by_node.get(script.values["member"])  # the node through which it joins
     facts = {
         "by_api": script.values["by_api"],
         "admits": member is not None and member.values["admits"],
@@ -156,14 +162,18 @@ def list_node_tasks(script: Script, by_node: dict[str, Script]) -> list[Task]:
     apply = f"sh {name} apply --ask"
     if member is not None and script.values["by_api"] and not _get_member_fingerprint(script):
         apply += " --fingerprint AA:BB:..."
-    found = [Task("ask", node, apply, member.node if member else "", facts)]
-    if script.values["creates"] and any(step.name == "firewall" and step.values.get("enable") for step in script.steps):
-        found.append(Task("confirm", node, f"sh {name} confirm"))
-    if joiners := [one for one in by_node.values() if one.values["member"] == node and one.values["by_api"]]:
-        names = ", ".join(one.node for one in joiners)
-        stated = _get_member_fingerprint(joiners[0])
-        found.append(Task("fingerprint", node, f"sh {name} fingerprint", names, {"fingerprint": stated}))
-    return found
+    tasks = [Task("ask", node, apply, member.node if member else "", facts)]
+
+    enables_firewall = any(step.name == "firewall" and step.values.get("enable") for step in script.steps)
+    if script.values["creates"] and enables_firewall:
+        tasks.append(Task("confirm", node, f"sh {name} confirm"))
+
+    joiners = [other for other in by_node.values() if other.values["member"] == node and other.values["by_api"]]
+    if joiners:
+        names = ", ".join(other.node for other in joiners)
+        fingerprint = _get_member_fingerprint(joiners[0])
+        tasks.append(Task("fingerprint", node, f"sh {name} fingerprint", names, {"fingerprint": fingerprint}))
+    return tasks
 
 
 def _get_member_fingerprint(script: Script) -> str:
@@ -202,8 +212,8 @@ def _pick_one_task_per_kind(tasks: list[Task]) -> list[Task]:
 
     For `apply --ask`, a node that joins the cluster is preferred, because its run includes prompts.
     """
-    found: dict[str, Task] = {}
+    by_kind: dict[str, Task] = {}
     for task in tasks:
-        if task.kind not in found or (task.other and not found[task.kind].other):
-            found[task.kind] = task
-    return list(found.values())
+        if task.kind not in by_kind or (task.other and not by_kind[task.kind].other):
+            by_kind[task.kind] = task
+    return list(by_kind.values())

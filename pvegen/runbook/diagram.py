@@ -2,6 +2,8 @@
 
 Lengths are in SVG units. The font is monospaced and each character is CHAR wide, so text needs no measuring. Tiles are
 placed side by side without a gap, so that the network lines continue from node to node.
+
+A network's rail is its horizontal line. Its lane is the vertical line from there down to an interface.
 """
 
 from __future__ import annotations
@@ -14,6 +16,7 @@ from pvegen.runbook.tree import Network, Row
 
 WIDTH = 340
 CHAR, LINE = 6.7, 15
+# The space around a node, inside a box and between boxes, and the offset of a child interface.
 EDGE, PAD, GAP, INDENT = 8, 6, 8, 14
 # The number of networks that are drawn as lines, and the width that each line needs beside the boxes.
 MAX_NETWORKS, LANE = 8, 9
@@ -65,16 +68,19 @@ def draw_cluster_diagram(nodes: list[dict[str, Any]], networks: list[Network]) -
 
     Each item of `nodes` is a dict with the keys "name", "role" and "tree".
     """
-    shared = [network for network in networks if len({end[0] for end in network.endpoints}) > 1 or len(nodes) == 1][
-        :MAX_NETWORKS
-    ]
-    return [_draw_node_tile(node["name"], node["role"], node["tree"], shared) for node in nodes]
+    shared = []
+    for network in networks:
+        connected_nodes = {node for node, _, _ in network.endpoints}
+        if len(connected_nodes) > 1 or len(nodes) == 1:
+            shared.append(network)
+    return [_draw_node_tile(node["name"], node["role"], node["tree"], shared[:MAX_NETWORKS]) for node in nodes]
 
 
 def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Network]) -> Tile:
     tile = Tile(name)
     right = WIDTH - EDGE - LANE * len(networks)
     rails = _draw_network_lines(tile, networks, right)
+
     top = tile.height + GAP
     y = top + PAD
     for number, line in enumerate(_wrap_text(name, right - 2 * EDGE)):
@@ -84,6 +90,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
         y += LINE
         tile.texts.append(Text(EDGE + PAD, y, "", line, "role"))
     tile.height = y + GAP
+
     # For each depth, the point at which the lines to the child interfaces start.
     above: list[tuple[float, float]] = []
     for row in rows:
@@ -94,6 +101,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
             middle = box.y + PAD + LINE / 2
             tile.lines.append(Line(_format_right_angle_svg_path(x, start, box.x, middle), "tree"))
         above.append((box.x + INDENT / 2, box.y + box.height))
+
     tile.boxes.insert(0, Box(EDGE, top, right - EDGE, tile.height - top, "node"))
     tile.height += GAP
     return tile
@@ -127,6 +135,7 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
     for number, line in enumerate(lines):
         y += LINE
         tile.texts.append(Text(x + PAD, y, name, rest) if number == 0 else Text(x + PAD, y, "", line))
+
     for address, links, network in row.addresses:
         if network in rails:
             lane, rail, colour = rails[network]
@@ -135,6 +144,7 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
         for line in _wrap_text(f"{address} {links}".strip(), room):
             y += LINE
             tile.texts.append(Text(x + PAD, y, "", line, "address"))
+
     kind = "repeated" if row.is_repeated else row.kind
     box = Box(x, tile.height, right - x, y + PAD - tile.height, kind)
     tile.boxes.append(box)
@@ -160,7 +170,8 @@ def _wrap_text(text: str, room: float) -> list[str]:
 def _split_long_word(word: str, max_length: int) -> Iterator[str]:
     """Yield parts of a word that fit on a line, split after a separator if there is one."""
     while len(word) > max_length:
-        cut = max(word.rfind(separator, 0, max_length) for separator in ":/-.") + 1 or max_length
+        last_separator = max(word.rfind(separator, 0, max_length) for separator in ":/-.")
+        cut = last_separator + 1 if last_separator >= 0 else max_length
         yield word[:cut]
         word = word[cut:]
     yield word

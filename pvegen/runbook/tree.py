@@ -1,4 +1,8 @@
-"""Arranges a node's interfaces as a tree, and lists the networks that the nodes share."""
+"""Arranges a node's interfaces as a tree, and lists the networks that the nodes share.
+
+The `lowers` of an interface are its ports, bond members or VLAN parent. `alone` means a standalone node, which has no
+corosync links.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ def build_interface_tree(node: NodeView, *, alone: bool) -> list[Row]:
     tops = [interface for interface in node.interfaces if interface.name not in lower_names]
     # VLANs on the main bridge are listed together with it.
     tops.sort(key=lambda top: not (top.own or top.main or node.base.name in top.lowers))
+
     rows: list[Row] = []
     seen: set[str] = set()
     todo = [(top, 0) for top in reversed(tops)]
@@ -72,8 +77,10 @@ def format_interface_tree(rows: list[Row]) -> list[str]:
     """Format the tree of a node's network interfaces as indented lines of text."""
     lines = []
     for row in rows:
-        ends = "".join(f", {address}" + (f", {links}" if links else "") for address, links, _ in row.addresses)
-        lines.append(f"{'  ' * row.depth}{row.name}: {row.details}{ends}")
+        line = f"{'  ' * row.depth}{row.name}: {row.details}"
+        for address, links, _ in row.addresses:
+            line += f", {address}, {links}" if links else f", {address}"
+        lines.append(line)
     return lines
 
 
@@ -84,35 +91,37 @@ def load_diagram_labels() -> dict[str, str]:
 
 def _describe_interface(interface: Interface, is_repeated: bool) -> str:
     labels = load_diagram_labels()
-    found = [labels[interface.kind].format(id=interface.vlan_id, mode=interface.bond_mode)]
+    details = [labels[interface.kind].format(id=interface.vlan_id, mode=interface.bond_mode)]
     if is_repeated:
-        return f"{found[0]}, {labels['again']}"
+        return f"{details[0]}, {labels['again']}"
     if interface.bond_hash:
-        found.append(interface.bond_hash)
+        details.append(interface.bond_hash)
     if interface.kind == "bridge" and not interface.lowers:
-        found.append(labels["no_port"])
+        details.append(labels["no_port"])
     if interface.vlan_aware:
-        found.append(labels["aware"].format(vlans=interface.vlans))
+        details.append(labels["aware"].format(vlans=interface.vlans))
     if interface.mtu:
-        found.append(labels["mtu"].format(mtu=interface.mtu))
-    found += [labels[key] for key in ("masquerade", "routed") if getattr(interface, key)]
-    found += [labels["gateway"].format(gateway=g) for g in (interface.gateway, interface.gateway6) if g]
-    found += [labels["way"].format(to=way.to, via=way.via or interface.name) for way in interface.ways]
-    return ", ".join(found)
+        details.append(labels["mtu"].format(mtu=interface.mtu))
+    details += [labels[key] for key in ("masquerade", "routed") if getattr(interface, key)]
+    details += [
+        labels["gateway"].format(gateway=gateway) for gateway in (interface.gateway, interface.gateway6) if gateway
+    ]
+    details += [labels["way"].format(to=route.to, via=route.via or interface.name) for route in interface.ways]
+    return ", ".join(details)
 
 
 def _list_interface_addresses(node: NodeView, interface: Interface, *, alone: bool) -> list[tuple[str, str, Any]]:
     """Return the addresses of an interface, each with its corosync links and its network."""
     labels = load_diagram_labels()
-    found: list[tuple[str, str, Any]] = []
-    if interface.keep:
+    addresses: list[tuple[str, str, Any]] = []
+    if interface.keep:  # address = "keep"
         shown = labels["keep_known"].format(address=node.host_address) if node.host_address else labels["keep"]
-        found.append((shown, _describe_corosync_links(node, node.host_address, interface, alone=alone), None))
+        addresses.append((shown, _describe_corosync_links(node, node.host_address, interface, alone=alone), None))
     for address in interface.all_addresses:
-        found.append(
+        addresses.append(
             (str(address), _describe_corosync_links(node, address.ip, interface, alone=alone), address.network)
         )
-    return found
+    return addresses
 
 
 def list_link_endpoints(node: NodeView, *, alone: bool) -> list[tuple[int, Any, int | None]]:
@@ -128,25 +137,34 @@ def list_link_endpoints(node: NodeView, *, alone: bool) -> list[tuple[int, Any, 
 
 def _describe_corosync_links(node: NodeView, address: Any, interface: Interface, *, alone: bool) -> str:
     """Return a label for the corosync links that use this address."""
+    if address is None and not interface.own:  # only the node's own address can be an unknown link address
+        return ""
+
     labels = load_diagram_labels()
-    return ", ".join(
-        labels["link"].format(number=number)
-        + (labels["priority"].format(priority=priority) if priority is not None else "")
-        for number, end, priority in list_link_endpoints(node, alone=alone)
-        if end == address and (end is not None or interface.own)
-    )
+    texts = []
+    for number, link_address, priority in list_link_endpoints(node, alone=alone):
+        if link_address == address:
+            text = labels["link"].format(number=number)
+            if priority is not None:
+                text += labels["priority"].format(priority=priority)
+            texts.append(text)
+    return ", ".join(texts)
 
 
 def list_node_networks(view: View) -> list[Network]:
     """Return the networks in which the nodes have addresses, in order of first appearance."""
-    found: dict[Any, Network] = {}
+    networks: dict[Any, Network] = {}
     for node in view.nodes:
-        for interface in sorted(node.interfaces, key=lambda one: not one.main):
+        for interface in sorted(node.interfaces, key=lambda interface: not interface.main):
             for address in interface.first_addresses:
-                network = found.setdefault(address.network, Network(address.network, [], []))
+                network = networks.setdefault(address.network, Network(address.network, [], []))
                 network.endpoints.append((node.name, interface.name, str(address.ip)))
-        for number, end, _ in list_link_endpoints(node, alone=not view.is_cluster):
-            for network in found.values():
-                if end is not None and end.version == network.network.version and end in network.network:
-                    network.links.extend([number] if number not in network.links else [])
-    return list(found.values())
+
+        for number, link_ip, _ in list_link_endpoints(node, alone=not view.is_cluster):
+            for network in networks.values():
+                is_inside = (
+                    link_ip is not None and link_ip.version == network.network.version and link_ip in network.network
+                )
+                if is_inside and number not in network.links:
+                    network.links.append(number)
+    return list(networks.values())

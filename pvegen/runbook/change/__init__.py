@@ -2,6 +2,8 @@
 
 `CHANGE.md` and `change.html` are rendered from `templates/change.j2`. The accompanying `change.sh` inspects the running
 cluster to find out which step is due.
+
+A part is one manual operation, such as the removal of a node. parts.py lists their kinds.
 """
 
 from __future__ import annotations
@@ -51,14 +53,17 @@ def render_change_runbook(
     - `digests`: the checksum of each node's new script.
     - `pool_risks`: each change of a Ceph pool that affects its data, as (key, risk text).
     """
-    found = list_manual_change_operations(old, new, replaced)
+    parts = list_manual_change_operations(old, new, replaced)
     # Before version 3, corosync reads its links only at startup, so they must be changed manually.
-    by_script = [part for part in found if part.kind != "links" or target.pve["corosync"] == 3]
+    scripted_parts = [part for part in parts if part.kind != "links" or target.pve["corosync"] == 3]
     scripts = plan_node_scripts(new, target)
-    network_steps = {one.node: step.name for one in scripts for step in one.steps if step.name in _NETWORK_STEPS}
-    steps_by_part = {
-        id(part): one for part, one in zip(by_script, build_change_steps(by_script, network_steps), strict=True)
+    network_steps = {
+        script.node: step.name for script in scripts for step in script.steps if step.name in _NETWORK_STEPS
     }
+    step_lists = build_change_steps(scripted_parts, network_steps)
+    # A part contains a dict, so it cannot be a key itself.
+    steps_by_part = {id(part): steps for part, steps in zip(scripted_parts, step_lists, strict=True)}
+
     cluster = new.description.cluster.name
     dropped = list_dropped_objects(old, new)
     values = {
@@ -66,30 +71,32 @@ def render_change_runbook(
         "cluster": cluster,
         "version": __version__,
         "checksum": hash_description(new)[:CHECKSUM_LENGTH],
-        "first_joins": next((part.facts for part in found if part.kind == "first_joins"), None),
-        "parts": [(part, steps_by_part.get(id(part), [])) for part in found],
+        "first_joins": next((part.facts for part in parts if part.kind == "first_joins"), None),
+        "parts": [(part, steps_by_part.get(id(part), [])) for part in parts],
         "describes_qdevice": any(view.description.qdevice.address is not None for view in (old, new)),
         "run": run,
         "pool_risks": pool_risks,
-        "planned_removals": [one.name for one in dropped if one.fate == Fate.REMOVED],
+        "planned_removals": [item.name for item in dropped if item.fate == Fate.REMOVED],
         "manual_removals": [
-            (one.name, shlex.join(one.command))
-            for one in dropped
-            if one.fate == Fate.STAYS and one.command and not has_removal_step(one)
+            (item.name, shlex.join(item.command))
+            for item in dropped
+            if item.fate == Fate.STAYS and item.command and not has_removal_step(item)
         ],
         "first": new.nodes[0].name,
         "network_steps": network_steps,
         "creates_cluster": new.is_cluster and not old.is_cluster,
         **_build_console_values(old, new, scripts),
     }
-    joining = [part.facts["node"] for part in found if part.kind == "comes"]
+    joining = [part.facts["node"] for part in parts if part.kind == "comes"]
     for table in TABLES:
         if build_values := load_declaration(table).runbook.build_change_values:
             values |= build_values(old, new, joining)
+
     page_renderer = PageRenderer(_TEMPLATE)
     files = {MARKDOWN: page_renderer.render_markdown(values), HTML: page_renderer.render_html(values)}
-    if all_steps := [step for one in steps_by_part.values() for step in one]:
-        files[SCRIPT] = render_change_script(cluster, by_script, all_steps, digests)
+    all_steps = [step for steps in step_lists for step in steps]
+    if all_steps:
+        files[SCRIPT] = render_change_script(cluster, scripted_parts, all_steps, digests)
     return files
 
 

@@ -1,12 +1,13 @@
 """Turns the changes between two cluster descriptions into manual operations, called parts.
 
-These are upgrades, nodes that leave or join, new addresses, corosync link and QDevice changes, and removed objects.
+An old member stays, is gone for good, or is rejoining: it leaves and joins again, because it gets a new machine or has
+moved to another address.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from pvegen.comparison.dropped import list_dropped_objects
 from pvegen.compose.membership import joins_through_api
@@ -17,22 +18,36 @@ from pvegen.runbook.change.addresses import AddressChange, list_unused_addresses
 from pvegen.tables.certificate.plan import format_install_command
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.fates import Fate
-from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
+from pvegen.tables.qdevice.plan import plan_qdevice_step
+
+PartKind = Literal[
+    "upgrade",  # to another target
+    "none_stays",  # impossible: no member would remain
+    "first_joins",  # impossible: the first node of the description would have to join
+    "leaves",  # a node leaves the cluster
+    "addresses",  # members get new addresses in place
+    "links",  # corosync links change
+    "admits",  # the QDevice is removed, so that nodes can join
+    "comes",  # a node joins
+    "qdevice",  # the QDevice is set up or removed
+    "things",  # dropped objects are removed
+]
 
 
 class Part(NamedTuple):
     """One manual operation within a cluster change, such as removing a node.
 
     - `kind`: selects the instruction text and the steps.
-    - `facts`: the values to insert into both.
+    - `facts`: the values to insert into both. "by" is the member that runs the commands, and "left" the number of
+      members afterwards.
     """
 
-    kind: str
+    kind: PartKind
     facts: dict[str, Any]
 
 
 class LinkChange(NamedTuple):
-    """The addition or removal of one corosync link. rows lists each node's links after this change."""
+    """The addition or removal of one corosync link. `rows` has "NODE NUMBER=ADDRESS..." as they are afterwards."""
 
     number: int
     adds: bool
@@ -59,49 +74,70 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
 
     A node with a new address leaves and joins again if corosync or Ceph uses the old one.
     """
-    kept = [node for node in old.nodes if node.name not in replaced]
-    links = {node.name: {link.number: str(link.address) for link in node.links} for node in kept}
+    links = {}
+    for node in old.nodes:
+        if node.name not in replaced:
+            links[node.name] = {link.number: str(link.address) for link in node.links}
     in_place = plan_address_changes(list_unused_addresses(old), links, new)
-    moved = [node.name for node in new.nodes if (was := old.node(node.name)) and was.host_address != node.host_address]
-    moved = [name for name in moved if name not in in_place]
-    rejoining = [node.name for node in new.nodes if old.node(node.name) and node.name in {*moved, *replaced}]
+
+    in_both = [node.name for node in new.nodes if old.node(node.name)]
+    readdressed = [name for name in in_both if _get_host_address(old, name) != _get_host_address(new, name)]
+    moved = [name for name in readdressed if name not in in_place]
+    rejoining = [name for name in in_both if name in moved or name in replaced]
     gone = [node.name for node in old.nodes if new.node(node.name) is None]
-    found = []
+    leaving = {name: _get_host_address(old, name) for name in gone + rejoining}
+    stay = [node.name for node in old.nodes if node.name not in leaving]
+
+    parts = []
     if old.description.cluster.target != new.description.cluster.target:
-        found.append(Part("upgrade", _describe_upgrade(old, new)))
-    stay = [node.name for node in old.nodes if node.name not in {*gone, *rejoining}]
+        parts.append(Part("upgrade", _describe_upgrade(old, new)))
     if not stay:
-        return [*found, Part("none_stays", {})] if old.is_cluster else found
+        return [*parts, Part("none_stays", {})] if old.is_cluster else parts
     if old.is_cluster and new.nodes[0].name not in stay:
         return [Part("first_joins", {"node": new.nodes[0].name, "member": stay[0]})]
-    found += plan_node_removals(
-        stay, {name: _get_host_address(old, name) for name in [*gone, *rejoining]}, rejoining, moved, new
-    )
+
+    parts += plan_node_removals(stay, leaving, rejoining, moved, new)
     if in_place:
-        found.append(build_address_part(in_place))
+        parts.append(build_address_part(in_place))
     if old.is_cluster:
-        found += plan_link_changes(_get_link_addresses(old, stay), new, stay)
+        parts += plan_link_changes(_get_link_addresses(old, stay), new, stay)
+    parts += _plan_node_joins(stay, rejoining, new, have_others_left=bool(leaving))
+    parts += plan_qdevice_change(_get_qdevice_address(old), new, stay, parts)
+    if objects := list(_list_removed_objects(old, new)):
+        parts.append(Part("things", {"by": stay[0], "things": objects, "is_standalone": not old.is_cluster}))
+    return parts
+
+
+def _plan_node_joins(
+    stay: Sequence[str], rejoining: Sequence[str], new: View, *, have_others_left: bool
+) -> Iterator[Part]:
     members = list(stay)
     for node in new.nodes:
-        if node.name not in members:
-            by = node.member if node.member in members else members[0]
-            members.append(node.name)
-            facts = {"node": node.name, "by": by, "left": len(members), "others_left": bool(gone or rejoining)}
-            facts["opening_steps"] = _list_opening_steps(new)
-            facts["certificate_command"] = format_install_command(node.name) if node.node.custom_certificate else ""
-            found.append(
-                Part("comes", {**facts, "rejoins": node.name in rejoining, "address": str(node.host_address or "")})
-            )
-    found += plan_qdevice_change(_get_qdevice_address(old), new, members, found)
-    if things := list(_list_removed_objects(old, new)):
-        found.append(Part("things", {"by": stay[0], "things": things, "is_standalone": not old.is_cluster}))
-    return found
+        if node.name in members:
+            continue
+        facts = {
+            "node": node.name,
+            "by": node.member if node.member in members else members[0],
+            "left": len(members) + 1,
+            "others_left": have_others_left,
+            "opening_steps": _list_opening_steps(new),
+            "certificate_command": format_install_command(node.name) if node.node.custom_certificate else "",
+            "rejoins": node.name in rejoining,
+            "address": str(node.host_address or ""),
+        }
+        yield Part("comes", facts)
+        members.append(node.name)
 
 
 def _list_opening_steps(view: View) -> list[str]:
     """Return the script steps with which a member admits the address of a node that is about to join."""
     is_web_restricted = joins_through_api(view) and view.description.web.is_restricted
-    return ["web"] * is_web_restricted + ["firewall"] * bool(view.description.firewall.management)
+    steps = []
+    if is_web_restricted:
+        steps.append("web")
+    if view.description.firewall.management:
+        steps.append("firewall")
+    return steps
 
 
 def plan_node_removals(
@@ -128,16 +164,20 @@ def build_address_part(changes: Mapping[str, AddressChange]) -> Part:
     return Part("addresses", {"names": " and ".join(changes), "changes": list(changes.values())})
 
 
-def plan_qdevice_change(was: str, new: View, nodes: Sequence[str], found: Sequence[Part]) -> Iterator[Part]:
+def plan_qdevice_change(
+    old_address: str, new: View, nodes: Sequence[str], earlier_parts: Sequence[Part]
+) -> Iterator[Part]:
     """Yield a manual operation if the QDevice changes, or must be set up again after nodes have left or joined."""
     address = _get_qdevice_address(new)
-    if address != was or (address and any(part.kind in ("leaves", "comes") for part in found)):
-        options = described_device(new).get("options", [])
-        yield Part("qdevice", {"by": nodes[0], "address": address, "options": options, "is_new": address != was})
+    if address != old_address or (address and any(part.kind in ("leaves", "comes") for part in earlier_parts)):
+        options = plan_qdevice_step(new).get("options", [])
+        yield Part(
+            "qdevice", {"by": nodes[0], "address": address, "options": options, "is_new": address != old_address}
+        )
 
 
 def _get_qdevice_address(view: View) -> str:
-    return str(described_device(view).get("address", ""))
+    return str(plan_qdevice_step(view).get("address", ""))
 
 
 def _get_host_address(view: View, name: str) -> str:
@@ -171,33 +211,43 @@ def _order_link_changes(was: dict[int, dict[str, str]], new: View, nodes: list[s
     """
     now = _get_link_addresses(new, nodes)
     changed = [number for number in now if number in was and was[number] != now[number]]
-    free = next((number for number in range(8) if number not in {*was, *now}), None)
-    order = [(number, now[number]) for number in now if number not in was]
+    temporary = next((number for number in range(8) if number not in was and number not in now), None)
+
+    # Each operation is a link number with the addresses to add, or with {} to remove the link.
+    operations = [(number, now[number]) for number in now if number not in was]
     for number in changed:
-        there = number, now[number]
+        replacement = [(number, {}), (number, now[number])]
         # If another link stays up, this one can simply be removed and added again.
-        if free is None or len(now) > len(changed):
-            order += [(number, {}), there]
+        if temporary is None or len(now) > len(changed):
+            operations += replacement
         else:
-            order += [(free, now[number]), (number, {}), there, (free, {})]
-    order += [(number, {}) for number in was if number not in now]
-    ends, moves = dict(was), []
-    for number, addresses in order:
-        ends = {key: value for key, value in {**ends, number: addresses}.items() if value}
-        rows = [" ".join([node, *(f"{key}={ends[key][node]}" for key in sorted(ends))]) for node in sorted(nodes)]
+            operations += [(temporary, now[number]), *replacement, (temporary, {})]
+    operations += [(number, {}) for number in was if number not in now]
+
+    links = dict(was)
+    changes = []
+    for number, addresses in operations:
+        links[number] = addresses
+        rows = tuple(_format_link_row(node, links) for node in sorted(nodes))
         priority = _get_link_priority(number, new) if addresses else None
-        moves.append(LinkChange(number, bool(addresses), addresses, priority, tuple(rows)))
-    return moves
+        changes.append(LinkChange(number, bool(addresses), addresses, priority, rows))
+    return changes
+
+
+def _format_link_row(node: str, links: dict[int, dict[str, str]]) -> str:
+    words = [f"{number}={links[number][node]}" for number in sorted(links) if links[number]]
+    return " ".join([node, *words])
 
 
 def _get_link_addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str]]:
     """Return the nodes' addresses by link number. If no link is described, a node's own address is link 0."""
-    found: dict[int, dict[str, str]] = {}
+    addresses: dict[int, dict[str, str]] = {}
     for node in view.nodes:
         if node.name in nodes:
-            for number, address in [(link.number, link.address) for link in node.links] or [(0, node.host_address)]:
-                found.setdefault(number, {})[node.name] = str(address)
-    return found
+            described = [(link.number, link.address) for link in node.links]
+            for number, address in described or [(0, node.host_address)]:
+                addresses.setdefault(number, {})[node.name] = str(address)
+    return addresses
 
 
 def _get_link_priority(number: int, view: View) -> int | None:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection, Mapping
 
 from pvegen.describe.derivation.views import View
-from pvegen.probe.corosync import parse_corosync_conf
+from pvegen.probe.corosync import Member, parse_corosync_conf
 from pvegen.runbook.change.addresses import plan_address_changes
 from pvegen.runbook.change.parts import (
     Part,
@@ -16,7 +16,7 @@ from pvegen.runbook.change.parts import (
     plan_node_removals,
     plan_qdevice_change,
 )
-from pvegen.tables.qdevice.plan import plan_qdevice_step as described_device
+from pvegen.tables.qdevice.plan import plan_qdevice_step
 
 # `shell/clean.sh` keeps the guests of a dead node in a folder with this suffix.
 _SAVED_SUFFIX = "-saved"
@@ -29,7 +29,7 @@ def find_removed_node_leftovers(
 
     `returning` are the described nodes that would join, and find the files or Ceph services of an earlier machine.
     """
-    current = {member.name for member in parse_corosync_conf([*map(str.strip, configuration.splitlines())]).members}
+    current = {member.name for member in _parse_members(configuration)}
     stay = [node.name for node in new.nodes if node.name in current]
     former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
     rejoining = [name for name in returning if name not in current]
@@ -47,39 +47,58 @@ def compare_with_running_cluster(
     - `fresh`: the nodes whose machine has never been in a cluster.
     - `unused`: the old addresses of members that get a new one, if neither corosync nor Ceph uses them.
     """
-    current = {
-        member.name: member.links
-        for member in parse_corosync_conf([*map(str.strip, configuration.splitlines())]).members
-    }
-    seen = json.loads(members).get("nodelist", {})
-    at = {name: str(seen.get(name, {}).get("ip", "")) for name in current}
-    # Clusters created with Proxmox VE 4 or 5 may have a node's name in place of its address.
-    rows = {
-        name: {key: at[name] if end == name else end for key, end in ends.items()} for name, ends in current.items()
-    }
-    known = {node.name: str(node.host_address) for node in new.nodes if at.get(node.name) and node.host_address}
-    gone = [name for name in current if new.node(name) is None]
-    moved = [name for name, address in known.items() if address not in {at[name], *rows[name].values()}]
-    in_place = plan_address_changes(unused, {name: rows[name] for name in rows if name not in fresh}, new)
-    moved = [name for name in moved if name not in in_place]
-    rejoining = [name for name in current if name not in gone and (name in moved or name in fresh)]
-    stay = [name for name in current if name not in {*gone, *rejoining}]
+    current = _parse_members(configuration)
+    node_list = json.loads(members).get("nodelist", {})
+    addresses = {member.name: str(node_list.get(member.name, {}).get("ip", "")) for member in current}
+    links = {member.name: _resolve_links(member, addresses[member.name]) for member in current}
+
+    kept_links = {name: links[name] for name in links if name not in fresh}
+    in_place = plan_address_changes(unused, kept_links, new)
+    moved = [name for name in _list_readdressed_members(addresses, links, new) if name not in in_place]
+    gone = [name for name in addresses if new.node(name) is None]
+    rejoining = [name for name in addresses if name not in gone and (name in moved or name in fresh)]
+    leaving = {name: addresses[name] for name in gone + rejoining}
+    stay = [name for name in addresses if name not in leaving]
     if not stay:
         return []
-    found = list(plan_node_removals(stay, {name: at[name] for name in [*gone, *rejoining]}, rejoining, moved, new))
+
+    parts = list(plan_node_removals(stay, leaving, rejoining, moved, new))
     if in_place:
         # A new link waits for the next run: it needs the network step, which would also replace these addresses.
-        found.append(build_address_part(in_place))
+        parts.append(build_address_part(in_place))
     # If the description has no links, the existing ones are left unchanged.
     elif any(node.links for node in new.nodes):
-        numbers = sorted({number for name in stay for number in rows[name]})
-        found += plan_link_changes(
-            {key: {name: rows[name].get(key, "") for name in stay} for key in numbers}, new, stay
-        )
+        addresses_by_link = {}
+        for number in sorted({number for name in stay for number in links[name]}):
+            addresses_by_link[number] = {name: links[name].get(number, "") for name in stay}
+        parts += plan_link_changes(addresses_by_link, new, stay)
+
     # The same holds for a QDevice. A new one needs no manual step, because the scripts set it up.
     qdevice_host = re.search(r"^\s*host:\s*(\S+)", configuration, re.MULTILINE)
-    if qdevice_host and (joining := sorted({*fresh, *rejoining})):
-        found.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
-    elif qdevice_host and described_device(new):
-        found += plan_qdevice_change(qdevice_host[1], new, stay, found)
-    return found
+    joining = sorted({*fresh, *rejoining})
+    if qdevice_host and joining:
+        parts.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
+    elif qdevice_host and plan_qdevice_step(new):
+        parts += plan_qdevice_change(qdevice_host[1], new, stay, parts)
+    return parts
+
+
+def _parse_members(configuration: str) -> list[Member]:
+    return parse_corosync_conf([line.strip() for line in configuration.splitlines()]).members
+
+
+def _resolve_links(member: Member, address: str) -> dict[int, str]:
+    """Return a member's addresses by link. Clusters created with Proxmox VE 4 or 5 may have its name instead."""
+    return {number: address if host == member.name else host for number, host in member.links.items()}
+
+
+def _list_readdressed_members(
+    addresses: Mapping[str, str], links: Mapping[str, dict[int, str]], new: View
+) -> list[str]:
+    """Return the members whose described address is neither their present one, nor that of one of their links."""
+    readdressed = []
+    for node in new.nodes:
+        present = addresses.get(node.name)
+        if present and node.host_address and str(node.host_address) not in (present, *links[node.name].values()):
+            readdressed.append(node.name)
+    return readdressed

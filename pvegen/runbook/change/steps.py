@@ -1,4 +1,7 @@
-"""Turns the manual operations of a cluster change into numbered steps, and renders `change.sh` to run them."""
+"""Turns the manual operations of a cluster change into numbered steps, and renders `change.sh` to run them.
+
+parts.py defines the kinds of operations (parts). In their facts, "by" is the member that runs the commands.
+"""
 
 from __future__ import annotations
 
@@ -64,11 +67,15 @@ def build_change_steps(parts: Sequence[Part], network_steps: Mapping[str, str]) 
     shared = {"network_steps": network_steps, "changes_links": any(part.kind == "links" for part in parts)}
     for part in parts:
         first = sum(map(len, steps_by_part)) + 1
-        steps_by_part.append([])
-        for number, found in enumerate(_STEP_BUILDERS[part.kind]({**part.facts, **shared}, first), first):
-            step = Step(number, 0 if part.kind == "things" else after, *found)
-            steps_by_part[-1].append(step)
-            after = after if step.kind in _OPTIONAL_KINDS else number
+        rows = _STEP_BUILDERS[part.kind](part.facts | shared, first)
+        is_independent = part.kind == "things"  # objects can be removed at any time
+
+        steps = []
+        for number, (node, result, kind, arguments) in enumerate(rows, first):
+            steps.append(Step(number, 0 if is_independent else after, node, result, kind, arguments))
+            if kind not in _OPTIONAL_KINDS:
+                after = number
+        steps_by_part.append(steps)
     return steps_by_part
 
 
@@ -83,16 +90,21 @@ def render_change_script(
     kinds = list(dict.fromkeys(step.kind for step in all_steps))
     what = ", ".join(_change_message(f"head_{part.kind}", **part.facts) for part in parts if part.kind not in _NO_STEPS)
     lines = [
-        f"    step {one.number} {one.after} {one.node} {shlex.join([one.result, one.kind, *one.arguments])}\n"
-        for one in all_steps
+        f"    step {step.number} {step.after} {step.node} {shlex.join([step.result, step.kind, *step.arguments])}\n"
+        for step in all_steps
     ]
-    leaving = "empty" in kinds
-    files = [*kinds, "migrate", "replication", "votes", "node_files", "root_keys", "host_keys"] if leaving else [*kinds]
+
+    leaving = "empty" in kinds  # the first step of a node that leaves
+    files = list(kinds)
+    if leaving:
+        files += ["migrate", "replication", "votes", "node_files", "root_keys", "host_keys"]
     if "gone" in kinds or "named" in kinds:
         files.append("storage_keys")
     functions = [(_SHELL / f"{name}.sh").read_text("utf-8") for name in files]
+
     # Of all steps, only the removal of objects needs no cluster.
     standalone = all_steps[0].node if kinds == ["gone"] and parts[-1].facts["is_standalone"] else ""
+    # Each replaces its @NAME@ in frame.sh.
     texts = {
         "steps": "".join(["steps() {\n", *lines, "}\n"]),
         "kinds": "\n".join(functions),
@@ -110,13 +122,15 @@ def render_change_script(
 
 
 StepRows = Iterator[tuple[str, str, str, tuple[str, ...]]]
+"""The node, result, kind and arguments of each step. A builder takes a part's facts and its first step's number."""
 
 
 def _list_node_removal_steps(facts: dict[str, Any], _: int) -> StepRows:
     node, by = facts["node"], facts["by"]
     yield node, _change_message("empty", node=node), "empty", (node,)
     yield by, _change_message("no_device", node=node), "no_device", ("out", node)
-    yield node, _change_message("off", node=node), "off", (node,) if facts["back"] else (node, facts["address"])
+    off_arguments = (node,) if facts["back"] else (node, facts["address"])
+    yield node, _change_message("off", node=node), "off", off_arguments
     yield by, _change_message("out", node=node), "out", (node,)
     returns = "returns" if facts["back"] else ""
     yield by, _change_message("clean", node=node), "clean", (node, returns, facts["old_address"])
@@ -134,32 +148,39 @@ def _list_node_join_steps(facts: dict[str, Any], _: int) -> StepRows:
 
 def _list_address_change_steps(facts: dict[str, Any], _: int) -> StepRows:
     changes: Sequence[AddressChange] = facts["changes"]
-    rows = [(one.node, one.old, one.new, "script" if one.is_managed else "manual") for one in changes]
+    rows = [(change.node, change.old, change.new, "script" if change.is_managed else "manual") for change in changes]
     for node, old, new, method in rows:
         yield node, _change_message("prepare", node=node, old=old, new=new), "prepare", (node, old, new, method)
-    condition = ("have_changed_addresses", *(f"{one.node}={one.new}" for one in changes))
+    condition = ("have_changed_addresses", *(f"{change.node}={change.new}" for change in changes))
     yield changes[0].node, _change_message("freeze_addresses"), "freeze", condition
     for node, old, new, method in rows:
         yield node, _change_message("readdress", node=node, new=new), "readdress", (node, old, new, method)
     # The link steps follow. If they suspended HA again, this step would become due again.
     if not facts["changes_links"]:
         yield changes[-1].node, _change_message("thaw"), "thaw", ()
-    for one in changes:
-        yield one.node, _change_message("retire", old=one.old), "retire", (one.node, one.old)
+    for change in changes:
+        yield change.node, _change_message("retire", old=change.old), "retire", (change.node, change.old)
 
 
 def _list_link_change_steps(facts: dict[str, Any], first: int) -> StepRows:
     moves: Sequence[LinkChange] = facts["moves"]
-    ends = [(node, address) for move in moves for node, address in move.addresses.items()]
-    new = [f"{node}={address}={facts['network_steps'].get(node)}" for node, address in ends]
-    start = first + 2 if new else first + 1
-    if new:
-        yield facts["by"], _change_message("reach"), "reach", tuple(dict.fromkeys(new))
-    yield facts["by"], _change_message("freeze"), "freeze", ("is_link_step_done", str(start + len(moves) - 1))
+    endpoints = [(node, address) for move in moves for node, address in move.addresses.items()]
+    new_addresses = [f"{node}={address}={facts['network_steps'].get(node)}" for node, address in endpoints]
+    freeze_number = first + 1 if new_addresses else first
+    last_link_number = freeze_number + len(moves)
+
+    if new_addresses:
+        yield facts["by"], _change_message("reach"), "reach", tuple(dict.fromkeys(new_addresses))
+    yield facts["by"], _change_message("freeze"), "freeze", ("is_link_step_done", str(last_link_number))
     for move in moves:
-        how, stated = ("add", f"+{move.number}") if move.adds else ("remove", f"-{move.number}")
+        action, link = ("add", f"+{move.number}") if move.adds else ("remove", f"-{move.number}")
         priority = f":{move.priority}" if move.priority is not None else ""
-        yield facts["by"], _change_message(f"links_{how}", number=move.number), "links", (stated + priority, *move.rows)
+        yield (
+            facts["by"],
+            _change_message(f"links_{action}", number=move.number),
+            "links",
+            (link + priority, *move.rows),
+        )
     yield facts["by"], _change_message("thaw"), "thaw", ()
 
 
