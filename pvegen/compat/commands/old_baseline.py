@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pvegen.comparison.baseline import Baseline
-from pvegen.comparison.defaults import drop_legacy_defaults
+from pvegen.compat.comparison.defaults import drop_legacy_defaults
 from pvegen.describe.derivation.views import View
 
 

@@ -12,7 +12,7 @@ from helpers.formats import set_format
 from helpers.messages import has_command_message
 from scripts.support import PLAIN, load_view
 
-from pvegen.comparison.defaults import drop_legacy_defaults
+from pvegen.compat.comparison.defaults import drop_legacy_defaults
 
 ADMINS = '[[group]]\nname = "admins"\n[[acl]]\npath = "/"\ngroups = ["admins"]\nroles = ["Administrator"]\n'
 ANNA = '[[user]]\nname = "anna@pam"\n'

@@ -1,0 +1,1 @@
+"""Makes the descriptions that earlier releases recorded comparable with current ones."""
