@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from pvegen.describe.derivation.views import View
-from pvegen.document.source import Path
 from pvegen.messages.diagnostic import Diagnostic
 from pvegen.probe.facts import Facts
 from pvegen.targets import Target
@@ -17,11 +16,6 @@ class Validation(NamedTuple):
 
     view: View
     errors: list[Diagnostic]
-
-    @property
-    def invalid_tables(self) -> set[Path]:
-        """The paths of the tables that have errors, such as ("backup", 0)."""
-        return {error.path[:2] for error in self.errors}
 
 
 Validator = Callable[[dict[str, Any]], Validation]

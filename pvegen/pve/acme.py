@@ -11,7 +11,6 @@ DEFAULT_ACCOUNT = "default"
 # The built-in plugin, which answers the http-01 challenge on this port.
 STANDALONE = "standalone"
 HTTP_PORT = 80
-PLUGINS_FILE = "priv/acme/plugins.cfg"
 
 # The names of acme.sh's DNS scripts up to June 2026. Each release of proxmox-acme has some of them, and accepts no
 # other (dns-challenge-schema.json).

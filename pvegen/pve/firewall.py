@@ -46,17 +46,6 @@ SINCE = {
 """The version that introduced a key, according to the changelog of pve-firewall."""
 VALUE_SINCE = {("type", "forward"): "8.3", ("macro", "PMG"): "6.2", ("macro", "SPICEproxy"): "7.3"}
 
-EXCEPTIONS = {
-    "pos": "the order of the tables is the order of the rules",
-    "digest": "it only detects concurrent edits",
-    "delete": "an option that is not described is left unchanged",
-    "rename": "an object is identified by its name",
-    "node": "the options of a node are in its own table",
-    "group": "the name of a security group is `name`, like that of any other object",
-    "nomatch": "such a member of an IP set starts with `!`",
-}
-"""The parameters of the API that are not keys, with the reason."""
-
 LOG_LEVELS = _split("emerg alert crit err warning notice info debug nolog")
 HELPERS = _split("amanda ftp irc netbios-ns pptp sane sip snmp tftp")
 MACROS = _split("""

@@ -166,6 +166,18 @@ def test_an_unconfirmed_change_is_reverted_after_a_power_cut_of_all_nodes(site: 
     wait_until(lambda: site.can_connect("10.0.0.12", 22), "pve2 accepts SSH again", every=1)
 
 
+EXCEPTIONS = {
+    "pos": "the order of the tables is the order of the rules",
+    "digest": "it only detects concurrent edits",
+    "delete": "an option that is not described is left unchanged",
+    "rename": "an object is identified by its name",
+    "node": "the options of a node are in its own table",
+    "group": "the name of a security group is `name`, like that of any other object",
+    "nomatch": "such a member of an IP set starts with `!`",
+}
+"""The parameters of the API that are not keys, with the reason."""
+
+
 def test_every_parameter_of_the_api_is_a_key_or_an_exception(site: Site) -> None:
     tables = {
         "PUT /cluster/firewall/options": Firewall,
@@ -180,4 +192,4 @@ def test_every_parameter_of_the_api_is_a_key_or_an_exception(site: Site) -> None
     assert set(found["macros"]) == set(known.MACROS)
     for call, table in tables.items():
         parameters = {name.replace("-", "_") for name in found[call]}
-        assert parameters and parameters - table.KEYS.keys() - known.EXCEPTIONS.keys() == set(), call
+        assert parameters and parameters - table.KEYS.keys() - EXCEPTIONS.keys() == set(), call
