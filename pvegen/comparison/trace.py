@@ -22,10 +22,11 @@ from pvegen.describe.derivation.views import View, derive_cluster_settings
 from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.messages import catalogue
+from pvegen.script import Step
 from pvegen.shell import library
-from pvegen.shell.layout import get_kind, is_shared_snippet
+from pvegen.shell.layout import find_builtin_path, get_kind, is_shared_snippet
 from pvegen.shell.render import Renderer
-from pvegen.shell.snippets import SnippetError
+from pvegen.shell.snippets import SnippetError, read_builtin_file
 from pvegen.shell.source_marks import SourceLine, match_lines_to_template_positions
 from pvegen.targets import Target, Targets
 from pvegen.targets.validation import SHAPE
@@ -52,7 +53,7 @@ class Trace(NamedTuple):
     """The origin of a range of lines in a built script.
 
     - `step`, `title`, `why`: the enclosing step's name, title and purpose, or "" outside steps.
-    - `snippet`: the template file, relative to snippets/.
+    - `snippet`: the template or the step's metadata file, relative to snippets/.
     - `snippet_line`: the line in that file, or 0 if unknown.
     - `function`: the enclosing shared shell function, or "".
     - `keys`, `facts`: the description keys and OS properties that affect the lines. Those that determine the text come
@@ -107,8 +108,12 @@ class Tracer:
         """Returns the origin of the lines from `first` to `last`, which must come from one snippet."""
         snippet = self.script.find_snippet_for_line(first)
         step = self._find_step_at_line(first) if get_kind(snippet) == "step" else ""
-        title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
         printed_by, number = self._find_source_line(snippet, first) if first == last else (snippet, 0)
+        if explained := self._find_step_explained_by(first):
+            step = explained.name
+            printed_by, number = self._find_source_of_purpose(explained)
+
+        title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
         influences = self._find_settings_affecting_lines(first, last)
         return Trace(
             first,
@@ -131,6 +136,29 @@ class Tracer:
             if first <= line <= last:
                 return name
         return ""
+
+    def _find_step_explained_by(self, line: int) -> Step | None:
+        """Returns the step whose purpose a line states, in the comment above that step."""
+        code_line = line
+        while self.lines[code_line - 1].startswith("# ") and not self._find_step_at_line(code_line):
+            code_line += 1
+        name = self._find_step_at_line(code_line) if code_line > line else ""
+        if not name:
+            return None
+
+        # A custom script.sh may have comments of its own there.
+        _, why = self._renderer.describe_step(self._plan, name)
+        if not set(self.lines[line - 1].removeprefix("#").split()) <= set(why.split()):
+            return None
+        return next(step for step in self._plan.steps if step.name == name)
+
+    def _find_source_of_purpose(self, step: Step) -> tuple[str, int]:
+        """Returns the file that has a step's `why`, and the line number, which is 0 in a custom file."""
+        if custom_file := self._renderer.messages.find_custom_file(f"step.{step.snippet}.why"):
+            return custom_file, 0
+        file = find_builtin_path(f"steps/{step.snippet}.toml")
+        lines = read_builtin_file(file).decode().split("\n")
+        return file, next(number for number, text in enumerate(lines, 1) if text.startswith("why ="))
 
     def _find_function_at_line(self, line: int) -> str:
         """Returns the shared function that contains a line in its body or leading comment, or ""."""

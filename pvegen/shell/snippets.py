@@ -143,6 +143,10 @@ class Messages:
         """The custom snippets folder, if it overrides or adds a message."""
         return self._site if self._of_site else None
 
+    def find_custom_file(self, name: str) -> str | None:
+        """Returns the file in the custom snippets folder that overrides a message, if there is one."""
+        return self._of_site.get(name)
+
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """Adds the messages from the named files of one snippets folder."""
         site = folder if is_site else None

@@ -101,6 +101,9 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
         source = (
             (workstation.ROOT / "snippets" / traced.snippet).read_text("utf-8").split("\n")[traced.snippet_line - 1]
         )
+        if traced.snippet.endswith(".step.toml"):
+            assert source.startswith("why =") and text.removeprefix("# ") in traced.why
+            continue
         word = source.split()[0] if source.split() else "-"
         call = next(below for below in one.lines[line - 1 :] if not re.match(" +#", below))
         is_above_its_call = call != text and call.split()[:1] == [word]
@@ -112,6 +115,29 @@ def test_every_line_is_traced_to_its_snippet_line_and_step(example: str, index: 
         assert bool(traced.step) == of_steps
         assert not traced.function or one.lines.index(f"{traced.function}() {{") >= 0
     assert len(printing) > 7
+
+
+def test_the_comment_above_each_step_is_traced_to_its_metadata() -> None:
+    tracer = create_tracer("mypve", 1)
+    for step in tracer.list_steps():
+        first, _ = tracer.find_step_lines(step)
+        blank = max(line for line in range(1, first) if not tracer.lines[line - 1])
+        for line in (blank + 1, first - 1):
+            traced = tracer.trace_lines(line, line)
+            metadata = tracer.script.find_snippet_for_line(first).removesuffix(".sh") + ".toml"
+            assert (traced.step, traced.snippet) == (step, metadata)
+            source = (workstation.ROOT / "snippets" / metadata).read_text("utf-8").split("\n")
+            assert source[traced.snippet_line - 1].startswith("why =")
+
+
+def test_a_custom_step_comment_is_traced_to_the_custom_file(tmp_path: Path) -> None:
+    (tmp_path / "steps").mkdir()
+    (tmp_path / "steps" / "time.toml").write_text('why = "Our clocks drift."\n', "utf-8")
+    view = load_example("local")
+    tracer = Tracer(view, 0, targets.load_builtin_target(view.description.cluster.target), Renderer(tmp_path))
+    line = tracer.lines.index("# Our clocks drift.") + 1
+    traced = tracer.trace_lines(line, line)
+    assert (traced.step, traced.snippet) == ("time", "steps/time.toml")
 
 
 def trace_custom_time_step(place: Path, *source: str) -> list[tuple[str, int]]:
