@@ -166,9 +166,7 @@ class _EffectFinder:
 
     def _assess_key_change(self, change: KeyChange, dropped: Sequence[DroppedObject]) -> Change:
         steps = self._find_steps_changed_by(change)
-        edit = Edit(
-            change.kind, change.path, change.was, change.now, steps, self.all_steps, self._old, self._new, get_rank
-        )
+        edit = Edit(change.kind, change.path, change.was, change.now, steps, self.all_steps, self._old, self._new)
 
         steps = assess_edit(edit)
         steps = correct_network_steps(edit, steps)

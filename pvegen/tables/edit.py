@@ -37,7 +37,6 @@ class Edit(NamedTuple):
     - `was`, `now`: the values of a key or the name of a table, or None if absent.
     - `steps`: the steps that this edit alone changes, each with the usual risk of that step.
     - `all_steps`: the steps that all edits together change.
-    - `get_rank`: returns a number that is greater for a higher risk.
     """
 
     kind: str
@@ -48,7 +47,6 @@ class Edit(NamedTuple):
     all_steps: list[ChangedStep]
     old: Side
     new: Side
-    get_rank: Callable[[Risk], int]
 
     def list_keys(self) -> list[Key]:
         """Returns the declaration of the edited key, followed by those of the tables around it."""
