@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options
-from pvegen.pve import access as known
+from pvegen.pve import access as pve_access
 
 
 class Realm(Table):
@@ -17,16 +16,18 @@ class Realm(Table):
     OPTIONS = declare_options("realm", "sync")
 
     name: str = declare_toml_key(
-        own.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"'
+        kinds_cluster.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"'
     )
     type: str = declare_toml_key(
-        kinds.make_enum_value_type(*known.REALMS),
+        kinds.make_enum_value_type(*pve_access.REALMS),
         "The realm type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, "
         "which always exist.",
         "`<type>: <name>`",
         '"ad"',
     )
-    comment: str | None = declare_optional_key(own.TEXT, "The name shown in the login dialog.", '"Our domain"')
+    comment: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "The name shown in the login dialog.", '"Our domain"'
+    )
     default: bool | None = declare_optional_key(
         kinds.BOOLEAN, "Whether the login dialog preselects this realm.", "true"
     )
@@ -50,21 +51,24 @@ class Realm(Table):
         kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", "true"
     )
     base_dn: str | None = declare_optional_key(
-        own.DIRECTORY,
+        kinds_cluster.DIRECTORY,
         "`ldap`, optional for `ad`: where in the directory to search for users.",
         '"ou=people,dc=example,dc=org"',
         unmanaged=False,
     )
     user_attr: str | None = declare_optional_key(
-        own.ATTRIBUTE, "`ldap`, optional for `ad`: the attribute that holds the login.", '"uid"', unmanaged=False
+        kinds_cluster.ATTRIBUTE,
+        "`ldap`, optional for `ad`: the attribute that holds the login.",
+        '"uid"',
+        unmanaged=False,
     )
     bind_dn: str | None = declare_optional_key(
-        own.DIRECTORY,
+        kinds_cluster.DIRECTORY,
         "`ad`, `ldap`: the account for searches. Its password is not in the description.",
         '"cn=pve,dc=example,dc=org"',
     )
     filter: str | None = declare_optional_key(
-        own.DIRECTORY,
+        kinds_cluster.DIRECTORY,
         "`ad`, `ldap`: which users a sync imports.",
         '"(memberOf=cn=pve,dc=example,dc=org)"',
     )
@@ -75,7 +79,7 @@ class Realm(Table):
         "`case-sensitive`",
     )
     sync_time: str | None = declare_optional_key(
-        own.TIME,
+        kinds_cluster.TIME,
         "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
         '"04:00"',
         "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
@@ -98,21 +102,21 @@ class Realm(Table):
         derived="a new sync removes nothing",
     )
     issuer_url: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`openid`: the provider.",
         '"https://login.example.org/realms/main"',
         "`issuer-url`",
         unmanaged=False,
     )
     client_id: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`openid`: the client ID at the provider. The client key is not in the description.",
         '"pve"',
         "`client-id`",
         unmanaged=False,
     )
     username_claim: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`openid`: the claim that becomes the user name; cannot be changed later.",
         '"username"',
         "`username-claim`",
@@ -123,9 +127,9 @@ class Realm(Table):
         "`openid`: whether a first login creates the user, without permissions.",
         "true",
     )
-    scopes: str | None = declare_optional_key(own.LINE, "`openid`: the scopes to request.", '"email profile"')
+    scopes: str | None = declare_optional_key(kinds_cluster.LINE, "`openid`: the scopes to request.", '"email profile"')
     groups_claim: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`openid`: the claim that lists the user's groups.",
         '"groups"',
         "`groups-claim`",
@@ -164,9 +168,9 @@ class Role(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(own.GROUP_NAME, "The name.", "`role:`", '"Operator"')
+    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", "`role:`", '"Operator"')
     privileges: tuple[str, ...] = declare_toml_key(
-        ListOf(own.PRIVILEGE, at_least=1),
+        ListOf(kinds_cluster.PRIVILEGE, at_least=1),
         "The privileges that the role grants.",
         "`role:`",
         '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
@@ -178,8 +182,8 @@ class Group(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(own.GROUP_NAME, "The name.", "`group:`", '"admins"')
-    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
+    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", "`group:`", '"admins"')
+    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
 
 
 class User(Table):
@@ -187,9 +191,9 @@ class User(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(own.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
+    name: str = declare_toml_key(kinds_cluster.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
     groups: tuple[str, ...] | None = declare_optional_key(
-        ListOf(own.GROUP_NAME),
+        ListOf(kinds_cluster.GROUP_NAME),
         "All groups that the user is in, apart from those that the user's "
         "[realm manages](../../ldap.md#what-a-sync-changes).",
         '["admins"]',
@@ -203,7 +207,7 @@ class User(Table):
         derived="a new user is enabled",
     )
     expire: str | None = declare_optional_key(
-        own.MOMENT,
+        kinds_cluster.MOMENT,
         "The date or UTC timestamp at which the account expires. An existing expiry that is less than a day earlier "
         "is kept, because the web interface moves it to midnight.",
         '"2027-01-31"',
@@ -218,10 +222,10 @@ class User(Table):
         derived="true, unless the user has a described token",
         unmanaged=False,
     )
-    firstname: str | None = declare_optional_key(own.TEXT, "First name.", '"Ivan"', "`user:`")
-    lastname: str | None = declare_optional_key(own.TEXT, "Last name.", '"Petrov"', "`user:`")
-    email: str | None = declare_optional_key(own.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
-    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"On call"', "`user:`")
+    firstname: str | None = declare_optional_key(kinds_cluster.TEXT, "First name.", '"Ivan"', "`user:`")
+    lastname: str | None = declare_optional_key(kinds_cluster.TEXT, "Last name.", '"Petrov"', "`user:`")
+    email: str | None = declare_optional_key(kinds_cluster.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
+    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"On call"', "`user:`")
 
 
 class Token(Table):
@@ -229,9 +233,9 @@ class Token(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    user: str = declare_toml_key(own.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
+    user: str = declare_toml_key(kinds_cluster.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
     name: str = declare_toml_key(
-        own.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"'
+        kinds_cluster.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"'
     )
     privsep: bool | None = declare_optional_key(
         kinds.BOOLEAN,
@@ -242,14 +246,14 @@ class Token(Table):
         derived="a new token has privilege separation",
     )
     expire: str | None = declare_optional_key(
-        own.MOMENT,
+        kinds_cluster.MOMENT,
         "The date or UTC timestamp at which the token expires. An existing expiry that is less than a day earlier is "
         "kept.",
         '"2027-01-31"',
         "`token:`",
     )
     comment: str | None = declare_optional_key(
-        own.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
+        kinds_cluster.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
     )
 
     def identify(self) -> str:
@@ -263,16 +267,16 @@ class Acl(Table):
     FILE = "`/etc/pve/user.cfg`: "
 
     path: str = declare_toml_key(
-        own.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"'
+        kinds_cluster.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"'
     )
     roles: tuple[str, ...] = declare_toml_key(
-        ListOf(own.GROUP_NAME, at_least=1),
+        ListOf(kinds_cluster.GROUP_NAME, at_least=1),
         "All roles that the groups, users and tokens have on the path.",
         "`acl:`",
         '["PVEVMAdmin"]',
     )
     groups: tuple[str, ...] = declare_optional_key(
-        ListOf(own.GROUP_NAME),
+        ListOf(kinds_cluster.GROUP_NAME),
         "The groups that get the roles.",
         '["admins"]',
         "`acl:`",
@@ -280,7 +284,7 @@ class Acl(Table):
         unmanaged=False,
     )
     users: tuple[str, ...] = declare_optional_key(
-        ListOf(own.USER_NAME),
+        ListOf(kinds_cluster.USER_NAME),
         "The users that get the roles.",
         '["ivan@corp"]',
         "`acl:`",
@@ -288,7 +292,7 @@ class Acl(Table):
         unmanaged=False,
     )
     tokens: tuple[str, ...] = declare_optional_key(
-        ListOf(own.TOKEN_ID),
+        ListOf(kinds_cluster.TOKEN_ID),
         "The API tokens that get the roles.",
         '["monitor@pve!prometheus"]',
         "`acl:`",
@@ -310,11 +314,11 @@ class Pool(Table):
     FILE = "`/etc/pve/user.cfg`: "
 
     name: str = declare_toml_key(
-        own.POOL_NAME, "The pool name. `web/shop` is a pool nested in the pool `web`.", "`pool:`", '"web"'
+        kinds_cluster.POOL_NAME, "The pool name. `web/shop` is a pool nested in the pool `web`.", "`pool:`", '"web"'
     )
-    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"The web shop"', "`pool:`")
+    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"The web shop"', "`pool:`")
     storages: tuple[str, ...] = declare_optional_key(
-        ListOf(own.STORAGE_ID),
+        ListOf(kinds_cluster.STORAGE_ID),
         "Storages to add to the pool. Its guests and other storages are left unchanged.",
         '["data"]',
         "`pool:`",

@@ -56,7 +56,8 @@ def split_key_options(line: str) -> tuple[str, str]:
 
 def compute_fingerprint(key: str) -> str:
     """Return the fingerprint of a public key, as `ssh-keygen -l` prints it."""
-    digest = hashlib.sha256(base64.b64decode(split_key_options(key)[1].split()[1] + "==")).digest()
+    encoded_key, _ = split_login_key(key)
+    digest = hashlib.sha256(base64.b64decode(encoded_key + "==")).digest()
     return "SHA256:" + base64.b64encode(digest).decode().rstrip("=")
 
 
@@ -160,5 +161,6 @@ class Account(Table):
 
 def split_login_key(line: str) -> tuple[str, str]:
     """Return the key itself, and its comment or else its last characters."""
-    _, key, *comment = split_key_options(line)[1].split(maxsplit=2)
+    _options, public_key = split_key_options(line)
+    _key_type, key, *comment = public_key.split(maxsplit=2)
     return key, comment[0] if comment else f"...{key[-12:]}"

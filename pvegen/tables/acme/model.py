@@ -62,6 +62,7 @@ def _split_der_values(data: bytes) -> list[tuple[int, bytes]]:
         tag, length = data[:2]
         start = 2
         if length > 0x7F:
+            # In the long form, this byte gives the number of bytes that hold the length.
             start += length - 0x80
             length = int.from_bytes(data[2:start])
         if len(data) < start + length:
@@ -80,9 +81,12 @@ def _parse_certificate(value: str) -> str:
         tags = [tag, *(inner for inner, _ in _split_der_values(content))]
     except ValueError:
         tags = []
+
+    # A certificate is a sequence of its content, the signature's algorithm and the signature (RFC 5280, 4.1).
     if tags != [_SEQUENCE, _SEQUENCE, _SEQUENCE, _BIT_STRING]:
         raise InvalidValue("invalid_ca_certificate")
-    return "\n".join([_BEGIN, *(text[at : at + 64] for at in range(0, len(text), 64)), _END, ""])
+    lines = [text[start : start + 64] for start in range(0, len(text), 64)]
+    return "\n".join([_BEGIN, *lines, _END, ""])
 
 
 def _find_private_key(text: str) -> list[Fault]:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Key, Table, declare_table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf, MapOf
 from pvegen.describe.model.named_kinds import make_decimal_value_type
@@ -32,7 +31,8 @@ METADATA_POOL_KEYS = ("size", "min_size", "device_class")
 
 
 def _parse_target_size(value: int | str) -> int:
-    if not 0 <= (size := parse_size(value)) <= _LARGEST_SIZE:
+    size = parse_size(value)
+    if not 0 <= size <= _LARGEST_SIZE:
         raise InvalidValue("wrong_value_format", value=str(value), form=_SIZE_FORM)
     return size
 
@@ -167,12 +167,15 @@ class CephPool(Table):
         settings = {key: getattr(self, key) for key in keys}
         if not self.is_erasure_coded:
             return {self.name: settings}
-        metadata = {key: settings.pop(key) for key in METADATA_POOL_KEYS if key in settings}
-        settings |= {"k": self.erasure_coding.k, "m": self.erasure_coding.m}
+
+        metadata = {key: settings[key] for key in METADATA_POOL_KEYS if key in settings}
+        data = {key: value for key, value in settings.items() if key not in METADATA_POOL_KEYS}
+        data |= {"k": self.erasure_coding.k, "m": self.erasure_coding.m}
         if device_class := self.erasure_coding.device_class or self.device_class:
-            settings["device_class"] = device_class
+            data["device_class"] = device_class
+
         data_pool, metadata_pool = name_erasure_pools(self.name)
-        return {data_pool: settings, metadata_pool: metadata}
+        return {data_pool: data, metadata_pool: metadata}
 
 
 OSD_DEVICE_KEYS = ("db_dev", "wal_dev")
@@ -187,7 +190,7 @@ class Osd(Table):
     ID_KEY = "dev"
 
     dev: str = declare_toml_key(
-        own.CEPH_DISK,
+        kinds_cluster.CEPH_DISK,
         "The disk, as in `ceph_disks`, where it is then not listed.",
         "`pveceph osd create`",
         '"/dev/disk/by-id/nvme-Samsung_PM9A3_S64HNE0T"',
@@ -207,7 +210,7 @@ class Osd(Table):
         "a new OSD is not encrypted",
     )
     db_dev: str | None = _declare_setting(
-        own.CEPH_DISK,
+        kinds_cluster.CEPH_DISK,
         "A faster disk for the OSD's database and write-ahead log (WAL). Several OSDs can share it, and **all of them "
         "are lost with it**. It must be empty, or hold only DB and WAL volumes of this Ceph cluster.",
         "`--db_dev`",
@@ -222,7 +225,7 @@ class Osd(Table):
         "10% of `dev` for a new OSD",
     )
     wal_dev: str | None = _declare_setting(
-        own.CEPH_DISK,
+        kinds_cluster.CEPH_DISK,
         "A disk for the WAL alone, with the same rules as `db_dev`. It is useful only if it is faster than that.",
         "`--wal_dev`",
         '"/dev/disk/by-id/nvme-INTEL_SSDPF21Q400GB_PHAL1203"',
@@ -343,7 +346,7 @@ class Ceph(Table):
         derived="the nodes with a monitor",
     )
     pools: tuple[str, ...] = declare_toml_key(
-        ListOf(own.CEPH_POOL),
+        ListOf(kinds_cluster.CEPH_POOL),
         "The pools for guest disks. Storages of type `rbd` refer to them. For settings, use `[[ceph.pool]]`.",
         "`pveceph pool create`",
         '["guests"]',

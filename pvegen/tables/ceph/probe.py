@@ -1,37 +1,35 @@
-"""Imports the nodes' Ceph configuration into `[ceph]` and `ceph_disks`."""
+"""Imports the nodes' Ceph configuration into `[ceph]` and `ceph_disks`.
+
+probe.sh prints facts of the form "ceph TOPIC VALUE". Apart from those on pools and OSDs, the topics are:
+
+- "public", "cluster": a network.
+- "mon", "mgr", "mds": the node has this daemon.
+- "option": the name of an option in ceph.conf; for the default pool sizes, with "=VALUE".
+- "setting": an option in Ceph's configuration database.
+- "silent": Ceph has not answered.
+"""
 
 from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from pvegen.describe.model.kinds import is_valid_for_value_type
 from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
-from pvegen.pve.storage import CEPH_COPIES, CEPH_MANAGER_POOL, CEPH_MIN_COPIES
-from pvegen.tables.ceph.model import ERASURE_CHUNKS, FS_NAME, METADATA_POOL_KEYS, POOL_NAME, CephFs, name_erasure_pools
 from pvegen.tables.ceph.probe_osds import import_osds
+from pvegen.tables.ceph.probe_pools import DEFAULT_SIZES, CephFacts, import_pools
 from pvegen.tables.ceph.probe_settings import import_settings
 
-_DEFAULT_SIZES = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES}
 _DEFAULT_SIZE_OPTION = re.compile(r"osd_pool_default_(size|min_size)=([1-7])")
-# size, min_size, pg_autoscale_mode and the ID of the CRUSH rule.
-_POOL_SETTINGS = re.compile(r"([0-9]{1,2}) ([0-9]{1,2}) (\S+) (\S+)")
-# The steps of a rule that puts each copy or chunk on another host, with its device class.
-_STANDARD_RULE = re.compile(r"(?:set_\S+ [0-9]+ )*take default(?:~(\S+))? chooseleaf_(?:firstn|indep) 0 host emit")
-# k and m of a pool that RBD can use. These are the default plugins of Ceph's releases.
-_ERASURE_CODING = re.compile(r"([0-9]{1,3}) ([0-9]{1,3}) (?:jerasure|isa) overwrites")
 # The options that pveceph or Ceph itself sets (PVE::API2::Ceph, init; Ceph::MON, createmon; Ceph::MDS, createmds).
 _STANDARD_OPTION = re.compile(
     r"auth_(client|cluster|service)_required|(public|cluster)_network|fsid|mon_(allow_pool_delete|host|addr)|keyring"
     r"|ms_bind_ipv[46]|public_addr|host|mds_standby_for_name|auth_allow_insecure_global_id_reclaim"
     rf"|osd_mclock_max_capacity_iops_(hdd|ssd)|{_DEFAULT_SIZE_OPTION.pattern}"
 )
-# "ceph fs new" sets these for the metadata pool (FsNewHandler in FSCommands.cc).
-_METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
 
 
 def import_table(context: ImportContext) -> Notes:
@@ -39,157 +37,79 @@ def import_table(context: ImportContext) -> Notes:
     return {("ceph",): _import_ceph(context.nodes, context.data)}
 
 
-def _import_ceph(ordered: Sequence[Facts], data: dict[str, Any]) -> list[str]:
+def _import_ceph(nodes: Sequence[Facts], data: dict[str, Any]) -> list[str]:
     """Add the cluster's own Ceph to the description data, and return the comments for `[ceph]`."""
-    own = {facts.node: _parse_ceph_facts(facts) for facts in ordered}
-    if not (first := next((one for one in own.values() if "public" in one), None)):
-        return (
-            [import_message("ceph_no_network")]
-            if any(one.keys() - {"option", "silent"} for one in own.values())
-            else []
-        )
-    table: dict[str, Any] = {"network": _normalize_network(first["public"][0])}
-    if "cluster" in first and (cluster := _normalize_network(first["cluster"][0])) != table["network"]:
-        table["cluster_network"] = cluster
-    for option in first.get("option", ()):
-        if (found := _DEFAULT_SIZE_OPTION.fullmatch(option)) and int(found[2]) != _DEFAULT_SIZES[found[1]]:
-            table[found[1]] = int(found[2])
-    table["monitors"] = [name for name, one in own.items() if "mon" in one]
-    managers = [name for name, one in own.items() if "mgr" in one]
-    if managers and managers != table["monitors"]:
-        table["managers"] = managers
-    if metadata_servers := [name for name, one in own.items() if "mds" in one]:
-        table["metadata_servers"] = metadata_servers
-    pool_facts = next((one for one in own.values() if one.keys() & {"pool", "pool-settings", "erasure-pool"}), {})
-    comments = _import_pools(pool_facts, table)
+    by_node = {facts.node: _parse_ceph_facts(facts) for facts in nodes}
+    config_facts = _find_facts(by_node, "public")
+    if not config_facts:
+        has_ceph = any(facts.keys() - {"option", "silent"} for facts in by_node.values())
+        return [import_message("ceph_no_network")] if has_ceph else []
+
+    table = _import_networks_and_sizes(config_facts) | _import_daemons(by_node)
     data["ceph"] = table
-    for facts, node in zip(ordered, data["node"], strict=True):
-        osd_keys, osd_comments = import_osds(facts, own[facts.node])
+    comments = import_pools(_find_facts(by_node, "pool", "pool-settings", "erasure-pool"), table)
+    for facts, node in zip(nodes, data["node"], strict=True):
+        osd_keys, osd_comments = import_osds(facts, by_node[facts.node])
         comments += osd_comments
         node |= osd_keys
-    in_file = {name for one in own.values() for name in one.get("option", ())}
-    config, left_out = import_settings(next((one["setting"] for one in own.values() if "setting" in one), ()), in_file)
+    comments += _import_config(by_node, table)
+
+    if all("silent" in facts for facts in by_node.values() if facts):
+        comments.insert(0, import_message("ceph_silent"))
+    return comments
+
+
+def _find_facts(by_node: dict[str, CephFacts], *topics: str) -> CephFacts:
+    """Return the facts of the first node that reports any of these topics, or none."""
+    return next((facts for facts in by_node.values() if facts.keys() & topics), {})
+
+
+def _import_networks_and_sizes(facts: CephFacts) -> dict[str, Any]:
+    table: dict[str, Any] = {"network": _normalize_network(facts["public"][0])}
+    if "cluster" in facts:
+        cluster_network = _normalize_network(facts["cluster"][0])
+        if cluster_network != table["network"]:
+            table["cluster_network"] = cluster_network
+
+    for option in facts.get("option", ()):
+        if match := _DEFAULT_SIZE_OPTION.fullmatch(option):
+            key, size = match.groups()
+            if int(size) != DEFAULT_SIZES[key]:
+                table[key] = int(size)
+    return table
+
+
+def _import_daemons(by_node: dict[str, CephFacts]) -> dict[str, Any]:
+    monitors = [node for node, facts in by_node.items() if "mon" in facts]
+    managers = [node for node, facts in by_node.items() if "mgr" in facts]
+    metadata_servers = [node for node, facts in by_node.items() if "mds" in facts]
+
+    table = {"monitors": monitors}
+    if managers and managers != monitors:
+        table["managers"] = managers
+    if metadata_servers:
+        table["metadata_servers"] = metadata_servers
+    return table
+
+
+def _import_config(by_node: dict[str, CephFacts], table: dict[str, Any]) -> list[str]:
+    """Add [ceph.config] to the table, and return a comment on the options that it cannot have."""
+    in_file = {name for facts in by_node.values() for name in facts.get("option", ())}
+    in_database = _find_facts(by_node, "setting").get("setting", [])
+    config, left_out = import_settings(in_database, in_file)
     if config:
         table["config"] = config
-    if options := {name for name in in_file | left_out if not _STANDARD_OPTION.fullmatch(name)}:
-        comments.append(import_message("ceph_options", names=", ".join(sorted(options))))
-    if all("silent" in one for one in own.values() if one):
-        return [import_message("ceph_silent"), *comments]
-    return comments
+
+    undescribed = sorted(name for name in in_file | left_out if not _STANDARD_OPTION.fullmatch(name))
+    return [import_message("ceph_options", names=", ".join(undescribed))] if undescribed else []
 
 
-def _import_pools(facts: dict[str, list[str]], table: dict[str, Any]) -> list[str]:
-    """Add the pools and file systems to the [ceph] table, and return comments on what cannot be described.
-
-    A pool gets a [[ceph.pool]] table only if its settings differ from those of a new pool.
-    """
-    settings, rules, file_systems = (
-        _index_by_first_word(facts.get(key, ())) for key in ("pool-settings", "rule", "fs")
-    )
-    fs_pools = {pool for fs in file_systems for pool in CephFs(name=fs).list_pool_names()}
-    guest_pools = [pool for pool in facts.get("pool", ()) if pool not in fs_pools]
-    profiles = _find_erasure_profiles(facts)
-    data_pools = {name_erasure_pools(name)[0] for name in profiles}
-    erasure_pools = facts.get("erasure-pool", [])
-    names = [*guest_pools, *sorted(data_pools)]
-    comments = [import_message("ceph_erasure_pool", pool=pool) for pool in erasure_pools if pool not in data_pools]
-    for fs, pools in file_systems.items():
-        own_pools = CephFs(name=fs).list_pool_names()
-        # Without its file system, such a table would describe a pool for guest disks.
-        if "metadata_servers" in table and is_valid_for_value_type(FS_NAME, fs):
-            names += [pool for pool in pools if pool in own_pools and pool not in erasure_pools]
-        comments += [import_message("ceph_fs_pool", pool=pool, fs=fs) for pool in pools if pool not in own_pools]
-    if CEPH_MANAGER_POOL in settings:
-        names.append(CEPH_MANAGER_POOL)
-    metadata_pools = {pool for pools in file_systems.values() for pool in pools[:1]}
-    tunings, options_by_pool = (_index_by_first_word(facts.get(key, ())) for key in ("pool-tuning", "pool-options"))
-    for pool in metadata_pools & options_by_pool.keys():
-        options_by_pool[pool] = [name for name in options_by_pool[pool] if name not in _METADATA_OPTIONS]
-    new_pool = {key: table.get(key, size) for key, size in _DEFAULT_SIZES.items()} | {"pg_autoscale_mode": "on"}
-    parts: dict[str, dict[str, Any]] = {part: {} for name in profiles for part in name_erasure_pools(name)}
-    for name in names:
-        described = dict(new_pool)
-        if found := _POOL_SETTINGS.fullmatch(" ".join(settings.get(name, ()))):
-            described = {"size": int(found[1]), "min_size": int(found[2]), "pg_autoscale_mode": found[3]}
-            rule, *steps = rules.get(found[4]) or [found[4]]
-            if not (standard := _STANDARD_RULE.fullmatch(" ".join(steps))):
-                comments.append(import_message("ceph_custom_rule", pool=name, rule=rule))
-            elif standard[1]:
-                described["device_class"] = standard[1]
-        # The autoscaler's settings of a metadata pool have no keys.
-        if name in data_pools or name not in parts:
-            described |= _take_pool_tuning(tunings.get(name, []), options_by_pool.get(name, []))
-        if name == CEPH_MANAGER_POOL:
-            # Ceph chooses its other settings.
-            described = {key: value for key, value in described.items() if key == "device_class"}
-        if name in parts:
-            parts[name] = described
-        elif described and described != new_pool:
-            table.setdefault("pool", []).append({"name": name, **described})
-        elif name in guest_pools:
-            table.setdefault("pools", []).append(name)
-    for name, profile in profiles.items():
-        data, metadata = (parts[part] for part in name_erasure_pools(name))
-        table.setdefault("pool", []).append({"name": name, **_join_erasure_pools(profile, data, metadata)})
-    named = {*names, *erasure_pools, *(pool for pools in file_systems.values() for pool in pools)}
-    comments += [import_message("ceph_other_pool", pool=pool) for pool in settings if pool not in named]
-    for pool, chosen in options_by_pool.items():
-        if chosen and pool in names and pool != CEPH_MANAGER_POOL:
-            comments.append(import_message("ceph_pool_options", pool=pool, names=", ".join(chosen)))
-    if file_systems:
-        table["fs"] = [{"name": name} for name in file_systems]
-    return comments
-
-
-def _find_erasure_profiles(facts: dict[str, list[str]]) -> dict[str, dict[str, Any]]:
-    """Return k and m by NAME, for each pair NAME-data and NAME-metadata that one [[ceph.pool]] can describe."""
-    profiles = {}
-    guest_pools = facts.get("pool", ())
-    for pool, words in _index_by_first_word(facts.get("erasure-coding", ())).items():
-        name = pool.removesuffix("-data")
-        data_pool, metadata_pool = name_erasure_pools(name)
-        found = _ERASURE_CODING.fullmatch(" ".join(words))
-        if not found or pool != data_pool or metadata_pool not in guest_pools or name in guest_pools:
-            continue
-        profile = {"k": int(found[1]), "m": int(found[2])}
-        is_valid = all(is_valid_for_value_type(ERASURE_CHUNKS[key], count) for key, count in profile.items())
-        if is_valid and is_valid_for_value_type(POOL_NAME, name):
-            profiles[name] = profile
-    return profiles
-
-
-def _join_erasure_pools(profile: dict[str, Any], data: dict[str, Any], metadata: dict[str, Any]) -> dict[str, Any]:
-    """Return the keys of an erasure-coded [[ceph.pool]], given the settings of its two pools."""
-    joined = {key: value for key, value in metadata.items() if key in METADATA_POOL_KEYS}
-    joined |= {key: value for key, value in data.items() if key not in METADATA_POOL_KEYS}
-    if "device_class" not in data:
-        # The data pool would inherit it.
-        joined.pop("device_class", None)
-    elif data["device_class"] != joined.get("device_class"):
-        profile = profile | {"device_class": data["device_class"]}
-    return joined | {"erasure_coding": profile}
-
-
-def _take_pool_tuning(words: list[str], options: list[str]) -> dict[str, Any]:
-    """Return the keys for those of a pool's chosen `options` that have a value in `words`, and remove them there."""
-    taken: dict[str, Any] = {}
-    for name, _, value in (word.partition("=") for word in words):
-        if name in options and re.fullmatch("[0-9]+(?:[.][0-9]+)?", value):
-            options.remove(name)
-            taken[name.removesuffix("_bytes")] = int(value) if value.isdigit() else value
-    return taken
-
-
-def _index_by_first_word(lines: Iterable[str]) -> dict[str, list[str]]:
-    return {words[0]: words[1:] for line in lines if (words := line.split())}
-
-
-def _parse_ceph_facts(facts: Facts) -> dict[str, list[str]]:
-    found: dict[str, list[str]] = {}
+def _parse_ceph_facts(facts: Facts) -> CephFacts:
+    by_topic: CephFacts = {}
     for line in facts.lines["ceph"]:
-        what, _, value = line.partition(" ")
-        found.setdefault(what, []).append(value)
-    return found
+        topic, _, value = line.partition(" ")
+        by_topic.setdefault(topic, []).append(value)
+    return by_topic
 
 
 def _normalize_network(text: str) -> str:

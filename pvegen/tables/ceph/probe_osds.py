@@ -1,4 +1,7 @@
-"""Imports a node's OSDs into `ceph_disks` and `[[node.osd]]`, with comments on what a new OSD would lack."""
+"""Imports a node's OSDs into `ceph_disks` and `[[node.osd]]`, with comments on what a new OSD would lack.
+
+An OSD has a data volume, whose role is "block", and may have "db" and "wal" volumes. Each is in an LVM volume group.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,10 @@ class _Volume(NamedTuple):
 
 def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any], list[str]]:
     """Returns the node's keys for its OSDs, and comments. CEPH has its Ceph facts by their first word."""
-    volumes = [_Volume(*words) for line in ceph.get("volume", ()) if len(words := line.split()) in (6, 7)]
+    volumes = [_Volume(*words) for words in map(str.split, ceph.get("volume", ())) if len(words) in (6, 7)]
+    hosts = _index_by_osd(ceph.get("osd-host", []))
+    classes = _index_by_osd(ceph.get("osd-class", []))
+
     # Older probes printed only "disk".
     disks = list(ceph.get("disk", ()))
     comments = []
@@ -34,8 +40,7 @@ def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any
     for partition in ceph.get("partition", ()):
         disks.append(find_whole_disk(facts, partition))
         comments.append(import_message("osd_of_ceph_disk", node=facts.node, device=partition))
-    hosts = {words[0]: words[1] for line in ceph.get("osd-host", ()) if len(words := line.split()) == 2}
-    classes = {words[0]: words[1] for line in ceph.get("osd-class", ()) if len(words := line.split()) == 2}
+
     for volume in volumes:
         if owner := find_other_member(facts, hosts.get(volume.osd, "")):
             comments.append(import_message("osd_of_other_node", node=facts.node, owner=owner, **volume._asdict()))
@@ -49,13 +54,21 @@ def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any
         if "osd_in_group" not in differences:
             disks.append(volume.device)
             settings[volume.device] = _get_settings(volume, classes) | _get_device_settings(volume.osd, volumes)
-    usable = {disk: is_valid_for_value_type(CEPH_DISK, disk) for disk in disks}
-    comments += [import_message("osd_unstable", node=facts.node, device=disk) for disk in usable if not usable[disk]]
-    keys = {
-        "ceph_disks": [disk for disk in usable if usable[disk] and not settings.get(disk)],
-        "osd": [{"dev": disk, **settings[disk]} for disk in usable if usable[disk] and settings.get(disk)],
-    }
+
+    keys: dict[str, list[Any]] = {"ceph_disks": [], "osd": []}
+    for disk in dict.fromkeys(disks):
+        if not is_valid_for_value_type(CEPH_DISK, disk):
+            comments.append(import_message("osd_unstable", node=facts.node, device=disk))
+        elif settings.get(disk):
+            keys["osd"].append({"dev": disk, **settings[disk]})
+        else:
+            keys["ceph_disks"].append(disk)
     return {key: value for key, value in keys.items() if value}, comments
+
+
+def _index_by_osd(lines: list[str]) -> dict[str, str]:
+    """Parses lines of the form "OSD VALUE"."""
+    return dict(words for words in map(str.split, lines) if len(words) == 2)
 
 
 def _get_settings(volume: _Volume, classes: dict[str, str]) -> dict[str, Any]:
@@ -81,24 +94,29 @@ def _is_describable_device(volume: _Volume, volumes: list[_Volume]) -> bool:
     """Returns whether the volume is a DB or WAL volume that `db_dev` or `wal_dev` would create in this form."""
     if volume.role not in ("db", "wal") or not _has_standard_group(volume, volumes):
         return False
-    data = [one for one in volumes if one.role == "block" and one.osd == volume.osd]
-    if not data or any(_list_differences(data[0], volumes)):
+
+    data_volumes = [other for other in volumes if other.role == "block" and other.osd == volume.osd]
+    if not data_volumes or any(_list_differences(data_volumes[0], volumes)):
         return False
-    others = [one for one in volumes if one.device == volume.device and one != volume]
+
+    on_same_device = [other for other in volumes if other.device == volume.device and other != volume]
+    if any(other.role not in ("db", "wal") for other in on_same_device):
+        return False
     # The WAL of an OSD cannot be described on its DB device.
-    if any(one.role not in ("db", "wal") or (one.osd == volume.osd and one.role == "db") for one in others):
+    if any(other.osd == volume.osd and other.role == "db" for other in on_same_device):
         return False
     return is_valid_for_value_type(CEPH_DISK, volume.device)
 
 
 def _has_standard_group(volume: _Volume, volumes: list[_Volume]) -> bool:
     """Returns whether its group has one disk and a name like ceph-UUID (create_vg in ceph_volume/api/lvm.py)."""
-    return volume.group.startswith("ceph-") and len({one.device for one in volumes if one.group == volume.group}) == 1
+    devices = {other.device for other in volumes if other.group == volume.group}
+    return volume.group.startswith("ceph-") and len(devices) == 1
 
 
 def _list_differences(volume: _Volume, volumes: list[_Volume]) -> Iterator[str]:
     """Yields the message key of each way in which a data volume differs from one of `pveceph osd create DEVICE`."""
     if not _has_standard_group(volume, volumes):
         yield "osd_in_group"
-    elif any(one.device == volume.device and one.osd != volume.osd for one in volumes):
+    elif any(other.device == volume.device and other.osd != volume.osd for other in volumes):
         yield "osd_shares_disk"

@@ -24,7 +24,7 @@ def import_settings(lines: Iterable[str], in_file: Collection[str]) -> tuple[dic
         value = _parse_value(text)
         if name in in_file or not is_allowed_in_section(name, section) or normalize_setting(name, value) is None:
             left_out.add(name)
-        elif isinstance(value, int) and "string" in SETTINGS[name].kind.base:
+        elif isinstance(value, int) and "string" in SETTINGS[name].kind.base:  # only a size can be either
             table.setdefault(section, {})[name] = _format_size(value)
         else:
             table.setdefault(section, {})[name] = value

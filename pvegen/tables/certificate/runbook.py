@@ -22,12 +22,15 @@ class NewCertificate(NamedTuple):
 
 def _list_new_certificates(old: View, new: View, joining: Collection[str]) -> list[NewCertificate]:
     """Returns the existing nodes that newly have `custom_certificate`. A joining node gets its own with the join."""
-    return [
-        NewCertificate(node.name, format_install_command(node.name), bool(list_acme_domains(was.node)))
-        for node in new.nodes
-        if node.node.custom_certificate and node.name not in joining
-        if (was := old.node(node.name)) and not was.node.custom_certificate
-    ]
+    certificates = []
+    for node in new.nodes:
+        if not node.node.custom_certificate or node.name in joining:
+            continue
+        old_node = old.node(node.name)
+        if old_node and not old_node.node.custom_certificate:
+            had_acme = bool(list_acme_domains(old_node.node))
+            certificates.append(NewCertificate(node.name, format_install_command(node.name), had_acme))
+    return certificates
 
 
 def _build_values(view: View, scripts: Sequence[Script]) -> dict[str, Any]:

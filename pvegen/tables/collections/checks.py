@@ -24,7 +24,8 @@ def check_cluster_objects(context: CheckContext) -> None:
         head: Path = tuple(collection.name.split("."))
         tables = list_described_objects(context.description, collection.name)
         for number, table in enumerate(tables):
-            if _check_version_supports_object(context, collection, (*head, number), table):
+            is_supported = _check_version_supports_object(context, collection, (*head, number), table)
+            if is_supported:
                 _check_object_keys(context, collection, (*head, number), table)
 
 
@@ -57,62 +58,82 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
 
     Each setting must be valid for the object's type and the Proxmox VE version, and no required one may be missing.
     """
-    kind = getattr(table, "type", "")
-    takes = (
-        collection.list_settings_for_object_type(kind) if context.is_valid((*here, "type")) else collection.keys.keys()
-    )
-    for name in (
-        name for name in table.list_explicit_keys() if name in collection.keys and context.is_valid((*here, name))
-    ):
-        known, path = collection.keys[name], (*here, name)
-        if name not in takes:
+    object_type = getattr(table, "type", "")
+    is_type_valid = context.is_valid((*here, "type"))
+    allowed_keys = collection.list_settings_for_object_type(object_type) if is_type_valid else collection.keys.keys()
+    for name in table.list_explicit_keys():
+        path = (*here, name)
+        if name not in collection.keys or not context.is_valid(path):
+            continue
+
+        definition = collection.keys[name]
+        since = collection.get_key_min_version(object_type, name)
+        if name not in allowed_keys:
             context.report(
-                "key_of_other_object_type", path, "key", key=name, table=collection.name, type=kind, takes=sorted(takes)
+                "key_of_other_object_type",
+                path,
+                "key",
+                key=name,
+                table=collection.name,
+                type=object_type,
+                takes=sorted(allowed_keys),
             )
-        elif known.until and context.target_lacks_feature(known.since, known.until):
+        elif definition.until and context.target_lacks_feature(definition.since, definition.until):
             advice = advise_on_group_key(context, table)
             context.report(
                 "feature_removed_from_target",
                 path,
                 "key",
                 key=name,
-                gone=known.until,
+                gone=definition.until,
                 instead="[[ha.rule]]",
                 advice=advice,
             )
-        elif context.target_lacks_feature(since := collection.get_key_min_version(kind, name)):
+        elif context.target_lacks_feature(since):
             context.report("target_lacks_option", path, "key", key=name, since=since)
         else:
-            _check_object_references(context, collection, path, known, getattr(table, name))
-    needs = collection.get_object_type(kind).needs
-    missing = [name for name in needs if getattr(table, name) is None and context.is_valid((*here, name))]
-    if collection.needs_one_of and all(
-        getattr(table, name) is None and context.is_valid((*here, name)) for name in collection.needs_one_of
-    ):
+            _check_object_references(context, collection, path, definition, getattr(table, name))
+
+    _check_required_keys(context, collection, here, table)
+
+
+def _check_required_keys(context: CheckContext, collection: Collection, here: Path, table: Any) -> None:
+    def is_missing(name: str) -> bool:
+        return getattr(table, name) is None and context.is_valid((*here, name))
+
+    object_type = getattr(table, "type", "")
+    missing = [name for name in collection.get_object_type(object_type).needs if is_missing(name)]
+    if collection.needs_one_of and all(map(is_missing, collection.needs_one_of)):
         missing.append(" or ".join(map(spell_key, collection.needs_one_of)))
     if missing:
         context.report(
-            "missing_object_keys", here, "key", table=collection.name, type=kind or collection.type, keys=missing
+            "missing_object_keys", here, "key", table=collection.name, type=object_type or collection.type, keys=missing
         )
 
 
-def _check_object_references(context: CheckContext, collection: Collection, path: Path, known: Key, value: Any) -> None:
+def _check_object_references(
+    context: CheckContext, collection: Collection, path: Path, definition: Key, value: Any
+) -> None:
     """Check that the cluster description defines the nodes and objects that a setting refers to."""
-    items = [((*path, i), item) for i, item in enumerate(value)] if isinstance(value, tuple) else [(path, value)]
-    refers = collection.refers.get(str(path[-1]), "")
-    names = set(_iter_known_object_names(context, refers)) if refers else set()
+    if isinstance(value, tuple):
+        items = [((*path, index), item) for index, item in enumerate(value)]
+    else:
+        items = [(path, value)]
+
+    referred_kind = collection.refers.get(str(path[-1]), "")
+    names = set(_iter_known_object_names(context, referred_kind)) if referred_kind else set()
     nodes = [node.name for node in context.view.nodes]
     for place, item in items:
-        if collection.type == "subnet" and refers and item not in names:
+        if collection.type == "subnet" and referred_kind and item not in names:
             context.report("subnet_of_undescribed_vnet", place, value=item)
-        elif refers and item not in names:
-            context.report_undescribed_object(place, refers, item)
-        if nodes and known.item_kind in ("node", "node:priority") and item.partition(":")[0] not in nodes:
+        elif referred_kind and item not in names:
+            context.report_undescribed_object(place, referred_kind, item)
+        if nodes and definition.item_kind in ("node", "node:priority") and item.partition(":")[0] not in nodes:
             context.report("unknown_node", place, value=item, known=nodes[:20])
 
 
-def _iter_known_object_names(context: CheckContext, refers: str) -> Iterator[str]:
+def _iter_known_object_names(context: CheckContext, referred_kind: str) -> Iterator[str]:
     """Yield the names of all built-in and described objects of one kind (such as SDN zones) or group of kinds."""
-    for other in list_object_kinds_with_prefix(refers):
+    for other in list_object_kinds_with_prefix(referred_kind):
         yield from other.built_in
         yield from (str(getattr(table, other.id)) for table in list_described_objects(context.description, other.name))

@@ -57,20 +57,25 @@ def _is_http_url(text: str) -> bool:
 
 
 def _is_header(text: str) -> bool:
-    """Follows KeyAndBase64Val, and add_endpoint in api::webhook."""
-    found = re.fullmatch("name=[^,]+(?:,value=([^,=]*)={0,2})?", ",".join(sorted(text.split(","))))
+    """Return whether the text is "name=NAME[,value=BASE64]" (KeyAndBase64Val, and add_endpoint in api::webhook)."""
+    name_first = ",".join(sorted(text.split(",")))
+    found = re.fullmatch("name=[^,]+(?:,value=(?P<value>[^,=]*)={0,2})?", name_first)
     if found is None:
         return False
-    value = found[1] or ""
+
+    value = found["value"] or ""
+    padding = "=" * (-len(value) % 4)
     try:
-        base64.b64decode(value + "=" * (-len(value) % 4), validate=True).decode()
+        base64.b64decode(value + padding, validate=True).decode()
     except ValueError:
         return False
     return True
 
 
 def _is_daily_duration(text: str) -> bool:
-    """Follows parse_daily_duration in proxmox-time."""
-    found = re.fullmatch(f"(?:{_DAYS}(?:,{_DAYS})* *)?{_TIME} *- *{_TIME}", text.lower())
-    numbers = [int(number) for number in found.groups("0")] if found else []
-    return found is not None and numbers[:2] <= numbers[2:]
+    """Return whether the text is a time range such as "mon..fri 8:30-17" (parse_daily_duration in proxmox-time)."""
+    match = re.fullmatch(f"(?:{_DAYS}(?:,{_DAYS})* *)?{_TIME} *- *{_TIME}", text.lower())
+    if match is None:
+        return False
+    start_hour, start_minute, end_hour, end_minute = map(int, match.groups(default="0"))
+    return (start_hour, start_minute) <= (end_hour, end_minute)

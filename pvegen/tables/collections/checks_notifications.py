@@ -14,18 +14,20 @@ from pvegen.tables.collections.checks_notification_limits import check_notificat
 
 # Severity and FieldMatcher in proxmox-notify.
 _SEVERITIES = ("info", "notice", "warning", "error", "unknown")
-_FIELD = re.compile(r"(exact|regex):([A-Za-z0-9_][A-Za-z0-9._-]*)=(.*)")
+_FIELD = re.compile(r"(?P<method>exact|regex):(?P<field>[A-Za-z0-9_][A-Za-z0-9._-]*)=(?P<values>.*)")
 
 
 def check_notifications(context: CheckContext) -> None:
     """Check each target and matcher, and the `mailto` of each backup job."""
     check_notification_limits(context)
-    enabled = []
+
+    backup_matchers = []
     for number, matcher in enumerate(list_described_objects(context.description, "notifications.matcher")):
         _check_severities(context, ("notifications", "matcher", number, "match-severity"), matcher)
         _check_fields(context, ("notifications", "matcher", number, "match-field"), matcher)
         if not matcher.disable and _may_match_backups(matcher):
-            enabled.append(matcher.name)
+            backup_matchers.append(matcher.name)
+
     # send_notification in PVE::VZDump uses either mailto or the matchers.
     for number, job in enumerate(context.description.backup):
         path: Path = ("backup", number, "mailto")
@@ -33,8 +35,8 @@ def check_notifications(context: CheckContext) -> None:
             continue
         if job.notification_mode == "notification-system":
             context.report("mailto_ignored", path, "key", id=job.id)
-        elif job.notification_mode != "legacy-sendmail" and enabled:
-            context.report("mailto_bypasses_matchers", path, "key", id=job.id, matchers=enabled)
+        elif job.notification_mode != "legacy-sendmail" and backup_matchers:
+            context.report("mailto_bypasses_matchers", path, "key", id=job.id, matchers=backup_matchers)
 
 
 def _split_values(text: str) -> list[str]:
@@ -45,14 +47,17 @@ def _list_exact_values(matcher: Any) -> dict[str, list[list[str]]]:
     """Return the values of each `exact:` condition, by field."""
     values: dict[str, list[list[str]]] = {}
     for condition in getattr(matcher, "match-field") or ():
-        if (found := _FIELD.fullmatch(condition)) and found[1] == "exact":
-            values.setdefault(found[2], []).append(_split_values(found[3]))
+        match = _FIELD.fullmatch(condition)
+        if match and match["method"] == "exact":
+            values.setdefault(match["field"], []).append(_split_values(match["values"]))
     return values
 
 
 def _may_match_backups(matcher: Any) -> bool:
-    is_restricted = matcher.mode != "any" and not getattr(matcher, "invert-match")
-    return not is_restricted or all("vzdump" in types for types in _list_exact_values(matcher).get("type", ()))
+    if matcher.mode == "any" or getattr(matcher, "invert-match"):
+        return True
+    type_conditions = _list_exact_values(matcher).get("type", ())
+    return all("vzdump" in types for types in type_conditions)
 
 
 def _check_severities(context: CheckContext, path: Path, matcher: Any) -> None:
@@ -79,7 +84,10 @@ def _check_fields(context: CheckContext, path: Path, matcher: Any) -> None:
 def _check_conditions_can_hold(
     context: CheckContext, path: Path, matcher: Any, prefix: str, conditions: list[list[str]]
 ) -> None:
-    """Warn if all conditions must hold, and no value satisfies them all (check_matches in proxmox-notify)."""
+    """Warn if all conditions must hold, and no value satisfies them all (check_matches in proxmox-notify).
+
+    Each condition lists the values that satisfy it. The warning suggests one condition: `prefix` and all values.
+    """
     must_all_hold = matcher.mode != "any" and context.is_valid((*path[:-1], "mode"))
     if must_all_hold and conditions and not set(conditions[0]).intersection(*conditions):
         joined = ",".join(dict.fromkeys(value for values in conditions for value in values))

@@ -20,12 +20,14 @@ def check_sdn(context: CheckContext) -> None:
     for number, zone in enumerate(sdn.zone):
         if zone.dhcp and (nodes := _list_nodes_with_default_dnsmasq(context, zone)):
             context.report("default_dnsmasq_beside_sdn", ("sdn", "zone", number, "dhcp"), node=nodes[0], zone=zone.zone)
-    zones = {zone.zone: zone.type for zone in sdn.zone}
+
+    zone_types = {zone.zone: zone.type for zone in sdn.zone}
     vnets = {vnet.vnet: vnet for vnet in sdn.vnet}
     for number, vnet in enumerate(sdn.vnet):
         here: Path = ("sdn", "vnet", number)
-        if vnet.zone in zones and context.is_valid(here, (*here, "zone"), (*here, "tag")):
-            _check_vnet_tag(context, here, vnet, zones[vnet.zone])
+        if vnet.zone in zone_types and context.is_valid(here, (*here, "zone"), (*here, "tag")):
+            _check_vnet_tag(context, here, vnet, zone_types[vnet.zone])
+
     for number, subnet in enumerate(sdn.subnet):
         here = ("sdn", "subnet", number)
         if subnet.vnet in vnets and vnets[subnet.vnet].vlanaware:
@@ -37,35 +39,37 @@ def check_sdn(context: CheckContext) -> None:
 def _list_nodes_with_default_dnsmasq(context: CheckContext, zone: Any) -> list[str]:
     """Return the zone's nodes that install dnsmasq, and have no [[service]] entry for it."""
     description = context.description
-    return [
-        node.name
-        for node in description.node
-        if node.name in (zone.nodes or (node.name,))
-        and "dnsmasq" in {*description.packages.install, *node.packages.install} - {*node.packages.remove}
-        and all(service.name != "dnsmasq" for service in select_node_entries(description.service, node.name, "name"))
-    ]
+    names = []
+    for node in description.node:
+        is_in_zone = not zone.nodes or node.name in zone.nodes
+        packages = {*description.packages.install, *node.packages.install} - set(node.packages.remove)
+        services = [service.name for service in select_node_entries(description.service, node.name, "name")]
+        if is_in_zone and "dnsmasq" in packages and "dnsmasq" not in services:
+            names.append(node.name)
+    return names
 
 
-def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, kind: str) -> None:
+def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, zone_type: str) -> None:
     """Check that a VNet's tag and vlanaware settings are valid for its zone type."""
-    if kind in _TAGGED and vnet.tag is None:
-        context.report("missing_object_keys", here, "key", table="sdn.vnet", type=kind, keys=["tag"])
-    if kind == "simple" and vnet.tag is not None:
-        context.report("vnet_key_not_for_zone_type", (*here, "tag"), "key", key="tag", type=kind)
-    if kind == "evpn" and vnet.vlanaware:
-        context.report("vnet_key_not_for_zone_type", (*here, "vlanaware"), "key", key="vlanaware", type=kind)
+    if zone_type in _TAGGED and vnet.tag is None:
+        context.report("missing_object_keys", here, "key", table="sdn.vnet", type=zone_type, keys=["tag"])
+    if zone_type == "simple" and vnet.tag is not None:
+        context.report("vnet_key_not_for_zone_type", (*here, "tag"), "key", key="tag", type=zone_type)
+    if zone_type == "evpn" and vnet.vlanaware:
+        context.report("vnet_key_not_for_zone_type", (*here, "vlanaware"), "key", key="vlanaware", type=zone_type)
 
 
 def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> None:
     """Check that a subnet's gateway and DHCP ranges are inside the subnet."""
     network = ip_network(subnet.subnet, strict=False)
-    stated = [((*here, "gateway"), subnet.gateway)] if subnet.gateway and network.num_addresses > 1 else []
+    addresses = [((*here, "gateway"), subnet.gateway)] if subnet.gateway and network.num_addresses > 1 else []
     for number, text in enumerate(getattr(subnet, "dhcp-range") or ()):
-        stated += [((*here, "dhcp-range", number), found) for found in re.findall(r"-address=([^,]+)", text)]
-    for path, text in stated:
+        addresses += [((*here, "dhcp-range", number), address) for address in re.findall(r"-address=([^,]+)", text)]
+
+    for path, text in addresses:
         try:
-            is_in = ip_address(text) in network
+            is_inside = ip_address(text) in network
         except ValueError:
-            is_in = False
-        if not is_in:
+            is_inside = False
+        if not is_inside:
             context.report("address_outside_subnet", path, value=text, network=subnet.subnet)

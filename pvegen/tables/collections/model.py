@@ -1,4 +1,8 @@
-"""Builds description tables from the collections declared in `pvegen/pve/collections.toml`."""
+"""Builds description tables from the collections declared in `pvegen/pve/collections.toml`.
+
+A collection is one kind of object, such as "sdn.zone". Its class is created at run time, and has the same attributes
+as a handwritten subclass of `Table`.
+"""
 
 from __future__ import annotations
 
@@ -16,29 +20,27 @@ def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
 
     They include `type` if the object comes in several types.
     """
-    lands = f"`/etc/pve/{collection.file}`: "
-    found = {}
-    for name, known in collection.keys.items():
-        needed = known.is_needed or name == collection.id
-        where = f"{lands}`{'<type>: <' + name + '>' if name == collection.id else name}`"
-        found[name] = declare_toml_key(
-            resolve_kind(known.kind),
-            known.doc,
-            where,
-            known.example,
-            default=REQUIRED if needed else None,
-            unmanaged=not needed,
+    keys = {}
+    for name, definition in collection.keys.items():
+        is_id = name == collection.id
+        is_required = definition.is_needed or is_id
+        # The reference shows where the value is stored. The type and the ID form the header of the object's section.
+        stored_as = f"<type>: <{name}>" if is_id else name
+        destination = f"`/etc/pve/{collection.file}`: `{stored_as}`"
+        keys[name] = declare_toml_key(
+            resolve_kind(definition.kind),
+            definition.doc,
+            destination,
+            definition.example,
+            default=REQUIRED if is_required else None,
+            unmanaged=not is_required,
         )
-        if name == collection.id and collection.types:
-            example = f'"{next(iter(collection.types))}"'
-            found["type"] = Key(
-                kinds.make_enum_value_type(*collection.types),
-                REQUIRED,
-                "The type.",
-                f"{lands}`<type>: <{name}>`",
-                example,
-            )
-    return found
+
+        if is_id and collection.types:
+            types = list(collection.types)
+            example = f'"{types[0]}"'
+            keys["type"] = Key(kinds.make_enum_value_type(*types), REQUIRED, "The type.", destination, example)
+    return keys
 
 
 def _build_cluster_object_table_class(collection: Collection) -> type[Table]:
@@ -62,11 +64,11 @@ def declare_cluster_object_tables(name: str, doc: str = "") -> Any:
     collections = load_cluster_object_kinds()
     if name in collections:
         return declare_table_array(_build_cluster_object_table_class(collections[name]), collections[name].doc)
-    below = {
-        collection.name.partition(".")[2]: declare_table_array(
-            _build_cluster_object_table_class(collection), collection.doc
-        )
-        for collection in collections.values()
-        if collection.group == name
-    }
-    return inner(type(name.title(), (Table,), {"__doc__": doc, **below}), doc)
+
+    attributes: dict[str, Any] = {"__doc__": doc}
+    for collection in collections.values():
+        if collection.group == name:
+            key = collection.name.removeprefix(f"{name}.")
+            attributes[key] = declare_table_array(_build_cluster_object_table_class(collection), collection.doc)
+    group_class = type(name.title(), (Table,), attributes)
+    return inner(group_class, doc)

@@ -1,4 +1,8 @@
-"""Template values for the objects that `pve/collections.toml` defines. Each group of collections becomes one step."""
+"""Template values for the objects that `pve/collections.toml` defines. Each group of collections becomes one step.
+
+A collection is one kind of object, such as "ha.rule", and "ha" is its group. A `table` is one described object. In
+the template values, a "thing" is an object, named "FILE/ID" by its file in /etc/pve.
+"""
 
 from __future__ import annotations
 
@@ -48,38 +52,32 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
 
 
 def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:
-    """Return the values of `objects.fragment.sh` for one group of collections, such as "ha"."""
-    group = list_object_kinds_with_prefix(name)
-    found = [
-        (collection, table)
-        for collection in group
-        for table in list_described_objects(view.description, collection.name)
-    ]
-    prerequisites = {
-        what for collection, table in found for what in _list_external_prerequisites(collection, table, view)
-    }
+    """Return the values of `objects.fragment.sh` for one group of collections, such as "ha".
+
+    `maker` is the node that applies them for the whole cluster, and `there` lists what must exist already.
+    """
+    collections = list_object_kinds_with_prefix(name)
+    objects, min_versions = [], []
+    prerequisites: set[str] = set()
+    servers: list[dict[str, Any]] = []
+    for collection in collections:
+        for table in list_described_objects(view.description, collection.name):
+            objects.append(_build_cluster_object_arguments(collection, table, view, target))
+            prerequisites.update(_list_external_prerequisites(collection, table, view))
+            servers += _list_required_servers(collection, table, view.description)
+            since = get_min_version_to_check_on_node(target, collection.get_min_version(table))
+            if since:
+                min_versions.append({"what": f"{collection.name} {getattr(table, collection.id)}", "since": since})
+
+    supported_files = {kind.file for kind in collections if not target_lacks_feature(target, kind.since, kind.until)}
     return {
         "maker": view.nodes[0].name,
-        "needs": [
-            {"what": f"{collection.name} {getattr(table, collection.id)}", "since": since}
-            for collection, table in found
-            if (since := get_min_version_to_check_on_node(target, collection.get_min_version(table)))
-        ],
-        "there": sorted(what for what in prerequisites if not what.startswith(_GUEST_PREREQUISITES)),
-        "servers": [
-            server
-            for collection, table in found
-            for server in _list_required_servers(collection, table, view.description)
-        ],
-        "things": [_build_cluster_object_arguments(collection, table, view, target) for collection, table in found],
-        "packages": _list_required_packages(name, view, target) if found else [],
-        "files": sorted(
-            {
-                collection.file
-                for collection in group
-                if not target_lacks_feature(target, collection.since, collection.until)
-            }
-        ),
+        "needs": min_versions,
+        "there": sorted(required for required in prerequisites if not required.startswith(_GUEST_PREREQUISITES)),
+        "servers": servers,
+        "things": objects,
+        "packages": _list_required_packages(name, view, target) if objects else [],
+        "files": sorted(supported_files),
     }
 
 
@@ -102,13 +100,20 @@ def _list_required_packages(group: str, view: View, target: Target) -> list[str]
     """
     if group != "sdn":
         return []
+
     is_rpm = target.release["package_manager"] == "rpm"
-    found = ["pve-network"] if is_rpm else ["libpve-network-perl"] if get_version_range(target)[0] < (8, 1) else []
+    oldest_version, _ = get_version_range(target)
+    packages = []
+    if is_rpm:
+        packages.append("pve-network")
+    elif oldest_version < (8, 1):
+        packages.append("libpve-network-perl")
+
     if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
-        found.append("dnsmasq")
+        packages.append("dnsmasq")
     if list_described_objects(view.description, "sdn.controller"):
-        found.append("frr" if is_rpm else "frr-pythontools")
-    return found
+        packages.append("frr" if is_rpm else "frr-pythontools")
+    return packages
 
 
 def _build_cluster_object_arguments(collection: Collection, table: Any, view: View, target: Target) -> dict[str, Any]:
@@ -189,13 +194,17 @@ def _format_option_arguments(collection: Collection, key: str, value: Any) -> It
     if collection.keys[key].is_repeated:
         yield from (f"{key}={escape_non_ascii(str(item))}" for item in value)
     elif isinstance(value, tuple):
-        # Priority 0 is the default, which Proxmox VE omits (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
-        has_priority = collection.keys[key].item_kind == "node:priority"
-        yield f"{key}={','.join(sorted(str(item).removesuffix(':0') if has_priority else str(item) for item in value))}"
+        items = [str(item) for item in value]
+        if collection.keys[key].item_kind == "node:priority":
+            # Priority 0 is the default, which Proxmox VE omits (PVE::HA::Rules::NodeAffinity, encode_plugin_value).
+            items = [item.removesuffix(":0") for item in items]
+        yield f"{key}={','.join(sorted(items))}"
     elif isinstance(value, bool):
         yield f"{key}={int(value)}"
+    elif key in ("comment", "description"):
+        yield f"{key}={encode_pve_text(value)}"
     else:
-        yield f"{key}={encode_pve_text(value) if key in ('comment', 'description') else escape_non_ascii(str(value))}"
+        yield f"{key}={escape_non_ascii(str(value))}"
 
 
 # ------------------------------------------------------------ dependencies
@@ -204,7 +213,9 @@ def _format_option_arguments(collection: Collection, key: str, value: Any) -> It
 def _get_setting_as_string_list(table: Any, key: str) -> list[str]:
     """Return the value of an object's setting as a list of strings, or [] if the setting is not specified."""
     value = getattr(table, key)
-    return [] if value is None else [str(item) for item in (value if isinstance(value, tuple) else (value,))]
+    if isinstance(value, tuple):
+        return [str(item) for item in value]
+    return [] if value is None else [str(value)]
 
 
 def _list_referenced_objects(
@@ -232,17 +243,18 @@ def _list_referenced_objects(
 
 def _list_external_prerequisites(collection: Collection, table: Any, view: View) -> Iterator[str]:
     """Yield the guests, objects and paths that must already exist for this object, because no script creates them."""
-    for key, known in collection.keys.items():
+    for key, definition in collection.keys.items():
         names = _get_setting_as_string_list(table, key)
-        if known.kind == "replication":
+        if definition.kind == "replication":  # such as "100-0"
             yield from (f"guest/{name.partition('-')[0]}" for name in names)
-        elif known.item_kind == "guest":
+        elif definition.item_kind == "guest":  # such as "vm:100"
             yield from (f"guest/{name.partition(':')[2]}" for name in names)
     yield from (
         format_object_location_by_name(other, name)
         for other, name, other_table in _list_referenced_objects(collection, table, view.description)
         if other_table is None
     )
+
     if collection.name == "mapping.dir":
         # Only the paths of the node that creates the mapping are checked (PVE::Mapping::Dir, assert_valid_map_list).
         parts = [dict(re.findall(r"(\w+)=([^,]*)", item)) for item in table.map]
@@ -254,10 +266,15 @@ def _list_dependencies(collection: Collection, table: Any, view: View) -> Iterat
 
     These are guests, nodes that join the cluster later, and referenced objects that still need a password or token.
     """
-    yield from (what for what in _list_external_prerequisites(collection, table, view) if not what.startswith("/"))
+    for prerequisite in _list_external_prerequisites(collection, table, view):
+        is_path = prerequisite.startswith("/")
+        if not is_path:
+            yield prerequisite
+
     for key in collection.member_keys:
         nodes = (name.partition(":")[0] for name in _get_setting_as_string_list(table, key))
         yield from (f"node/{name}" for name in nodes if name != view.nodes[0].name)
+
     for other, _, other_table in _list_referenced_objects(collection, table, view.description):
         if other_table is not None:
             secret = find_prompted_secret(other, other_table)

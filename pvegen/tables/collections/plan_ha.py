@@ -13,12 +13,17 @@ SERVICES = ("pve-ha-crm", "pve-ha-lrm")
 
 def list_required_services(view: View, node: NodeView) -> list[str]:
     """Return the HA services if the node may have to run a described HA resource, and otherwise none."""
-    resources = [one for one in list_described_objects(view.description, "ha.resource") if one.state != "ignored"]
-    return list(SERVICES) if any(_may_node_run_ha_resource(view, node, resource) for resource in resources) else []
+    for resource in list_described_objects(view.description, "ha.resource"):
+        if resource.state != "ignored" and _may_node_run_ha_resource(view, node, resource):
+            return list(SERVICES)
+    return []
 
 
 def list_placements(view: View) -> Iterator[str]:
-    """Yield the arguments of the shell function `check_new_ha_guests`, for the resources that HA recovers."""
+    """Yield the arguments of the shell function `check_new_ha_guests`, for the resources that HA recovers.
+
+    Each is "VMID[/FORBIDDEN-NODES[/REPLICATION-TARGETS]]". A resource's `sid` is "vm:VMID" or "ct:VMID".
+    """
     jobs = [job for job in list_described_objects(view.description, "replication") if not job.disable]
     for resource in list_described_objects(view.description, "ha.resource"):
         if resource.state in ("ignored", "disabled"):
@@ -31,16 +36,17 @@ def list_placements(view: View) -> Iterator[str]:
 
 def _may_node_run_ha_resource(view: View, node: NodeView, resource: Any) -> bool:
     """Return whether an HA resource's restricted group and strict node affinity rules allow it to run on the node."""
-    groups = [
-        one
-        for one in list_described_objects(view.description, "ha.group")
-        if one.restricted and one.group == resource.group
-    ]
-    rules = [one for one in list_described_objects(view.description, "ha.rule") if one.strict and not one.disable]
-    if any(node.name not in _strip_ha_node_priorities(group.nodes) for group in groups):
-        return False
+    for group in list_described_objects(view.description, "ha.group"):
+        is_binding = group.restricted and group.group == resource.group
+        if is_binding and node.name not in _strip_ha_node_priorities(group.nodes):
+            return False
+
     companions = _list_companions(view, resource.sid)
-    return all(_does_rule_allow_node(rule, node) for rule in rules if companions.intersection(rule.resources))
+    for rule in list_described_objects(view.description, "ha.rule"):
+        is_binding = rule.strict and not rule.disable and companions.intersection(rule.resources)
+        if is_binding and not _does_rule_allow_node(rule, node):
+            return False
+    return True
 
 
 def _list_companions(view: View, sid: str) -> set[str]:
@@ -51,9 +57,12 @@ def _list_companions(view: View, sid: str) -> set[str]:
         if rule.type == "resource-affinity" and rule.affinity == "positive" and not rule.disable
     ]
     companions = {sid}
-    while further := [group for group in groups if group & companions and group - companions]:
-        companions.update(*further)
-    return companions
+    while True:
+        overlapping = [group for group in groups if group & companions]
+        extended = companions.union(*overlapping)
+        if extended == companions:
+            return companions
+        companions = extended
 
 
 def _does_rule_allow_node(rule: Any, node: NodeView) -> bool:

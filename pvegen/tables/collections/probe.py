@@ -7,6 +7,7 @@ from typing import Any
 
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.kinds import ListOf
+from pvegen.document.source import Path
 from pvegen.probe import import_message
 from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Notes
@@ -25,50 +26,62 @@ def import_section_config_objects(lines: Sequence[str], data: dict[str, Any]) ->
 
     Each input line has the form "FILE LINE". Return comments about whatever could not be imported.
     """
-    files: dict[str, list[str]] = {}
     notes: Notes = {}
-    for line in lines:
-        file, _, rest = line.partition(" ")
-        files.setdefault(file, []).append(rest)
-    for file, those in files.items():
-        for section in parse_config_sections(file, those):
-            one = next(
-                (
-                    one
-                    for one in load_cluster_object_kinds().values()
-                    if one.file == file and _is_section_of_object_kind(section, one)
-                ),
-                None,
-            )
-            if one is None:
+    for file, file_lines in group_lines_by_file(lines).items():
+        for section in parse_config_sections(file, file_lines):
+            collection = _find_collection(file, section)
+            if collection is None:
                 notes.setdefault((), []).append(import_message("other_thing", thing=f"{file}: {section.id}"))
                 continue
-            if one.name == "sdn.zone" and (fabric := dict(section.options).get("fabric")):
-                notes.setdefault((), []).append(import_message("zone_on_fabric", zone=section.id, fabric=fabric))
+            obstacle = _explain_obstacle(collection, section)
+            if obstacle:
+                notes.setdefault((), []).append(obstacle)
                 continue
-            if one.is_indivisible and (unknown := _list_unknown_options(one, section)):
-                why = import_message("unknown_options", options=", ".join(unknown))
-                notes.setdefault((), []).append(import_message("no_table", table=one.name, name=section.id, why=why))
-                continue
-            found = _convert_section_to_table(one, section)
-            tables = _get_tables_of_object_kind(data, one.name)
-            tables.append(found.table)
-            notes[(*one.name.split("."), len(tables) - 1)] = [
-                import_message("option", option=option) for option in dict.fromkeys(found.left)
-            ]
+
+            table, skipped_options = _convert_section_to_table(collection, section)
+            tables = _get_tables_of_object_kind(data, collection.name)
+            path: Path = (*collection.name.split("."), len(tables))
+            tables.append(table)
+            notes[path] = [import_message("option", option=option) for option in dict.fromkeys(skipped_options)]
     return notes
 
 
-def _is_section_of_object_kind(section: Section, one: Collection) -> bool:
-    return one.is_type_in_id or section.type in (one.type, *one.types)
+def group_lines_by_file(lines: Sequence[str]) -> dict[str, list[str]]:
+    """Return the lines of each file, given facts of the form "FILE LINE"."""
+    files: dict[str, list[str]] = {}
+    for line in lines:
+        file, _, rest = line.partition(" ")
+        files.setdefault(file, []).append(rest)
+    return files
 
 
-def _list_unknown_options(one: Collection, section: Section) -> list[str]:
+def _find_collection(file: str, section: Section) -> Collection | None:
+    for collection in load_cluster_object_kinds().values():
+        has_type = collection.is_type_in_id or section.type in (collection.type, *collection.types)
+        if collection.file == file and has_type:
+            return collection
+    return None
+
+
+def _explain_obstacle(collection: Collection, section: Section) -> str | None:
+    """Return a comment that says why the object cannot be imported, or None if it can."""
+    fabric = dict(section.options).get("fabric")
+    if collection.name == "sdn.zone" and fabric:
+        return import_message("zone_on_fabric", zone=section.id, fabric=fabric)
+
+    unknown_options = _list_unknown_options(collection, section)
+    if collection.is_indivisible and unknown_options:
+        why = import_message("unknown_options", options=", ".join(unknown_options))
+        return import_message("no_table", table=collection.name, name=section.id, why=why)
+    return None
+
+
+def _list_unknown_options(collection: Collection, section: Section) -> list[str]:
     """Return the options that have no key, or whose value is hidden. `order` only sorts the list of HA rules."""
     return [
         option
         for option, text in dict(section.options).items()
-        if option not in (*one.secret_options, "order") and (option not in one.keys or text == HIDDEN)
+        if option not in (*collection.secret_options, "order") and (option not in collection.keys or text == HIDDEN)
     ]
 
 
@@ -77,32 +90,38 @@ def _get_tables_of_object_kind(data: dict[str, Any], name: str) -> list[dict[str
     *above, last = name.split(".")
     for part in above:
         data = data.setdefault(part, {})
-    found: list[dict[str, Any]] = data.setdefault(last, [])
-    return found
+    tables: list[dict[str, Any]] = data.setdefault(last, [])
+    return tables
 
 
-def _convert_section_to_table(one: Collection, section: Section) -> ImportedTable:
+def _convert_section_to_table(collection: Collection, section: Section) -> ImportedTable:
     """Convert one section of a Proxmox VE configuration file to a TOML table of the description."""
-    kind: Any = Description
-    for part in one.name.split("."):
-        kind = kind.KEYS[part].kind
-    found = ImportedTable({one.id: f"{section.type}:{section.id}" if one.is_type_in_id else section.id}, [])
-    if one.type == "subnet":
-        # The ID of a subnet includes its zone: simple-10.1.0.0-24.
-        found.table[one.id] = "/".join(section.id.partition("-")[2].rsplit("-", 1))
-    if one.types:
-        found.table["type"] = section.type
+    model: Any = Description
+    for part in collection.name.split("."):
+        model = model.KEYS[part].kind
+
+    imported = ImportedTable({collection.id: _convert_id(collection, section)}, [])
+    if collection.types:
+        imported.table["type"] = section.type
     for option, text in section.options:
-        if option in one.keys and one.keys[option].is_repeated and text != HIDDEN:
-            assert isinstance(kind.KEYS[option].kind, ListOf)
-            found.table.setdefault(option, []).append(text)
-        elif not _follows_guest(one, option, text):
-            import_option(found, kind.KEYS, {name: name for name in one.keys}, option, text)
-    return found
+        if option in collection.keys and collection.keys[option].is_repeated and text != HIDDEN:
+            assert isinstance(model.KEYS[option].kind, ListOf)
+            imported.table.setdefault(option, []).append(text)
+        elif not _follows_guest(collection, option, text):
+            import_option(imported, model.KEYS, {name: name for name in collection.keys}, option, text)
+    return imported
 
 
-def _follows_guest(one: Collection, option: str, text: str) -> bool:
+def _convert_id(collection: Collection, section: Section) -> str:
+    if collection.type == "subnet":
+        # The ID of a subnet includes its zone: simple-10.1.0.0-24.
+        _zone, _, network = section.id.partition("-")
+        return "/".join(network.rsplit("-", 1))
+    return f"{section.type}:{section.id}" if collection.is_type_in_id else section.id
+
+
+def _follows_guest(collection: Collection, option: str, text: str) -> bool:
     """Return whether Proxmox VE rewrites this value when a guest migrates, starts or stops."""
-    if (one.name, option) == ("ha.resource", "state"):
+    if (collection.name, option) == ("ha.resource", "state"):
         return text in ("started", "enabled", "stopped")
-    return (one.name, option) == ("replication", "source")
+    return (collection.name, option) == ("replication", "source")

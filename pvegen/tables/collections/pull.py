@@ -8,10 +8,11 @@ from pvegen.describe.derivation.views import View
 from pvegen.probe.facts import Facts
 from pvegen.probe.sections import parse_config_sections
 from pvegen.pve.collections import load_cluster_object_kinds
-from pvegen.tables.collections.probe import import_section_config_objects
+from pvegen.tables.collections.probe import group_lines_by_file, import_section_config_objects
 from pvegen.tables.pull_rules import PullRules, Reading, Values
 from pvegen.targets import Target
 
+# Proxmox VE sets these states of an HA resource when its guest starts or stops, so they are no drift.
 _GUEST_STATES = ("started", "enabled", "stopped")
 
 
@@ -21,14 +22,16 @@ class CollectionRules(PullRules):
     TABLES = tuple(load_cluster_object_kinds())
     # A migration reverses a replication job.
     IGNORED = ("replication.target",)
-    # A described "started" would start a guest that was left stopped.
+    # None: no value can stand for a missing `state`. A described "started" would start a guest that was left stopped.
     DEFAULTS: ClassVar[Values] = {"ha.resource.state": None}
 
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
         import_section_config_objects(facts.lines["object"], reading.data)
+
+        lines_by_file = group_lines_by_file(facts.lines["object"])
         removed = set()
         for kind in load_cluster_object_kinds().values():
-            lines = [line.partition(" ")[2] for line in facts.lines["object"] if line.startswith(f"{kind.file} ")]
+            lines = lines_by_file.get(kind.file, [])
             reading.built_in |= {f"{kind.file}/{name}" for name in kind.built_in}
             for section in parse_config_sections(kind.file, lines):
                 # A deleted replication job stays in its file until its next run (PVE::API2::ReplicationConfig).

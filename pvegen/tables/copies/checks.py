@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.document.source import Path
-from pvegen.pve import storage as known
+from pvegen.pve import storage as pve_storage
 from pvegen.tables.disks.derivation import find_pool_storages
 from pvegen.tables.storage.model import Storage
 
@@ -21,7 +21,7 @@ def check_copy_storage(context: CheckContext) -> None:
     if name is None:
         if context.is_written(("copies",)) and not context.has_invalid_entry(("copies",)):
             context.report("copies_without_storage", ("copies",), "key")
-    elif name in (*known.OWN, *known.INSTALLER_STORAGES):
+    elif name in (*pve_storage.OWN, *pve_storage.INSTALLER_STORAGES):
         context.report("copies_on_system_disk", _PATH, value=name)
     elif context.is_valid(("storage",), ("node",)):
         _check_described_storage(context, name)
@@ -41,7 +41,7 @@ def _check_described_storage(context: CheckContext, name: str) -> None:
 
 def _is_file_based(storage: Storage) -> bool:
     """Return whether the storage is a directory on the nodes. Exactly these types can hold ISO images."""
-    return "iso" in known.TYPES[storage.type].can
+    return "iso" in pve_storage.TYPES[storage.type].can
 
 
 def _list_nodes(context: CheckContext, storage: Storage) -> Collection[str]:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_toml_key
 
 DEFAULT_SCHEDULE = "daily"
@@ -14,7 +13,7 @@ class Copies(Table):
     """Each node writes an encrypted copy of `/etc/pve` to a storage on a schedule."""
 
     storage: str | None = declare_toml_key(
-        own.STORAGE_ID,
+        kinds_cluster.STORAGE_ID,
         "A file-based storage that all nodes have, and that is not on the system disk. The table requires it.",
         "the folder `pvegen-copies` of this storage",
         '"nas"',
@@ -22,7 +21,7 @@ class Copies(Table):
         derived="without a `[copies]` table there are no scheduled copies",
     )
     every: str | None = declare_toml_key(
-        own.CALENDAR,
+        kinds_cluster.CALENDAR,
         'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
         "`/etc/systemd/system/pvegen-copy.timer`: `OnCalendar`",
         '"03:00"',

@@ -18,6 +18,7 @@ def plan_copies(view: View, _: Target, __: NodeView) -> list[Step]:
     values = {
         "storage": stated.storage,
         "every": every,
+        # The age limit of the newest copy: two periods.
         "hours": 2 * get_period(every) // 3600,
         "keep": stated.keep or DEFAULT_KEEP,
         "maker": view.nodes[0].name,

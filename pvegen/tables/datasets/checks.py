@@ -21,7 +21,8 @@ def check_datasets(context: CheckContext) -> None:
             context.report("target_lacks_option", (*path, key), key=key, since=disks.SPECIAL_SINCE)
         if not context.is_valid((*path, "name")):
             continue
-        if dataset.name.split("/")[:2] in ([disks.ROOT_POOL], [disks.ROOT_POOL, "ROOT"]):
+
+        if dataset.name == disks.ROOT_POOL or f"{dataset.name}/".startswith(f"{disks.ROOT_POOL}/ROOT/"):
             context.report("system_dataset", (*path, "name"), value=dataset.name)
         elif disks.GUEST_VOLUME.search(dataset.name):
             context.report("guest_volume_as_dataset", (*path, "name"), value=dataset.name)
@@ -32,12 +33,14 @@ def check_datasets(context: CheckContext) -> None:
 
 def _check_directory_storages(context: CheckContext) -> None:
     """Warns of each directory storage on a described dataset that Proxmox VE would also use without the dataset."""
-    names = sorted((one.name for one in context.description.dataset if "/" in str(one.name)), reverse=True)
+    deepest_first = sorted(
+        (entry.name for entry in context.description.dataset if "/" in str(entry.name)), reverse=True
+    )
     for number, storage in enumerate(context.description.storage):
         here: Path = ("storage", number)
         if storage.type != "dir" or storage.is_mountpoint is not None or storage.disable:
             continue
-        datasets = [name for name in names if f"{storage.path}/".startswith(f"/{name}/")]
+        datasets = [name for name in deepest_first if f"{storage.path}/".startswith(f"/{name}/")]
         if datasets and context.is_valid((*here, "is_mountpoint")):
             context.report("storage_directory_on_dataset", (*here, "path"), id=storage.id, dataset=datasets[0])
 
@@ -45,7 +48,8 @@ def _check_directory_storages(context: CheckContext) -> None:
 def _check_pool_compression(context: CheckContext, path: Path, dataset: Dataset) -> None:
     """Reports the compression of a top dataset whose [[node.zfs]] sets it too."""
     for node in context.view.nodes:
-        if not any(one is dataset for one in select_node_entries(context.description.dataset, node.name, "name")):
+        node_datasets = select_node_entries(context.description.dataset, node.name, "name")
+        if not any(entry is dataset for entry in node_datasets):
             continue
         for number, pool in enumerate(node.node.zfs):
             if pool.name == dataset.name and pool.compression:

@@ -27,7 +27,8 @@ def _parse_size(value: int | str) -> int:
 
 
 def _parse_block_size(value: int | str) -> int:
-    if (size := _parse_size(value)) not in _BLOCK_SIZES:
+    size = _parse_size(value)
+    if size not in _BLOCK_SIZES:
         raise InvalidValue("invalid_dataset_block_size", value=value)
     return size
 
@@ -39,7 +40,8 @@ def _parse_block_limit(value: int | str) -> int:
 def _parse_quota(value: int | str) -> int | str:
     if value == "none":
         return value
-    if not SIZE_UNITS["M"] <= (size := _parse_size(value)) < 1 << 63:
+    size = _parse_size(value)
+    if not SIZE_UNITS["M"] <= size < 2**63:
         raise InvalidValue("invalid_dataset_quota", value=value)
     return size
 

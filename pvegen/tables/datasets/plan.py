@@ -15,12 +15,14 @@ from pvegen.targets import Target
 
 def plan_datasets_step(view: View, _: Target, node: NodeView) -> list[Step]:
     """Returns the step, if the node has a dataset. Each parent precedes its children."""
-    described = {one.name: one for one in select_node_entries(view.description.dataset, node.name, "name")}
+    described = {entry.name: entry for entry in select_node_entries(view.description.dataset, node.name, "name")}
     names = set(described)
     for name in (*described, *_list_storage_datasets(view, node)):
+        # Add the dataset and its parents, but not the pool.
         while "/" in name:
             names.add(name)
             name = name.rpartition("/")[0]
+
     datasets = [_plan_dataset(name, described.get(name)) for name in sorted(names)]
     return [Step("datasets", "datasets", {"datasets": datasets})] if datasets else []
 
@@ -41,7 +43,8 @@ def _list_storage_datasets(view: View, node: NodeView) -> list[str]:
 def _plan_dataset(name: str, dataset: Dataset | None) -> dict[str, Any]:
     properties = []
     for key in PROPERTIES:
-        if dataset and (value := getattr(dataset, key)) is not None:
+        value = getattr(dataset, key) if dataset else None
+        if value is not None:
             properties.append(f"{key}={_format_value(value)}")
     return {"name": name, "is_implied": dataset is None, "properties": properties}
 

@@ -23,7 +23,8 @@ def _read_datasets(facts: Facts) -> list[dict[str, Any]]:
         name, *setting = line.split()
         dataset = datasets.setdefault(name, {"name": name})
         if len(setting) == 2 and setting[0] in PROPERTIES:
-            dataset[setting[0]] = _parse_value(*setting)
+            key, text = setting
+            dataset[key] = _parse_value(key, text)
     return list(datasets.values())
 
 

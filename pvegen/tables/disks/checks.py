@@ -33,25 +33,31 @@ def check_local_disks(context: CheckContext) -> None:
             for pool in pools:
                 context.report("target_lacks_local_pools", pool.path, "key", since=disks.SINCE)
             continue
-        names: dict[str, Path] = {}
+
+        names: set[tuple[str, str]] = set()
         for pool in pools:
-            if context.is_valid((*pool.path, "name")) and _check_name(context, pool, names):
-                _check_storage_id(context, pool, storages)
+            if context.is_valid((*pool.path, "name")):
+                _check_name(context, pool, names, storages)
             if isinstance(pool.table, Zfs):
                 _check_zfs_options(context, pool.path, pool.table)
         _check_disk_uses(context, node, pools, uses)
         _check_installer_disks(context, node, pools)
 
 
-def _check_name(context: CheckContext, pool: LocalPool, names: dict[str, Path]) -> bool:
-    """Reports a reserved name. Returns whether the name is neither reserved nor a duplicate."""
-    path = (*pool.path, "name")
-    if (reserved := disks.RESERVED_NAMES.get(pool.kind)) and reserved.fullmatch(pool.name):
-        context.report(
-            "reserved_local_pool_name", path, value=pool.name, program="ZFS" if pool.kind == "zfs" else "LVM"
-        )
-        return False
-    return names.setdefault(f"{pool.kind} {pool.name}", path) == path
+def _check_name(
+    context: CheckContext, pool: LocalPool, names: set[tuple[str, str]], storages: dict[str, LocalPool]
+) -> None:
+    """Reports a name that is reserved, or taken by a storage.
+
+    `names` collects the kind and name of the node's pools, and `storages` the cluster's first pool of each name.
+    """
+    reserved = disks.RESERVED_NAMES.get(pool.kind)
+    if reserved and reserved.fullmatch(pool.name):
+        program = "ZFS" if pool.kind == "zfs" else "LVM"
+        context.report("reserved_local_pool_name", (*pool.path, "name"), value=pool.name, program=program)
+    elif (pool.kind, pool.name) not in names:  # a duplicate has its own error
+        names.add((pool.kind, pool.name))
+        _check_storage_id(context, pool, storages)
 
 
 def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str, LocalPool]) -> None:
@@ -59,16 +65,18 @@ def _check_storage_id(context: CheckContext, pool: LocalPool, storages: dict[str
     if pool.storage is None or not context.is_valid((*pool.path, "add_storage")):
         return
     path = (*pool.path, "name")
-    numbers = [number for number, storage in enumerate(context.description.storage) if storage.id == pool.name]
-    first = storages.setdefault(pool.name, pool)
-    if pool.name in OWN:
+    storage_numbers = [number for number, storage in enumerate(context.description.storage) if storage.id == pool.name]
+    first_pool = storages.setdefault(pool.name, pool)
+    if pool.name in OWN:  # a built-in storage
         context.report("reserved_local_pool_name", path, value=pool.name, program="Proxmox VE")
-    elif numbers:
-        here: Path = ("storage", numbers[0])
+    elif storage_numbers:
+        here: Path = ("storage", storage_numbers[0])
         if context.is_valid(*((*here, key) for key in ("type", "nodes", *pool.storage.location))):
             context.report("local_pool_storage_id_taken", path, value=pool.name, first=LineReference((*here, "id")))
-    elif first.kind != pool.kind:
-        context.report("local_pool_storage_id_taken", path, value=pool.name, first=LineReference((*first.path, "name")))
+    elif first_pool.kind != pool.kind:
+        context.report(
+            "local_pool_storage_id_taken", path, value=pool.name, first=LineReference((*first_pool.path, "name"))
+        )
 
 
 def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
@@ -80,10 +88,12 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
         context.report("target_lacks_option", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
     if not context.is_valid((*path, "raidlevel"), (*path, "devices")):
         return
+
     count, least = len(zfs.devices), disks.MINIMUM_DISKS[zfs.raidlevel]
     if count < least or (zfs.raidlevel == "single" and count > 1) or (zfs.raidlevel == "raid10" and count % 2):
         context.report("wrong_pool_disk_count", (*path, "devices"), raidlevel=zfs.raidlevel, count=count)
         return
+
     # ZFS requires the same number of tolerated failures (check_replication in zpool_vdev.c).
     needed = {"raid10": 2, "raidz": 2, "raidz2": 3, "raidz3": 4}.get(zfs.raidlevel, count)
     if context.is_valid((*path, "special")) and len(zfs.special) not in (0, needed):
@@ -92,27 +102,37 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
 
 def _check_disk_uses(context: CheckContext, node: NodeView, pools: list[LocalPool], uses: list[_DiskUse]) -> None:
     """Reports each disk of the node that is among the earlier USES of any node, and adds the others to them."""
-    named: dict[Path, str] = {}
-    if context.is_valid((*node.path, "ceph_disks")):
-        named = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
-    shared: set[str] = set()
-    for number, osd in enumerate(node.node.osd):
-        if context.is_valid((*node.path, "osd", number, "dev")):
-            named[*node.path, "osd", number, "dev"] = osd.dev
-        # OSDs may share a DB or WAL device, so only its first use counts.
-        for key, device in osd.get_devices().items():
-            if context.is_valid((*node.path, "osd", number, key)) and device not in shared:
-                named[*node.path, "osd", number, key] = device
-                shared.add(device)
-    for path, disk in (named | _list_valid_disks(context, pools)).items():
+    node_disks = _list_valid_ceph_disks(context, node) | _list_valid_disks(context, pools)
+    for path, disk in node_disks.items():
         identity = disks.identify_disk(disk)
-        visible = (use for use in uses if use.node == node.name or identity.is_unique)
-        if not (first := next((use for use in visible if use.identity.overlaps(identity)), None)):
+        # Another node's disk of the same name is the same disk only if that name is globally unique.
+        comparable = (use for use in uses if use.node == node.name or identity.is_unique)
+        first = next((use for use in comparable if use.identity.overlaps(identity)), None)
+        if first is None:
             uses.append(_DiskUse(identity, node.name, path))
         elif first.node == node.name:
             context.report("disk_used_twice", path, value=disk, first=LineReference(first.path))
         else:
             context.report("pool_disk_on_two_nodes", path, value=disk, node=first.node, first=LineReference(first.path))
+
+
+def _list_valid_ceph_disks(context: CheckContext, node: NodeView) -> dict[Path, str]:
+    """Returns the disks of the node's OSDs by their positions, except those of a key that has an error."""
+    by_path: dict[Path, str] = {}
+    if context.is_valid((*node.path, "ceph_disks")):
+        by_path = {(*node.path, "ceph_disks", number): disk for number, disk in enumerate(node.node.ceph_disks)}
+
+    shared_devices: set[str] = set()
+    for number, osd in enumerate(node.node.osd):
+        here = (*node.path, "osd", number)
+        if context.is_valid((*here, "dev")):
+            by_path[*here, "dev"] = osd.dev
+        # OSDs may share a DB or WAL device, so only its first use counts.
+        for key, device in osd.get_devices().items():
+            if context.is_valid((*here, key)) and device not in shared_devices:
+                by_path[*here, key] = device
+                shared_devices.add(device)
+    return by_path
 
 
 def _list_valid_disks(context: CheckContext, pools: list[LocalPool]) -> dict[Path, str]:
@@ -141,5 +161,5 @@ def _is_installer_disk(disk: str, selector: str) -> bool:
     # An NVMe disk has a second name that ends with its namespace.
     names = {name.removesuffix("_1"), name.removesuffix("_1") + "_1"} if bus == "nvme" else {name}
     if key == "ID_SERIAL_SHORT":
-        return any(one == value or one.endswith(f"_{value}") for one in names)
+        return any(candidate == value or candidate.endswith(f"_{value}") for candidate in names)
     return key in ("ID_SERIAL", "ID_WWN_WITH_EXTENSION") and value in names

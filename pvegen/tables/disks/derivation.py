@@ -31,26 +31,30 @@ def list_local_pools(view: View, node: NodeView) -> list[LocalPool]:
     for kind in POOL_KINDS:
         for number, table in enumerate(getattr(node.node, kind)):
             path: Path = (*node.path, kind, number)
-            disks: dict[Path, str]
-            if kind == "zfs":
-                disks = {}
-                for key in ("devices", *VDEV_CLASSES):
-                    disks |= {(*path, key, index): disk for index, disk in enumerate(getattr(table, key))}
-            else:
-                disks = {(*path, "device"): table.device}
             is_used = any(
-                is_storage_on_pool(vars(one), kind, table.name, node.name) for one in view.description.storage
+                is_storage_on_pool(vars(entry), kind, table.name, node.name) for entry in view.description.storage
             )
             storage = describe_pool_storage(kind, table.name) if table.add_storage and not is_used else None
-            pools.append(LocalPool(kind, table.name, path, table, disks, storage))
+            pools.append(LocalPool(kind, table.name, path, table, _locate_disks(table, path), storage))
     return pools
+
+
+def _locate_disks(table: Zfs | LvmThin | Directory, path: Path) -> dict[Path, str]:
+    if not isinstance(table, Zfs):
+        return {(*path, "device"): table.device}
+
+    disks: dict[Path, str] = {}
+    for key in ("devices", *VDEV_CLASSES):
+        for index, disk in enumerate(getattr(table, key)):
+            disks[*path, key, index] = disk
+    return disks
 
 
 def find_pool_storages(view: View) -> dict[str, dict[str, LocalPool]]:
     """Returns the storages that pools add, as {storage ID: {node name: pool}}."""
-    found: dict[str, dict[str, LocalPool]] = {}
+    storages: dict[str, dict[str, LocalPool]] = {}
     for node in view.nodes:
         for pool in list_local_pools(view, node):
             if pool.storage:
-                found.setdefault(pool.name, {})[node.name] = pool
-    return found
+                storages.setdefault(pool.name, {})[node.name] = pool
+    return storages

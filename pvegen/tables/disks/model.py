@@ -22,6 +22,7 @@ WHOLE_DISK = kinds.make_regex_value_type(
     250,
 )
 SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
+_BYTES_PER_UNIT = {"M": 1 << 20, "G": 1 << 30, "T": 1 << 40}
 _LARGEST_ARC = 1 << 50
 
 
@@ -29,8 +30,11 @@ def parse_size(value: int | str) -> int:
     """Returns the number of bytes of an integer or of a text such as "8GiB", or -1 for another text."""
     if isinstance(value, int):
         return value
-    found = re.fullmatch(SIZE, value)
-    return int(found[1]) << {"M": 20, "G": 30, "T": 40}[found[2]] if found else -1
+    match = re.fullmatch(SIZE, value)
+    if not match:
+        return -1
+    number, unit = match.groups()
+    return int(number) * _BYTES_PER_UNIT[unit]
 
 
 def _parse_arc_size(value: int | str) -> int:

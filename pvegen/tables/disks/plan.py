@@ -14,10 +14,14 @@ from pvegen.targets import Target
 
 
 def plan_disks_step(view: View, _: Target, node: NodeView) -> list[Step]:
-    """Returns the step, if the node has a pool or a limit for the ARC."""
+    """Returns the step, if the node has a pool or a limit for the ARC.
+
+    `distinct` lists the names that must all be different disks. `maker` is the node that applies cluster-wide settings.
+    """
     pools = list_local_pools(view, node)
     if not pools and node.node.zfs_arc_max is None:
         return []
+
     disks = [disk for pool in pools for disk in pool.disks.values()]
     values = {
         "maker": view.nodes[0].name,
@@ -50,12 +54,19 @@ def _plan_pool(pool: LocalPool) -> dict[str, Any]:
         values["vdevs"] = _list_extra_vdevs(pool.table)
     elif isinstance(pool.table, Directory) and pool.table.filesystem:
         values["options"] = [pool.table.filesystem]
-    values["storage"] = pool.storage and {
-        "type": pool.storage.type,
-        "location": [f"{key}={value}" for key, value in pool.storage.location.items()],
-        "options": [f"content={','.join(pool.storage.content)}", *(["is_mountpoint=1"] * (pool.kind == "directory"))],
-    }
+    values["storage"] = _plan_pool_storage(pool)
     return values
+
+
+def _plan_pool_storage(pool: LocalPool) -> dict[str, Any] | None:
+    if pool.storage is None:
+        return None
+
+    location = [f"{key}={value}" for key, value in pool.storage.location.items()]
+    options = [f"content={','.join(pool.storage.content)}"]
+    if pool.kind == "directory":
+        options.append("is_mountpoint=1")
+    return {"type": pool.storage.type, "location": location, "options": options}
 
 
 def _list_extra_vdevs(zfs: Zfs) -> list[dict[str, Any]]:

@@ -1,4 +1,7 @@
-"""Imports a node's ZFS pools, thin pools, directories and ZFS ARC limit from the "disk" lines of its facts."""
+"""Imports a node's ZFS pools, thin pools, directories and ZFS ARC limit from the "disk" lines of its facts.
+
+`lines` are those facts, split into words. The first word is the topic.
+"""
 
 from __future__ import annotations
 
@@ -13,18 +16,20 @@ from pvegen.probe.facts import Facts, Notes
 from pvegen.pve.disks import MIRRORED_CLASSES, VDEV_CLASSES, is_storage_on_pool
 
 Table = dict[str, Any]
+_Pool = tuple[str, str, Table | None]
+"""The kind of a pool, its name, and its table, which is None if the pool cannot be described."""
 _RAID_LEVELS = {"single": "single", "mirror": "mirror", "raidz1": "raidz", "raidz2": "raidz2", "raidz3": "raidz3"}
 
 
 def import_table(context: ImportContext) -> Notes:
     """Adds the pools of each node to its table, and returns the comments."""
-    return {
-        ("node", number, *path): lines
-        for number, facts in enumerate(context.nodes)
-        for path, lines in import_local_disks(
-            facts, context.data["node"][number], context.data.get("storage", [])
-        ).items()
-    }
+    notes: Notes = {}
+    storages = context.data.get("storage", [])
+    for number, facts in enumerate(context.nodes):
+        node_notes = import_local_disks(facts, context.data["node"][number], storages)
+        for path, comments in node_notes.items():
+            notes["node", number, *path] = comments
+    return notes
 
 
 def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict[Path, list[str]]:
@@ -37,27 +42,31 @@ def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict
     for (size,) in _select_lines(lines, "arc", 1):
         if size.isdecimal() and len(size) < 20:
             node["zfs_arc_max"] = _format_size(int(size))
+
     for group, pool, host in _select_lines(lines, "lvmthin-host", 3):
         if owner := find_other_member(facts, host):
             lines = [words for words in lines if words[:3] != ["lvmthin", group, pool]]
             comment = import_message("disks_lvmthin_of_other_node", name=f"{group}/{pool}", owner=owner)
             notes.setdefault(("lvmthin",), []).append(comment)
-    for kind, name, table in (
-        *_read_zfs_pools(facts, lines),
-        *_read_thin_pools(lines),
-        *_read_directories(facts, lines),
-    ):
+
+    pools = [*_read_zfs_pools(facts, lines), *_read_thin_pools(lines), *_read_directories(facts, lines)]
+    for kind, name, table in pools:
         if table is None:
             notes.setdefault((kind,), []).append(import_message(f"disks_{kind}_left", name=name))
             continue
         if not any(is_storage_on_pool(storage, kind, name, facts.node) for storage in storages):
             table["add_storage"] = False
-        if kind == "zfs" and (others := _import_extra_devices(facts, lines, name, table)):
-            notes.setdefault((kind,), []).append(import_message("disks_zfs_vdev", name=name, names=", ".join(others)))
+        if kind == "zfs":
+            skipped_devices = _import_extra_devices(facts, lines, name, table)
+            if skipped_devices:
+                comment = import_message("disks_zfs_vdev", name=name, names=", ".join(skipped_devices))
+                notes.setdefault((kind,), []).append(comment)
         node.setdefault(kind, []).append({"name": name, **table})
-    for key, comments in (("zfs", _list_zfs_comments(lines, node)), ("disks", _list_device_comments(facts))):
-        for comment in comments:
-            notes.setdefault((key,), []).append(comment)
+
+    for comment in _list_zfs_comments(lines, node):
+        notes.setdefault(("zfs",), []).append(comment)
+    for comment in _list_device_comments(facts):
+        notes.setdefault(("disks",), []).append(comment)
     return notes
 
 
@@ -65,10 +74,14 @@ def _list_zfs_comments(lines: list[list[str]], node: Table) -> Iterator[str]:
     """Yields comments on the parts of ZFS pools, and on the options of the kernel module, that no key describes."""
     extras: dict[tuple[str, str], list[str]] = {}
     for words in lines:
-        if words[:1] == ["zfs-extra"] and len(words) > 3 and words[2] in ("vdev", "property", "dataset"):
-            extras.setdefault((words[1], words[2]), []).append(" ".join(words[3:]))
+        if len(words) < 4:
+            continue
+        topic, pool, kind, *details = words
+        if topic == "zfs-extra" and kind in ("vdev", "property", "dataset"):
+            extras.setdefault((pool, kind), []).append(" ".join(details))
     for (pool, kind), names in extras.items():
         yield import_message(f"disks_zfs_{kind}", name=pool, names=", ".join(names))
+
     if options := [name for (name,) in _select_lines(lines, "zfs-option", 1) if name not in node]:
         yield import_message("disks_zfs_options", names=", ".join(options))
 
@@ -76,9 +89,9 @@ def _list_zfs_comments(lines: list[list[str]], node: Table) -> Iterator[str]:
 def _list_device_comments(facts: Facts) -> Iterator[str]:
     """Yields a comment on each device with data, unless it belongs to the system, or to a pool or OSD of the facts."""
     lines = (line.split() for line in (*facts.lines["disk"], *facts.lines["ceph"]))
-    known = {word for words in lines if words[:1] != ["device"] for word in words}
+    mentioned = {word for words in lines if words[:1] != ["device"] for word in words}
     for device in list_devices(facts):
-        if device.type != SYSTEM and known.isdisjoint(device.names):
+        if device.type != SYSTEM and mentioned.isdisjoint(device.names):
             yield import_message("disks_device_left", name=device.names[0], type=device.type)
 
 
@@ -95,14 +108,16 @@ def _format_size(size: int) -> int | str:
     return size
 
 
-def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "zfs POOL COMPRESSION ASHIFT" and "vdev POOL VDEV DEVICE". A pool on a whole disk uses its partition 1."""
     for name, compression, ashift in _select_lines(lines, "zfs", 3):
         vdevs: dict[str, list[str]] = {}
         for pool, vdev, device in _select_lines(lines, "vdev", 3):
             if pool == name:
                 vdevs.setdefault(vdev, []).append(find_whole_disk(facts, device))
-        if (level := _find_raid_level(vdevs)) is None:
+
+        level = _find_raid_level(vdevs)
+        if level is None:
             yield "zfs", name, None
             continue
         table: Table = {"raidlevel": level, "devices": [device for devices in vdevs.values() for device in devices]}
@@ -117,13 +132,15 @@ def _import_extra_devices(facts: Facts, lines: list[list[str]], name: str, table
     for pool, key, vdev, device in _select_lines(lines, "zfs-device", 4):
         if pool == name:
             classes.setdefault(key, {})[find_whole_disk(facts, device)] = vdev
-    others = []
-    for key, vdevs in classes.items():
-        if key in VDEV_CLASSES and (key not in MIRRORED_CLASSES or len(set(vdevs.values())) == 1):
-            table[key] = list(vdevs)
+
+    skipped = []
+    for key, vdev_by_disk in classes.items():
+        is_single_vdev = len(set(vdev_by_disk.values())) == 1
+        if key in VDEV_CLASSES and (key not in MIRRORED_CLASSES or is_single_vdev):
+            table[key] = list(vdev_by_disk)
         else:
-            others += [f"{key} {disk}" for disk in vdevs]
-    return others
+            skipped += [f"{key} {disk}" for disk in vdev_by_disk]
+    return skipped
 
 
 def _find_raid_level(vdevs: dict[str, list[str]]) -> str | None:
@@ -134,7 +151,7 @@ def _find_raid_level(vdevs: dict[str, list[str]]) -> str | None:
     return "raid10" if set(types) == {"mirror"} and all(len(devices) == 2 for devices in vdevs.values()) else None
 
 
-def _read_thin_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+def _read_thin_pools(lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "lvmthin GROUP POOL DEVICE", of which there is one line for each disk of the volume group."""
     pools: dict[tuple[str, str], list[str]] = {}
     for group, pool, device in _select_lines(lines, "lvmthin", 3):
@@ -146,7 +163,7 @@ def _read_thin_pools(lines: list[list[str]]) -> Iterator[tuple[str, str, Table |
             yield "lvmthin", f"{group}/{pool}", None
 
 
-def _read_directories(facts: Facts, lines: list[list[str]]) -> Iterator[tuple[str, str, Table | None]]:
+def _read_directories(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "directory NAME FILESYSTEM DEVICE"."""
     for name, filesystem, device in _select_lines(lines, "directory", 3):
         yield "directory", name, {"device": find_whole_disk(facts, device), "filesystem": filesystem}

@@ -1,6 +1,8 @@
 """Checks [exclusive]: its patterns, and the references that only contradict the description if a table is exclusive.
 
 `CheckContext.report_undescribed_object` covers all other references.
+
+A plan removes the undescribed objects of an exclusive table, unless a pattern in `except` matches their name.
 """
 
 from __future__ import annotations
@@ -22,16 +24,18 @@ def check_exclusive_tables(context: CheckContext) -> None:
     exclusive = context.description.exclusive
     for number, pattern in enumerate(exclusive.exceptions):
         path = ("exclusive", "except", number)
-        is_of_host = any(can_match_host_kind(pattern, kind) for kind in HOST_KINDS.values())
-        is_known = is_of_host or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
-        if context.is_valid(path) and not is_known:
+        can_match_login = any(can_match_host_kind(pattern, kind) for kind in HOST_KINDS.values())
+        can_match = can_match_login or pattern.startswith("firewall/") or list_kinds_for_pattern(pattern)
+        if context.is_valid(path) and not can_match:
             forms = [kind.prefix + kind.form for kind in _guess_kinds(pattern, exclusive.tables)]
             context.report("exception_matches_nothing", path, value=pattern, forms=forms)
+
     if "backup" in exclusive.tables and context.target_lacks_feature(NAMED_JOBS_SINCE):
         path = ("exclusive", "tables", exclusive.tables.index("backup"))
         context.report("exclusive_backup_jobs_without_names", path, since=NAMED_JOBS_SINCE)
+
     if exclusive.tables:
-        described = {(one.kind.name, one.id) for one in list_cluster_objects(context.view)}
+        described = {(entry.kind.name, entry.id) for entry in list_cluster_objects(context.view)}
         for place, table, name in _list_references(context.description):
             if (table, name) not in described:
                 context.report_if_removed(place, table, name)
@@ -50,13 +54,16 @@ def _guess_kinds(pattern: str, tables: tuple[str, ...]) -> list[RemovalKind]:
 def _list_references(description: Description) -> Iterator[tuple[Path, str, str]]:
     """Yield (position, table, name) for the references about which no other check warns."""
     for number, acl in enumerate(description.acl):
-        yield from ((("acl", number, "groups", index), "group", name) for index, name in enumerate(acl.groups))
+        for index, group in enumerate(acl.groups):
+            yield ("acl", number, "groups", index), "group", group
         # Proxmox VE deletes the permissions on a storage or pool together with it.
         table, _, name = acl.path[1:].partition("/")
         if table in ("storage", "pool") and name:
             yield ("acl", number, "path"), table, name
+
     for collection in load_cluster_object_kinds().values():
-        for key in (key for key, known in collection.keys.items() if known.kind == "many user"):
-            for number, one in enumerate(list_described_objects(description, collection.name)):
-                here: Path = (*collection.name.split("."), number, key)
-                yield from (((*here, index), "user", name) for index, name in enumerate(getattr(one, key) or ()))
+        user_keys = [key for key, definition in collection.keys.items() if definition.kind == "many user"]
+        for key in user_keys:
+            for number, entry in enumerate(list_described_objects(description, collection.name)):
+                for index, user in enumerate(getattr(entry, key) or ()):
+                    yield (*collection.name.split("."), number, key, index), "user", user

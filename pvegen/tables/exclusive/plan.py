@@ -1,7 +1,16 @@
 """Template values for the `exclusive` step, which finds deleted and undescribed objects, and removes them with a plan.
 
 The values are the rules that `snippets/exclusive/model.awk` reads. The node makes all decisions, because only it
-knows the cluster's objects.
+knows the cluster's objects. An object is "deleted" if an applied description had it, which counts from format 3 on
+(`view.undoes_deletions`). Other undescribed objects are removed only if [exclusive] lists their table.
+
+- `maker`: the node that removes the objects.
+- `kinds`: the name prefixes of the exclusive objects, such as "user" for "user/anna@pve".
+- `sources`: the parts of the cluster's configuration that the node reads. In format 3, it reads all of them.
+- `definitions`: "exclusive KIND". Before format 3, also the rules for recognizing and removing such objects.
+- `exceptions`: "except PATTERN", for the objects that stay.
+- `described`: "described NAME", "wanted NAME OPTION VALUE" and "used NAME USER". A wanted value is the one that an
+  option has after the earlier steps, so that a plan can tell what will still be in use.
 """
 
 from __future__ import annotations
@@ -33,23 +42,28 @@ def plan_removal_steps(view: View, target: Target, node: NodeView) -> Iterator[S
     if removes_deleted or description.exclusive.object_tables:
         snippet = "deleted_objects" if view.undoes_deletions else "exclusive"
         yield Step("exclusive", snippet, plan_exclusive_step(view))
+
     if _has_exclusive_sdn(description) or (removes_deleted and _has_described_sdn(description)):
         yield Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name})
 
 
 def plan_exclusive_step(view: View) -> dict[str, Any]:
     """Return the template values of the step, or {} if the description needs none."""
-    description, values = view.description, plan_basic_rules(view)
-    for table, lines, source in (
+    description = view.description
+    values = plan_basic_rules(view)
+
+    # To remove objects of a table safely, the node needs further rules, and must read a further source.
+    additions = (
         ("storage", _list_storage_rules(view), "storage"),
         ("backup", _list_guest_selections(description), "user"),
         ("user", _list_recipients(description), "notifications.cfg"),
-    ):
-        if not view.undoes_deletions:
-            if table not in description.exclusive.tables:
-                continue
+    )
+    for table, lines, source in additions:
+        is_exclusive = table in description.exclusive.tables
+        if is_exclusive or view.undoes_deletions:
+            values["described"] = list(dict.fromkeys([*values["described"], *lines]))
+        if is_exclusive and not view.undoes_deletions:
             values["sources"] = sorted({*values["sources"], source})
-        values["described"] = list(dict.fromkeys([*values["described"], *lines]))
     return values
 
 
@@ -59,42 +73,52 @@ def plan_basic_rules(view: View) -> dict[str, Any]:
     tables = description.exclusive.object_tables
     if not tables and not view.undoes_deletions:
         return {}
+
     # The firewall step removes its own objects, so "firewall" adds no kind here.
-    exclusive = [kind for kind in rules.list_kinds() if kind.table in tables]
+    exclusive_kinds = [kind for kind in rules.list_kinds() if kind.table in tables]
     values = {
         "maker": view.nodes[0].name,
-        "kinds": sorted({kind.prefix.removesuffix("/") for kind in exclusive}),
+        "kinds": sorted({kind.prefix.removesuffix("/") for kind in exclusive_kinds}),
         "sources": [],
-        "definitions": [f"exclusive {kind.name}" for kind in exclusive],
+        "definitions": [f"exclusive {kind.name}" for kind in exclusive_kinds],
         "exceptions": [f"except {escape_non_ascii(pattern)}" for pattern in description.exclusive.exceptions],
         "described": list(dict.fromkeys([*_list_described_objects(view), *_list_wanted_values(view)])),
     }
     if view.undoes_deletions:
         # Any kind of object may have been deleted, so the shared code has the rules for all of them.
         return values
-    return _add_needed_rules(values, tables, {kind.prefix for kind in exclusive})
+    return _add_needed_rules(values, tables, {kind.prefix for kind in exclusive_kinds})
 
 
 def _add_needed_rules(values: dict[str, Any], tables: tuple[str, ...], prefixes: set[str]) -> dict[str, Any]:
     """Return the values with the rules for these exclusive tables, and without the objects that they do not read."""
     kinds = _list_needed_kinds(tables)
-    references = [one for one in rules.list_references() if one[2] in prefixes]
-    paths = rules.list_paths() if "storage" in tables else []
-    read = [*sorted(prefixes), *(one[0] for one in (*references, *paths))]
+    definitions = [line for kind in kinds for line in rules.define_kind(kind)]
+    definitions += values["definitions"]
+
+    # The node reads the exclusive objects, and all that may use them.
+    read_prefixes = set(prefixes)
+    for referring_prefix, option, referred_prefix in rules.list_references():
+        if referred_prefix in prefixes:
+            definitions.append(f"refers {referring_prefix} {option} {referred_prefix}")
+            read_prefixes.add(referring_prefix)
+    if "storage" in tables:
+        for prefix, option in rules.list_paths():
+            definitions.append(f"locates {prefix} {option}")
+            read_prefixes.add(prefix)
     if "replication" in tables:
-        read.append(load_removal_kinds()["ha.resource"].prefix)
+        read_prefixes.add(load_removal_kinds()["ha.resource"].prefix)
     if any(kind.file in ("user.cfg", "domains.cfg", "storage.cfg") for kind in kinds if kind.table in tables):
-        read += [*rules.USER_CFG_PREFIXES, "realm/", "sync/"]
-    return values | {
-        "sources": sorted({rules.get_source(prefix) for prefix in read}),
-        "definitions": [
-            *(line for kind in kinds for line in rules.define_kind(kind)),
-            *values["definitions"],
-            *(f"refers {' '.join(one)}" for one in references),
-            *(f"locates {' '.join(one)}" for one in paths),
-        ],
-        "described": [line for line in values["described"] if line.split()[1].startswith(tuple(read))],
-    }
+        read_prefixes |= {*rules.USER_CFG_PREFIXES, "realm/", "sync/"}
+
+    described = []
+    for line in values["described"]:
+        _keyword, name, *_ = line.split()
+        if name.startswith(tuple(read_prefixes)):
+            described.append(line)
+
+    sources = sorted({rules.get_source(prefix) for prefix in read_prefixes})
+    return values | {"sources": sources, "definitions": definitions, "described": described}
 
 
 def _has_exclusive_sdn(description: Description) -> bool:
@@ -102,19 +126,24 @@ def _has_exclusive_sdn(description: Description) -> bool:
 
 
 def _has_described_sdn(description: Description) -> bool:
-    return any(list_described_objects(description, one.name) for one in list_object_kinds_with_prefix("sdn"))
+    return any(
+        list_described_objects(description, collection.name) for collection in list_object_kinds_with_prefix("sdn")
+    )
 
 
 def _list_needed_kinds(tables: tuple[str, ...]) -> list[RemovalKind]:
     """Return the kinds of these tables, those that share their prefix, and their parts, in the order of removal."""
     kinds = rules.list_kinds()
     prefixes = {kind.prefix for kind in kinds if kind.table in tables}
-    prefixes |= {prefix for table, prefix in (("user", "token/"), ("pool", "acl/")) if table in tables}
+    if "user" in tables:
+        prefixes.add("token/")
+    if "pool" in tables:
+        prefixes.add("acl/")
     return [kind for kind in kinds if kind.prefix in prefixes]
 
 
 def _list_described_objects(view: View) -> Iterator[str]:
-    yield from (f"described {one.name}" for one in list_cluster_objects(view) if one.kind.name != "sync")
+    yield from (f"described {entry.name}" for entry in list_cluster_objects(view) if entry.kind.name != "sync")
     for user in view.description.user:
         yield from (f"described member/{group}:{escape_non_ascii(user.name)}" for group in user.groups or ())
 
@@ -132,6 +161,13 @@ def _list_wanted_values(view: View) -> Iterator[str]:
     for pool in description.pool:
         if pool.storages:
             yield f"wanted pool/{pool.name} storages {','.join(pool.storages)}"
+    yield from _list_wanted_realm_options(description)
+    yield from _list_wanted_propagation(description)
+    yield from _list_wanted_references(description)
+
+
+def _list_wanted_realm_options(description: Description) -> Iterator[str]:
+    """Yield the options by which a realm maintains users or groups itself."""
     for realm in description.realm:
         if realm.sync_time:
             yield f"wanted realm/{realm.name} sync 1"
@@ -141,32 +177,48 @@ def _list_wanted_values(view: View) -> Iterator[str]:
             yield f"wanted realm/{realm.name} autocreate {int(realm.autocreate)}"
         if realm.groups_claim:
             yield f"wanted realm/{realm.name} groups-claim 1"
+
+
+def _list_wanted_propagation(description: Description) -> Iterator[str]:
     for acl in description.acl:
-        holders = (*(f"@{group}" for group in acl.groups), *acl.users, *acl.tokens) if acl.propagate is not None else ()
-        for name in (f"acl/{acl.path}:{escape_non_ascii(holder)}:{role}" for holder in holders for role in acl.roles):
-            yield f"wanted {name} propagate {int(bool(acl.propagate))}"
-    for one in load_cluster_object_kinds().values():
-        keys = [*one.refers, *(key for kind, key, _ in rules.REFERENCES if kind == one.name)]
-        for table in list_described_objects(description, one.name):
-            name = format_object_location(one, table, description)
-            stated = (key for key in keys if getattr(table, key) is not None)
-            yield from (f"wanted {name} {key} {format_option_value(table, key)}".rstrip() for key in stated)
+        if acl.propagate is None:
+            continue
+        groups = [f"@{group}" for group in acl.groups]
+        for holder in (*groups, *acl.users, *acl.tokens):
+            for role in acl.roles:
+                yield f"wanted acl/{acl.path}:{escape_non_ascii(holder)}:{role} propagate {int(acl.propagate)}"
+
+
+def _list_wanted_references(description: Description) -> Iterator[str]:
+    """Yield the options by which the objects of pve/collections.toml name other objects."""
+    for collection in load_cluster_object_kinds().values():
+        keys = list(collection.refers)
+        keys += [key for kind, key, _ in rules.REFERENCES if kind == collection.name]
+        for table in list_described_objects(description, collection.name):
+            name = format_object_location(collection, table, description)
+            for key in keys:
+                if getattr(table, key) is not None:
+                    yield f"wanted {name} {key} {format_option_value(table, key)}".rstrip()
 
 
 def _list_wanted_locations(description: Description) -> Iterator[str]:
     """Yield the described options by which an object may lie on another storage."""
-    for kind, key in (*rules.PATHS, *(("storage", key) for key in ("type", "shared", "base"))):
+    lvm_options = [("storage", "type"), ("storage", "shared"), ("storage", "base")]
+    for kind, key in (*rules.PATHS, *lvm_options):
         for table in list_described_objects(description, kind):
-            name, value = load_removal_kinds()[kind].prefix + table.id, getattr(table, key, None)
-            if value is not None and (key != "type" or value == "lvm"):
-                yield f"wanted {name} {key} {format_option_value(table, key)}"
+            value = getattr(table, key, None)
+            if value is None or (key == "type" and value != "lvm"):
+                continue
+            name = load_removal_kinds()[kind].prefix + table.id
+            yield f"wanted {name} {key} {format_option_value(table, key)}"
 
 
 def _list_storage_rules(view: View) -> Iterator[str]:
     """Yield the types of the storages, which may replace deleted ones, and the storage that [copies] uses."""
-    yield from (f"wanted storage/{one.id} type {one.type}" for one in view.description.storage)
+    for storage in view.description.storage:
+        yield f"wanted storage/{storage.id} type {storage.type}"
     for name, pools in find_pool_storages(view).items():
-        yield from (f"wanted storage/{name} type {one.storage.type}" for one in pools.values() if one.storage)
+        yield from (f"wanted storage/{name} type {pool.storage.type}" for pool in pools.values() if pool.storage)
     if view.description.copies.storage:
         yield f"used storage/{view.description.copies.storage} [copies]"
 

@@ -1,9 +1,14 @@
-"""Adds [exclusive] to an imported description. Each object that the description lacks becomes an exception."""
+"""Adds [exclusive] to an imported description. Each object that the description lacks becomes an exception.
+
+The first plan after an import must remove nothing. A plan removes the undescribed objects of exclusive tables, and
+the undescribed "recorded" objects: those that an applied script has described. An exception is a pattern in `except`
+that protects objects by name, such as "user/anna@pve" or "member/GROUP:USER".
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from fnmatch import fnmatchcase
+from itertools import product
 from typing import Any
 
 from pvegen.describe.derivation.cluster_objects import list_cluster_objects
@@ -23,9 +28,11 @@ from pvegen.tables.accounts.derivation import list_node_accounts
 from pvegen.tables.accounts.model import compute_fingerprint
 from pvegen.tables.accounts.probe import list_open_accounts
 from pvegen.tables.accounts.probe_root_keys import list_root_keys
+from pvegen.tables.collections.probe import group_lines_by_file
 from pvegen.tables.firewall.objects import list_object_lines
 
 _TABLES = ("user", "group", "token", "role", "acl", "backup")
+# The tables for logins, by their name in `--host NAME`.
 _HOST_TABLES = {"accounts": "account", "root-keys": "ssh.root_keys"}
 
 
@@ -37,49 +44,65 @@ def import_table(context: ImportContext) -> Notes:
 
 def _add_exclusive_table(context: ImportContext) -> list[str]:
     """Make the access tables, the backup jobs and the imported logins exclusive, so that a plan removes nothing."""
-    all_facts, facts, data = context.nodes, context.nodes[0], context.data
+    facts, data = context.nodes[0], context.data
     realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
     _describe_local_groups(facts, data, realms)
     view = context.validate(data).view
+
     has_named_jobs = not target_lacks_feature(context.target, NAMED_JOBS_SINCE)
     skipped = () if has_named_jobs else ("backup",)
     tables = [table for table in _TABLES if table not in skipped]
-    missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.kind.name not in skipped]
+    missing = [entry for entry in _list_undescribed_objects(facts, view, realms) if entry.kind.name not in skipped]
     missing += _list_recorded_memberships(context, view)
-    exceptions = [make_object_pattern(one.name) for one in missing]
-    exceptions += _list_recorded_firewall_objects(context, view)
+    exceptions = {make_object_pattern(entry.name) for entry in missing}
+    exceptions |= _list_recorded_firewall_objects(context, view)
+
     notes = [import_message("exclusive_tables")]
-    collected = {name for one in all_facts for name in one.lines[HOST_TABLE]}
+    collected = {name for node in context.nodes for name in node.lines[HOST_TABLE]}
     host_tables = [table for name, table in _HOST_TABLES.items() if name in collected]
-    if all(one.has_records for one in all_facts):
+    if all(node.has_records for node in context.nodes):
         tables += host_tables
-        exceptions += map(make_host_pattern, _list_undescribed_logins(all_facts, data, view, host_tables))
+        exceptions.update(map(make_host_pattern, _list_undescribed_logins(context.nodes, data, view, host_tables)))
     elif host_tables:
         notes.append(import_message("exclusive_old_facts", tables=", ".join(host_tables)))
-    data["exclusive"] = {"tables": tables, "except": sorted(set(exceptions))}
+
+    # Validate a draft of the table, and correct what it would break.
+    data["exclusive"] = {"tables": tables, "except": sorted(exceptions)}
     for error in context.validate(data).errors:
         if error.error_name == "reference_to_removed_object":  # a permission or a job has a stale reference
-            exceptions.append(str(error.facts["name"]))
+            exceptions.add(str(error.facts["name"]))
         elif error.error_name == "no_ssh_login_remains":  # with exclusive keys, nobody could log in
             tables.remove("ssh.root_keys")
-    data["exclusive"] = {"tables": tables} | ({"except": sorted(set(exceptions))} if exceptions else {})
+
+    data["exclusive"] = {"tables": tables}
     if exceptions:
-        notes.append(import_message("exclusive_exceptions"))
-    inexact = {one for one in exceptions if "*" in one and not fnmatchcase(one, "member/*:[*]")}
-    return notes + [import_message("exclusive_pattern", pattern=one) for one in sorted(inexact)]
+        data["exclusive"]["except"] = sorted(exceptions)
+        notes += _explain_exceptions(exceptions)
+    return notes
+
+
+def _explain_exceptions(exceptions: set[str]) -> Iterator[str]:
+    """Yield a general comment, and one for each pattern that may match more objects than intended."""
+    yield import_message("exclusive_exceptions")
+    for pattern in sorted(exceptions):
+        is_for_all_members = pattern.startswith("member/") and pattern.endswith(":*")
+        if "*" in pattern and not is_for_all_members:
+            yield import_message("exclusive_pattern", pattern=pattern)
 
 
 def _except_recorded_objects(context: ImportContext) -> list[str]:
     """Add an exception for each object that a script has described and the import lacks, which a plan would remove."""
     notes = [import_message("exclusive_offer")]
-    if not (recorded := _list_recorded_names(context)):
+    recorded = _list_recorded_names(context)
+    if not recorded:
         return notes
+
     facts, data = context.nodes[0], context.data
     realms = read_realm_sources(facts.lines["realm"], facts.lines["job"])
     view = context.validate(data).view
-    missing = [one for one in _list_undescribed_objects(facts, view, realms) if one.name in recorded]
+    missing = [entry for entry in _list_undescribed_objects(facts, view, realms) if entry.name in recorded]
     missing += _list_recorded_memberships(context, view)
-    exceptions = {make_object_pattern(one.name) for one in missing} | _list_recorded_firewall_objects(context, view)
+    exceptions = {make_object_pattern(entry.name) for entry in missing} | _list_recorded_firewall_objects(context, view)
     if exceptions:
         data["exclusive"] = {"except": sorted(exceptions)}
         notes.append(import_message("exclusive_recorded"))
@@ -88,7 +111,7 @@ def _except_recorded_objects(context: ImportContext) -> list[str]:
 
 def _list_recorded_names(context: ImportContext) -> set[str]:
     """Return the names of all objects that a script has described."""
-    return {name for one in context.nodes for name in one.lines["described-access"]}
+    return {name for facts in context.nodes for name in facts.lines["described-access"]}
 
 
 def _list_recorded_firewall_objects(context: ImportContext, view: View) -> set[str]:
@@ -110,16 +133,21 @@ def _list_recorded_memberships(context: ImportContext, view: View) -> Iterator[C
 def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, RealmSource]) -> Iterator[ClusterObject]:
     """Yield the objects and memberships that a plan would remove."""
     # The node leaves the users and groups of a synced realm alone, and the members of the groups of an OpenID realm.
-    synced = [name for name, realm in realms.items() if realm.is_synced]
-    suffixes = {"user": tuple(f"@{name}" for name in synced), "group": tuple(f"-{name}" for name in synced)}
-    described = {one.name for one in list_cluster_objects(view)}
-    for one in _list_existing_objects(facts):
-        if one.name not in described and not one.is_built_in and not one.id.endswith(suffixes.get(one.kind.name, ())):
-            yield one
-    groups = {user.name: user.groups or () for user in view.description.user}
-    kept = {name: realm for name, realm in realms.items() if realm.is_synced or realm.has_claim}
+    synced_realms = [name for name, realm in realms.items() if realm.is_synced]
+    synced_suffixes = {
+        "user": tuple(f"@{name}" for name in synced_realms),
+        "group": tuple(f"-{name}" for name in synced_realms),
+    }
+    described = {entry.name for entry in list_cluster_objects(view)}
+    for entry in _list_existing_objects(facts):
+        is_synced = entry.id.endswith(synced_suffixes.get(entry.kind.name, ()))
+        if entry.name not in described and not entry.is_built_in and not is_synced:
+            yield entry
+
+    groups_by_user = {user.name: user.groups or () for user in view.description.user}
+    automatic_realms = {name: realm for name, realm in realms.items() if realm.is_synced or realm.has_claim}
     for group, members in _list_groups(facts):
-        if is_filled_by_realm(group, kept) or f"group/{group}" not in described:
+        if is_filled_by_realm(group, automatic_realms) or f"group/{group}" not in described:
             continue
         if is_filled_by_realm(group, realms):
             # A manual sync fills it.
@@ -127,8 +155,8 @@ def _list_undescribed_objects(facts: Facts, view: View, realms: Mapping[str, Rea
             continue
         for user in members:
             # An excepted user keeps its groups.
-            is_excepted = user not in groups and not user.endswith(suffixes["user"])
-            if user != "root@pam" and not is_excepted and group not in groups.get(user, ()):
+            is_excepted = user not in groups_by_user and not user.endswith(synced_suffixes["user"])
+            if user != "root@pam" and not is_excepted and group not in groups_by_user.get(user, ()):
                 yield ClusterObject(MEMBERSHIP, f"{group}:{user}")
 
 
@@ -136,9 +164,10 @@ def _list_undescribed_logins(
     all_facts: Sequence[Facts], data: dict[str, Any], view: View, tables: Sequence[str]
 ) -> Iterator[str]:
     """Yield the names of the accounts and root keys that a plan would remove on any node."""
-    for facts in all_facts if "account" in tables else ():
-        described = {account.name for account in list_node_accounts(view.description, facts.node)}
-        yield from (f"account/{name}" for name in list_open_accounts(facts) if name not in described)
+    if "account" in tables:
+        for facts in all_facts:
+            described = {account.name for account in list_node_accounts(view.description, facts.node)}
+            yield from (f"account/{name}" for name in list_open_accounts(facts) if name not in described)
     if "ssh.root_keys" in tables:
         described = {compute_fingerprint(key) for key in view.description.ssh.root_keys}
         yield from (f"root-key/{fingerprint}" for fingerprint in list_root_keys(all_facts, data) - described)
@@ -150,46 +179,58 @@ def _describe_local_groups(facts: Facts, data: dict[str, Any], realms: Mapping[s
     With exclusive groups, the key leaves the realm's groups alone, and a user without it would leave the others. It is
     not given to a user whose logins replace all groups.
     """
-    described = {group["name"] for group in data.get("group", ())}
-    groups = [one for one in _list_groups(facts) if one[0] in described and not is_filled_by_realm(one[0], realms)]
+    local_groups = {group["name"] for group in data.get("group", ()) if not is_filled_by_realm(group["name"], realms)}
+    memberships = [(group, members) for group, members in _list_groups(facts) if group in local_groups]
     for user in data.get("user", ()):
-        local = list(dict.fromkeys(group for group, members in groups if user["name"] in members))
-        is_overwritten = realms.get(user["name"].rpartition("@")[2], RealmSource()).overwrites_groups
-        if local and "groups" not in user and user["name"] != "root@pam" and not is_overwritten:
-            user["groups"] = local
+        realm = realms.get(user["name"].rpartition("@")[2], RealmSource())
+        if "groups" in user or user["name"] == "root@pam" or realm.overwrites_groups:
+            continue
+        groups = [group for group, members in memberships if user["name"] in members]
+        if groups:
+            user["groups"] = list(dict.fromkeys(groups))
 
 
 def _list_groups(facts: Facts) -> list[tuple[str, list[str]]]:
     """Return each group with its members."""
-    return [(fields[1], split_list(fields[2])) for fields in _list_account_fields(facts) if fields[0] == "group"]
+    return [(name, split_list(members)) for kind, name, members, *_ in _list_account_fields(facts) if kind == "group"]
 
 
 def _list_existing_objects(facts: Facts) -> Iterator[ClusterObject]:
     """Yield all removable objects of the cluster, whether or not they can be described."""
     kinds = load_removal_kinds()
-    for kind, first, path, holders, roles in _list_account_fields(facts):
+    for kind, *fields in _list_account_fields(facts):
         if kind == "acl":
-            ids = [f"{path}:{holder}:{role}" for holder in split_list(holders) for role in split_list(roles)]
-            yield from (ClusterObject(kinds[kind], one) for one in ids)
+            _propagate, path, holders, roles = fields
+            for holder, role in product(split_list(holders), split_list(roles)):
+                yield ClusterObject(kinds[kind], f"{path}:{holder}:{role}")
         elif kind in kinds:
-            yield ClusterObject(kinds[kind], first)
+            yield ClusterObject(kinds[kind], fields[0])
+
     for kind in ("storage", "realm"):
-        yield from (
-            ClusterObject(kinds[kind], one.id) for one in parse_config_sections(kinds[kind].file, facts.lines[kind])
-        )
+        for section in parse_config_sections(kinds[kind].file, facts.lines[kind]):
+            yield ClusterObject(kinds[kind], section.id)
+
     for job in parse_config_sections("jobs.cfg", facts.lines["job"]):
         yield ClusterObject(kinds["sync" if job.type == "realm-sync" else "backup"], job.id)
     if facts.lines["cron"]:
         yield ClusterObject(kinds["backup"], "vzdump.cron:*")
-    by_file: dict[str, list[str]] = {}
-    for file, _, line in (line.partition(" ") for line in facts.lines["object"]):
-        by_file.setdefault(file, []).append(line)
-    for file, lines in by_file.items():
-        sharing = [one for one in kinds.values() if one.file == file]
-        for section in parse_config_sections(file, lines) if sharing else ():
-            yield ClusterObject(next((one for one in sharing if section.id in one.built_in), sharing[0]), section.id)
+
+    yield from _list_collection_objects(facts)
+
+
+def _list_collection_objects(facts: Facts) -> Iterator[ClusterObject]:
+    """Yield the removable objects in the facts "object FILE LINE", such as HA rules and SDN zones."""
+    for file, lines in group_lines_by_file(facts.lines["object"]).items():
+        kinds = [kind for kind in load_removal_kinds().values() if kind.file == file]
+        if not kinds:
+            continue
+        for section in parse_config_sections(file, lines):
+            # The kinds of one file name their objects alike, so the kind matters only for a built-in object.
+            kind = next((kind for kind in kinds if section.id in kind.built_in), kinds[0])
+            yield ClusterObject(kind, section.id)
 
 
 def _list_account_fields(facts: Facts) -> list[list[str]]:
     """Return the first five fields of each line of user.cfg."""
-    return [[*line.split(":"), *[""] * 5][:5] for line in facts.lines["account"]]
+    padded_lines = [f"{line}::::" for line in facts.lines["account"]]
+    return [line.split(":")[:5] for line in padded_lines]

@@ -36,34 +36,45 @@ _RELOADABLE = (
 def check_files(context: CheckContext) -> None:
     """Check each entry, and the entries of each node against each other."""
     files = context.description.file
+    if not files:
+        return
+
     for number, file in enumerate(files):
         here: Path = ("file", number)
         _check_kind(context, here, file)
-        if context.is_valid((*here, "path")) and _check_path(context, (*here, "path"), file):
-            _check_login_file(context, here, file)
-            _check_download(context, here, file)
+        if context.is_valid((*here, "path")):
+            is_path_free = _check_path(context, (*here, "path"), file)
+            if is_path_free:
+                _check_login_file(context, here, file)
+                _check_download(context, here, file)
         _check_reload_and_restart(context, here, file)
         if file.secret and file.mode and file.mode[-1] != "0":
             context.report("secret_accessible_to_all", (*here, "mode"), value=file.mode)
+
     places: dict[File, Path] = {file: ("file", number, "path") for number, file in enumerate(files)}
-    for node in context.view.nodes if files else ():
-        own = [file for file in select_node_entries(files, node.name, "path") if context.is_valid(places[file])]
-        _check_nesting(context, own, places)
-        _check_apt_hooks(context, own, places)
+    for node in context.view.nodes:
+        node_files = [file for file in select_node_entries(files, node.name, "path") if context.is_valid(places[file])]
+        _check_nesting(context, node_files, places)
+        _check_apt_hooks(context, node_files, places)
 
 
 def _check_kind(context: CheckContext, here: Path, file: File) -> None:
     """Check that an entry has exactly one kind of content, and only the keys that this kind can have."""
-    keys = [key for key in file.list_explicit_keys() if key not in ("path", "nodes") and (key != "lines" or file.lines)]
-    given = [key for key in _KINDS if key in keys]
-    if len(given) > 1:
-        context.report("conflicting_file_keys", (*here, given[1]), "key", first=given[0], second=given[1])
-    elif not given:
-        if context.is_valid(*((*here, key) for key in _KINDS)) and not context.has_invalid_entry((*here, "lines")):
-            context.report("file_without_content", here)
-    else:
-        for key in (key for key in keys if key not in (given[0], *_KINDS[given[0]])):
-            context.report("conflicting_file_keys", (*here, key), "key", first=given[0], second=key)
+    keys = [key for key in file.list_explicit_keys() if key not in ("path", "nodes")]
+    if "lines" in keys and not file.lines:
+        keys.remove("lines")
+
+    kinds = [key for key in _KINDS if key in keys]
+    if len(kinds) > 1:
+        first, second = kinds[:2]
+        context.report("conflicting_file_keys", (*here, second), "key", first=first, second=second)
+    elif kinds:
+        kind = kinds[0]
+        for key in keys:
+            if key != kind and key not in _KINDS[kind]:
+                context.report("conflicting_file_keys", (*here, key), "key", first=kind, second=key)
+    elif context.is_valid(*((*here, key) for key in _KINDS)) and not context.has_invalid_entry((*here, "lines")):
+        context.report("file_without_content", here)
 
 
 def _check_path(context: CheckContext, path: Path, file: File) -> bool:
@@ -116,6 +127,7 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
     program = host_paths.get_validating_program(file.path)
     if not program:
         return
+
     folder, _, name = file.path.rpartition("/")
     if program == "sshd" and context.target and not file.path.startswith(context.target.ssh["config"] + "/"):
         right = re.sub("^/etc/[a-z]+", context.target.ssh["config"], file.path)
@@ -124,6 +136,7 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         # read_dir_files in sudo's toke.l skips these names.
         right = f"{folder}/{name.replace('.', '-')}"
         context.report("file_ignored_by_program", (*here, "path"), value=file.path, program=program, right=right)
+
     if file.secret and (program == "sudo" or "/sshd_config" in file.path):
         context.report("secret_cannot_be_validated", (*here, "secret"), program=program)
     if file.lines or file.link:
@@ -153,22 +166,33 @@ def _check_download(context: CheckContext, here: Path, file: File) -> None:
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
     """Check that no entry of a node is below a file, or is another spelling of the same path."""
-    first: dict[str, File] = {}
+    by_path: dict[str, File] = {}
     for file in sorted(files, key=lambda file: host_paths.normalize_path(file.path)):
         path = host_paths.normalize_path(file.path)
-        parents = (first.get(path[: slash.start()]) for slash in re.finditer("/", path))
-        if other := first.get(path) or next((one for one in parents if one and not one.directory), None):
+        other = by_path.get(path) or _find_file_above(path, by_path)
+        if other:
             context.report(
                 "overlapping_files", places[file], value=file.path, other=other.path, first=LineReference(places[other])
             )
-        first.setdefault(path, file)
+        by_path.setdefault(path, file)
+
+
+def _find_file_above(path: str, by_path: dict[str, File]) -> File | None:
+    """Return the outermost entry that is a parent of the path, but is no directory."""
+    for slash in re.finditer("/", path):
+        parent = by_path.get(path[: slash.start()])
+        if parent and not parent.directory:
+            return parent
+    return None
 
 
 def _check_apt_hooks(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:
     """Check that APT's configuration names no described file that is written only after the packages are installed."""
     created = [file for file in files if not (file.directory or file.lines or file.absent)]
     later = [file for file in created if not host_paths.is_apt_path(file.path)]
-    for hook in (file for file in created if file.path.startswith("/etc/apt/apt.conf")):
-        words = set(re.findall(r"/[^\s\"';|&)]+", hook.data.decode(errors="replace")))
-        for file in (file for file in later if file.path in words):
-            context.report("apt_hook_needs_later_file", places[file], value=file.path, hook=hook.path)
+    hooks = [file for file in created if file.path.startswith("/etc/apt/apt.conf")]
+    for hook in hooks:
+        named_paths = set(re.findall(r"/[^\s\"';|&)]+", hook.data.decode(errors="replace")))
+        for file in later:
+            if file.path in named_paths:
+                context.report("apt_hook_needs_later_file", places[file], value=file.path, hook=hook.path)

@@ -1,6 +1,9 @@
 """Encodes the content of a file as printable lines for a script. Text stays readable.
 
 The shell functions print_text, print_escaped_text and print_binary decode them.
+
+Each line starts with the margin "|". Binary content is in Base64. In escaped text, a backslash with "x" and two hex
+digits is a byte, and a backslash at the end of a line removes its newline.
 """
 
 from __future__ import annotations
@@ -30,12 +33,19 @@ def encode_content(data: bytes) -> EncodedContent:
     """Return the most readable encoding that reproduces the content exactly."""
     if is_binary(data):
         return EncodedContent("binary", _add_margin(base64.encodebytes(data).decode()))
+
     text = data.decode(errors="surrogateescape")
-    ending = "\\\n" if text and not text.endswith("\n") else ""
-    if not ending and _UNUSUAL.sub(_escape_unprintable, text) == text:
+    lacks_final_newline = bool(text) and not text.endswith("\n")
+    is_printable = _UNUSUAL.sub(_escape_unprintable, text) == text
+    if is_printable and not lacks_final_newline:
         return EncodedContent("text", _add_margin(text))
-    escaped = _UNUSUAL.sub(_escape_unprintable, re.sub(r"\\(?=x|$)", r"\\x5c", text, flags=re.MULTILINE))
-    return EncodedContent("escaped_text", _add_margin(escaped + ending))
+
+    # A backslash is escaped only where it would be read as an escape.
+    escaped = re.sub(r"\\(?=x|$)", r"\\x5c", text, flags=re.MULTILINE)
+    escaped = _UNUSUAL.sub(_escape_unprintable, escaped)
+    if lacks_final_newline:
+        escaped += "\\\n"
+    return EncodedContent("escaped_text", _add_margin(escaped))
 
 
 def _escape_unprintable(found: re.Match[str]) -> str:
@@ -43,9 +53,11 @@ def _escape_unprintable(found: re.Match[str]) -> str:
     import unicodedata
 
     # Newer characters are always escaped, so that the script does not depend on the version of Python.
-    if found[0].isprintable() and unicodedata.ucd_3_2_0.category(found[0]) != "Cn":
-        return found[0]
-    return "".join(f"\\x{byte:02x}" for byte in found[0].encode(errors="surrogateescape"))
+    character = found[0]
+    is_in_unicode_3_2 = unicodedata.ucd_3_2_0.category(character) != "Cn"
+    if character.isprintable() and is_in_unicode_3_2:
+        return character
+    return "".join(f"\\x{byte:02x}" for byte in character.encode(errors="surrogateescape"))
 
 
 def _add_margin(text: str) -> str:

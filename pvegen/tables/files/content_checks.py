@@ -19,20 +19,27 @@ _PROGRAM = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*|/[A-Za-z0-9_@+,:./-]+")
 def check_contents(context: CheckContext) -> None:
     """Check the texts of each entry, and what each node gets from them."""
     files = context.description.file
+    if not files:
+        return
+
     places: dict[File, Path] = {file: ("file", number) for number, file in enumerate(files)}
     for file, here in places.items():
         _check_commands(context, here, file)
-    for node in context.view.nodes if files else ():
+
+    for node in context.view.nodes:
         values = collect_values(context.view, node)
         for file in select_node_entries(files, node.name, "path"):
-            if not file.template or _check_template(context, places[file], file, node, values):
+            is_text_known = _check_template(context, places[file], file, node, values)
+            if is_text_known:
                 _check_lines(context, places[file], fill_lines(file, values))
                 _check_boot_file(context, places[file], file, values)
 
 
 def locate_text(here: Path, file: File) -> Path:
     """Return the position of the key that has the text of an entry."""
-    return (*here, "lines" if file.lines else "source" if file.source else "content")
+    if file.lines:
+        return (*here, "lines")
+    return (*here, "source" if file.source else "content")
 
 
 def _check_commands(context: CheckContext, here: Path, file: File) -> None:
@@ -47,18 +54,22 @@ def _check_commands(context: CheckContext, here: Path, file: File) -> None:
 
 
 def _check_template(context: CheckContext, here: Path, file: File, node: NodeView, values: dict[str, str]) -> bool:
-    """Check that the template can be filled in for a node, and return whether it can."""
+    """Check that the template can be filled in for a node, and return whether it can. Any other entry passes."""
+    if not file.template:
+        return True
     if not context.is_valid(("values",), (*node.path, "values"), (*node.path, "address")):
         return False
-    place, size = locate_text(here, file), len(file.data)
-    for found in PLACEHOLDER.finditer(file.data):
-        name = get_placeholder_name(found)
+
+    place, filled_size = locate_text(here, file), len(file.data)
+    for placeholder in PLACEHOLDER.finditer(file.data):
+        name = get_placeholder_name(placeholder)
         if name in values:
-            size += len(values[name].encode()) - len(found[0])
+            filled_size += len(values[name].encode()) - len(placeholder[0])
             continue
-        line = file.data.count(b"\n", 0, found.start()) + 1
+
+        line = file.data.count(b"\n", 0, placeholder.start()) + 1
         if not name:
-            context.report("invalid_template_placeholder", place, "key", value=found[0].decode(), number=line)
+            context.report("invalid_template_placeholder", place, "key", value=placeholder[0].decode(), number=line)
         elif context.is_valid(("values", name), (*node.path, "values", name)):
             context.report(
                 "unknown_template_name",
@@ -70,13 +81,17 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
                 names=sorted(values)[:20],
             )
         return False
-    if size > MAX_SIZE:
+
+    if filled_size > MAX_SIZE:
         context.report("filled_template_too_large", place, "key", node=node.name)
-    return size <= MAX_SIZE
+    return filled_size <= MAX_SIZE
 
 
 def _check_lines(context: CheckContext, here: Path, lines: dict[str, str]) -> None:
-    """Check that no two keys of `lines` can select the same line, before or after the change."""
+    """Check that no two keys of `lines` can select the same line, before or after the change.
+
+    `lines` maps the start of an existing line to the line that replaces it.
+    """
     for start, line in lines.items():
         if not line.strip():
             context.report("invalid_file_line", (*here, "lines", start))

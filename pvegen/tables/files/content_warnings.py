@@ -26,12 +26,16 @@ _JINJA_COMMENT_START = re.compile(rb"(?<!\$)\{#(?![\w.]*\})")
 def warn_about_contents(context: CheckContext) -> None:
     """Report the likely oversights in each entry, and in the values for templates."""
     files = context.description.file
+    if not files:
+        return
+
     places: dict[File, Path] = {file: ("file", number) for number, file in enumerate(files)}
     for file, here in places.items():
         if not is_binary(file.data):
             _check_template_syntax(context, here, file)
             _check_line_endings(context, here, file)
-    for node in context.view.nodes if files else ():
+
+    for node in context.view.nodes:
         values = collect_values(context.view, node)
         _check_unfilled_names(context, _list_values(("values",), context.description.values), values)
         _check_unfilled_names(context, _list_values((*node.path, "values"), node.node.values), values)
@@ -46,8 +50,10 @@ def _check_template_syntax(context: CheckContext, here: Path, file: File) -> Non
         context.report("placeholder_outside_template", locate_text(here, file), "key", value=file.path)
     if not file.template:
         return
-    comment = _JINJA_COMMENT_START.search(file.data, 0, max(file.data.rfind(b"#}"), 0))
-    if found := comment or _JINJA_STATEMENT.search(file.data):
+
+    last_comment_end = max(file.data.rfind(b"#}"), 0)
+    found = _JINJA_COMMENT_START.search(file.data, endpos=last_comment_end) or _JINJA_STATEMENT.search(file.data)
+    if found:
         number = file.data.count(b"\n", 0, found.start()) + 1
         context.report("jinja_in_template", locate_text(here, file), "key", value=file.path, number=number)
 
@@ -82,10 +88,15 @@ def _check_unfilled_names(context: CheckContext, texts: Iterator[tuple[Path, str
 
 
 def _check_line_keys(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
-    """Check that each new line matches its own key, unless it is a remark that takes the place of the setting."""
-    described = dict(file.lines or {})
+    """Check that each new line matches its own key, unless it is a remark that takes the place of the setting.
+
+    A key of `lines` is the start of the line to replace. One that starts with "^" was meant as a regular expression.
+    """
+    unfilled_lines = dict(file.lines or {})
     for key, line in fill_lines(file, values).items():
         is_remark = line.startswith("# ") and not key.startswith("^")
-        if line.strip() and not is_remark and not matches_key(line, key) and not matches_key(described[key], key):
-            entry = " = ".join(map(format_toml_value, correct_entry(key, described[key])))
+        if is_remark or not line.strip():
+            continue
+        if not matches_key(line, key) and not matches_key(unfilled_lines[key], key):
+            entry = " = ".join(map(format_toml_value, correct_entry(key, unfilled_lines[key])))
             context.report("line_without_its_key", (*here, "lines", key), "key", value=key, right=VerbatimText(entry))

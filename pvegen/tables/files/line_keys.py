@@ -1,4 +1,7 @@
-"""Compares a key of `lines` with its own new line, by the rule that line_matches.awk applies on a node."""
+"""Compares a key of `lines` with its own new line, by the rule that line_matches.awk applies on a node.
+
+In `lines = { "UMASK" = "UMASK 027" }` of a [[file]], the key is the start of the line that the value replaces.
+"""
 
 from __future__ import annotations
 
@@ -12,20 +15,34 @@ _NAME_IN_PATTERN = re.compile(r"(?:\\s|\[\[:\w+:\]\]|[^\w/])*((?:[\w/-]|\\\.|\.(
 def matches_key(line: str, key: str) -> bool:
     """Return whether the key would select the line, or the setting that the line comments out."""
     text, start = _uncomment(line), _uncomment(key)
-    starts = (start, f"{start}=") if start[-1:] in " \t" else (start,)
-    return text.startswith(start) or _squeeze(text).startswith(tuple(map(_squeeze, starts)))
+    if text.startswith(start):
+        return True
+
+    prefixes = [_squeeze(start)]
+    if start.endswith((" ", "\t")):
+        # The key "name " also selects "name=value".
+        prefixes.append(_squeeze(f"{start}="))
+    return _squeeze(text).startswith(tuple(prefixes))
 
 
 def correct_entry(key: str, line: str) -> tuple[str, str]:
     """Return the key and the line that were probably meant by a line that does not match its key."""
-    if key.startswith("^") and (found := _NAME_IN_PATTERN.match(key)) and found[1]:
-        key = found[1].replace("\\", "")
+    # The key may have been meant as a regular expression.
+    pattern = _NAME_IN_PATTERN.match(key) if key.startswith("^") else None
+    if pattern and pattern[1]:
+        key = pattern[1].replace("\\", "")
         if matches_key(line, key):
             return key, line
+
+    # The key may include the old value, as in "UMASK 022" = "UMASK 027".
     start = _uncomment(key)
-    beginnings = [start[: found.end()] for found in re.finditer(r"[ \t=:]", start)]
-    if shared := [words for words in beginnings if _uncomment(line).startswith(words)]:  # the key has the old value
-        return key.removesuffix(start) + shared[-1].rstrip(), line
+    prefixes = [start[: separator.end()] for separator in re.finditer(r"[ \t=:]", start)]
+    shared_prefixes = [prefix for prefix in prefixes if _uncomment(line).startswith(prefix)]
+    if shared_prefixes:
+        comment_sign = key.removesuffix(start)
+        return comment_sign + shared_prefixes[-1].rstrip(), line
+
+    # Otherwise the line is only the value, as in "UMASK" = "027".
     return key, start + _choose_separator(start) + line
 
 
@@ -41,4 +58,5 @@ def _uncomment(text: str) -> str:
 
 
 def _squeeze(text: str) -> str:
+    """Reduce each run of blanks to one space, and remove those around "=" and ":"."""
     return re.sub(" ?([=:]) ?", r"\1", re.sub(r"[ \t]+", " ", text))

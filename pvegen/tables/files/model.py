@@ -19,6 +19,7 @@ _CONTROL = r"[\x00-\x08\x0a-\x1f\x7f]"
 
 
 def _find_invalid_path_characters(text: str) -> list[characters.Fault]:
+    """Return the errors of a path. Escapes are masked by text of the same length, so that positions stay right."""
     return characters.find_invalid_characters(re.sub(_ESCAPE, "xxxx", text))
 
 

@@ -24,26 +24,33 @@ _VALIDATION_DIRECTORY = "/run/pvegen/validate"
 def plan_apt_files(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step for the node's files in /etc/apt, if it has any."""
     files = [file for file in _list_files(view, node) if _precedes_packages(file)]
-    return _plan_step("apt-files", files, target, collect_values(view, node), [])
+    if not files:
+        return []
+    return [Step("apt-files", "apt_files", _plan_values("apt_files", files, target, collect_values(view, node)))]
 
 
 def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step for the node's other files, if it has any."""
     files = [file for file in _list_files(view, node) if not _precedes_packages(file)]
-    owners = {name for file in files for name in (file.owner, file.group)}
+    if not files:
+        return []
+
+    values = _plan_values("files", files, target, collect_values(view, node))
+    values["has_firewall"] = bool(view.description.firewall.management)
+    if any(file.path == "/etc/issue" for file in files):
+        # The service pvebanner overwrites this file.
+        stopped = [service.name for service in list_node_services(view, node) if service.state != "running"]
+        values["has_banner_conflict"] = "pvebanner" not in stopped
+
     # The built-in snippet does not read this template value, but a site's copy of it may.
-    accounts = [account.name for account in select_node_entries(view.description.account, node.name, "name")]
-    has_banner_conflict = any(file.path == "/etc/issue" for file in files) and not any(
-        service.name == "pvebanner" and service.state != "running" for service in list_node_services(view, node)
-    )
-    owning_accounts = [name for name in accounts if name in owners]
-    has_firewall = bool(files and view.description.firewall.management)
-    steps = _plan_step(
-        "files", files, target, collect_values(view, node), owning_accounts, has_banner_conflict, has_firewall
-    )
-    if any(file.url for file in files) and (proxy := view.description.datacenter.http_proxy):
-        return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]
-    return steps
+    owners = {name for file in files for name in (file.owner, file.group)}
+    accounts = select_node_entries(view.description.account, node.name, "name")
+    values["accounts"] = " ".join(account.name for account in accounts if account.name in owners)
+
+    proxy = view.description.datacenter.http_proxy
+    if proxy and any(file.url for file in files):
+        values["proxy"] = proxy
+    return [Step("files", "files", values)]
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:
@@ -54,7 +61,11 @@ def list_file_secrets(view: View, node: NodeView) -> list[str]:
 def _list_files(view: View, node: NodeView) -> list[File]:
     """Return a node's entries. A directory precedes its contents, and a validated file follows those it may need."""
     files = select_node_entries(view.description.file, node.name, "path")
-    return sorted(files, key=lambda file: (bool(file.validate), bool(file.validate) and not file.secret, file.path))
+    by_path = sorted(files, key=lambda file: file.path)
+    unvalidated = [file for file in by_path if not file.validate]
+    validated_secrets = [file for file in by_path if file.validate and file.secret]
+    other_validated = [file for file in by_path if file.validate and not file.secret]
+    return unvalidated + validated_secrets + other_validated
 
 
 def _precedes_packages(file: File) -> bool:
@@ -62,39 +73,31 @@ def _precedes_packages(file: File) -> bool:
     return is_apt_path(file.path) and not file.lines
 
 
-def _plan_step(
-    name: str,
-    files: list[File],
-    target: Target,
-    template_values: dict[str, str],
-    accounts: list[str],
-    has_banner_conflict: bool = False,
-    has_firewall: bool = False,
-) -> list[Step]:
-    if not files:
-        return []
-    snippet = name.replace("-", "_")
-    planned: list[dict[str, Any]] = []
+def _plan_values(snippet: str, files: list[File], target: Target, placeholders: dict[str, str]) -> dict[str, Any]:
+    """Return the values of either step. `kept` lists the node's records that are still described, and not undone."""
+    planned = []
+    identifiers: set[str] = set()
     for file in files:
-        identifier = _name_functions(file, {one["identifier"] for one in planned})
-        planned.append(_plan_file(file, target, identifier) | _plan_content(file, template_values, identifier))
-    values = {
+        identifier = _name_functions(file, identifiers)
+        identifiers.add(identifier)
+        planned.append(_plan_file(file, target, identifier) | _plan_content(file, placeholders, identifier))
+
+    absent_paths = [file.path for file in files if file.absent]
+    return {
         "function": snippet,
         "files": planned,
         "validated": {program: _list_validated_files(planned, program) for program in ("sshd", "sudo")},
-        "removed_sshd_files": [
-            file.path for file in files if file.absent and get_validating_program(file.path) == "sshd"
-        ],
+        "removed_sshd_files": [path for path in absent_paths if get_validating_program(path) == "sshd"],
         "kept": [key for file in files for key in _list_record_keys(file)],
-        "accounts": " ".join(accounts),
-        "has_banner_conflict": has_banner_conflict,
-        "has_firewall": has_firewall,
+        # Only plan_files sets these.
+        "accounts": "",
+        "has_banner_conflict": False,
+        "has_firewall": False,
     }
-    return [Step(name, snippet, values)]
 
 
 def _list_validated_files(planned: list[dict[str, Any]], program: str) -> list[dict[str, Any]]:
-    return [one for one in planned if one["function"] and get_validating_program(one["path"]) == program]
+    return [file for file in planned if file["function"] and get_validating_program(file["path"]) == program]
 
 
 def _list_record_keys(file: File) -> list[str]:
@@ -115,11 +118,15 @@ def _plan_file(file: File, target: Target, identifier: str) -> dict[str, Any]:
     """Return the template values of one entry, apart from its content."""
     mode = file.mode or _get_default_mode(file, target)
     owner = (file.owner or "") + (f":{file.group}" if file.group else "")
+    attributes = [mode] if mode or owner else []
+    if owner:
+        attributes.append(owner)
+
     copy = f"{_VALIDATION_DIRECTORY}/{file.path.rpartition('/')[2]}"
     return {
         "path": file.path,
         "identifier": identifier,
-        "attributes": [mode, owner] if owner else [mode] if mode else [],
+        "attributes": attributes,
         "on_change": _name_follow_up(file, target),
         "validate": [word.replace("%s", copy) for word in file.validate],
         "validated_copy": copy,
@@ -134,8 +141,10 @@ def _plan_content(file: File, values: dict[str, str], identifier: str) -> dict[s
         return {"kind": "download", "function": "", "url": file.url, "sha256": file.sha256 or ""}
     if file.link:
         return {"kind": "link", "function": "", "target": file.link}
-    if file.directory or file.secret or file.absent:
-        return {"kind": "directory" if file.directory else "secret" if file.secret else "absent", "function": ""}
+    for kind in ("directory", "secret", "absent"):
+        if getattr(file, kind):
+            return {"kind": kind, "function": ""}
+
     if file.lines:
         data = "".join(f"start {start}\nline {line}\n" for start, line in fill_lines(file, values).items()).encode()
     else:
@@ -158,7 +167,7 @@ def _get_default_mode(file: File, target: Target) -> str:
 
 
 def _name_follow_up(file: File, target: Target) -> str:
-    """Return the name for the shell function on_change. reload_after_files explains the special names."""
+    """Return the unit to reload after a change, or an action that the shell function reload_after_files explains."""
     if file.directory:
         return ""
     if file.restart or get_configured_unit(file.path):

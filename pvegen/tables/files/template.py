@@ -31,7 +31,12 @@ def fill_template(file: File, text: bytes, values: dict[str, str]) -> bytes:
     """Return a text of the entry as a node gets it. A value is never searched for further placeholders."""
     if not file.template:
         return text
-    return PLACEHOLDER.sub(lambda found: values.get(get_placeholder_name(found), found[0].decode()).encode(), text)
+
+    def replace(placeholder: re.Match[bytes]) -> bytes:
+        name = get_placeholder_name(placeholder)
+        return values[name].encode() if name in values else placeholder[0]
+
+    return PLACEHOLDER.sub(replace, text)
 
 
 def fill_lines(file: File, values: dict[str, str]) -> dict[str, str]:

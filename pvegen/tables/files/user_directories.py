@@ -16,18 +16,25 @@ def check_user_directories(context: CheckContext) -> None:
     """Report each entry whose directory a user could replace with a link."""
     description = context.description
     numbers = {file: number for number, file in enumerate(description.file)}
-    for node in context.view.nodes if numbers else ():
+    if not numbers:
+        return
+
+    for node in context.view.nodes:
         entries = select_node_entries(description.file, node.name, "path")
         files = [file for file in entries if context.is_valid(("file", numbers[file], "path"))]
+
         accounts = select_node_entries(description.account, node.name, "name")
-        directories = {f"/home/{account.name}" for account in accounts}
-        for directory in (file for file in files if file.directory):
-            if _is_open_to_users(directory):
-                directories.add(directory.path)
-            elif directory.owner:
-                directories.discard(directory.path)
+        user_directories = {f"/home/{account.name}" for account in accounts}
         for file in files:
-            above = [str(path) for path in PurePosixPath(file.path).parent.parents if str(path) in directories]
+            if file.directory and _is_open_to_users(file):
+                user_directories.add(file.path)
+            elif file.directory and file.owner:  # it belongs to root
+                user_directories.discard(file.path)
+
+        for file in files:
+            # An entry directly in a user's directory is allowed, so the search starts one level higher.
+            ancestors = map(str, PurePosixPath(file.path).parent.parents)
+            above = [path for path in ancestors if path in user_directories]
             if above:
                 context.report(
                     "path_too_deep_in_user_directory",

@@ -7,18 +7,28 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.describe.model.declarations import Table
 from pvegen.document.source import Path
-from pvegen.pve import firewall as known
+from pvegen.pve import firewall as pve_firewall
 from pvegen.tables.firewall.kinds import get_ip_version, is_reference
 from pvegen.tables.firewall.model import FirewallRule
 
 _VERDICTS = ("ACCEPT", "DROP", "REJECT")
+_FORWARD_VERDICTS = ("ACCEPT", "DROP")
+_BLOCKING_VERDICTS = ("DROP", "REJECT")
 _GROUP_RULE_KEYS = ("type", "action", "iface", "enable", "comment")
+
+
+class _Member(NamedTuple):
+    """A member of an IP set. `text` is as written: a network or an alias, after "!" if it is an exception."""
+
+    network: Any
+    text: str
+    path: Path
 
 
 def check_firewall(context: CheckContext) -> None:
@@ -31,6 +41,7 @@ def check_firewall(context: CheckContext) -> None:
     for number, node in enumerate(description.node):
         _check_versions(context, ("node", number, "firewall"), node.firewall)
         _check_logins_pass(context, number)
+
     for path, rules in _list_rule_lists(context):
         seen: dict[object, Path] = {}
         for number, rule in enumerate(rules):
@@ -44,99 +55,128 @@ def _check_management(context: CheckContext) -> None:
     """Check that management networks are set, include IPv4, and do not allow everyone."""
     firewall = context.description.firewall
     if not firewall.management:
-        if context.is_valid(("firewall",), ("firewall", "management")):
-            for path in _list_settings_that_need_management(context)[:1]:
-                context.report("firewall_without_management", path, "key")
+        dependent_paths = _list_settings_that_need_management(context)
+        if dependent_paths and context.is_valid(("firewall",), ("firewall", "management")):
+            context.report("firewall_without_management", dependent_paths[0], "key")
         return
+
     for number, network in enumerate(firewall.management):
         path = ("firewall", "management", number)
         if network.prefixlen == 0 and context.is_valid(path):
             context.report("management_from_anywhere", path, value=network)
     if firewall.enable is False:
         return
-    stated = [network for network in firewall.management if isinstance(network, ipaddress.IPv4Network)]
-    if not stated and context.is_valid(("firewall", "management")):
+    ipv4_networks = [network for network in firewall.management if isinstance(network, ipaddress.IPv4Network)]
+    if not ipv4_networks and context.is_valid(("firewall", "management")):
         context.report("no_ipv4_management_network", ("firewall", "management"))
 
 
 def _list_settings_that_need_management(context: CheckContext) -> list[Path]:
     description = context.description
     firewall = description.firewall
-    found: list[Path] = []
+    paths: list[Path] = []
     if firewall.allow or set(firewall.list_explicit_keys()) - {"enable", "allow"}:
-        found.append(("firewall",))
-    found += [("node", n, "firewall") for n, node in enumerate(description.node) if node.firewall.list_explicit_keys()]
+        paths.append(("firewall",))
+    for number, node in enumerate(description.node):
+        if node.firewall.list_explicit_keys():
+            paths.append(("node", number, "firewall"))
     if "firewall" in description.exclusive.tables:
-        found.append(("exclusive", "tables"))
-    return found
+        paths.append(("exclusive", "tables"))
+    return paths
 
 
 def _list_rule_lists(context: CheckContext) -> Iterator[tuple[Path, tuple[FirewallRule, ...]]]:
     firewall = context.description.firewall
     yield ("firewall",), firewall.rule
-    yield from ((("firewall", "group", number), group.rule) for number, group in enumerate(firewall.group))
-    yield from ((("node", n, "firewall"), node.firewall.rule) for n, node in enumerate(context.description.node))
+    for number, group in enumerate(firewall.group):
+        yield ("firewall", "group", number), group.rule
+    for number, node in enumerate(context.description.node):
+        yield ("node", number, "firewall"), node.firewall.rule
 
 
 def _check_names(context: CheckContext) -> None:
     """Check that names are unique and not reserved. Proxmox VE ignores their case."""
-    reserved = {"alias": (), "ipset": (known.MANAGEMENT, known.OWN), "group": (known.OWN, known.ALLOW_GROUP)}
+    reserved = {
+        "alias": (),
+        "ipset": (pve_firewall.MANAGEMENT, pve_firewall.OWN),
+        "group": (pve_firewall.OWN, pve_firewall.ALLOW_GROUP),
+    }
     for table, names in reserved.items():
         seen: dict[object, Path] = {}
-        for number, one in enumerate(getattr(context.description.firewall, table)):
+        for number, entry in enumerate(getattr(context.description.firewall, table)):
             path = ("firewall", table, number, "name")
             if not context.is_valid(path):
                 continue
-            if one.name.lower() in names:
-                context.report("reserved_firewall_name", path, value=one.name)
-            context.check_unique(seen, one.name.lower(), path, "duplicate_firewall_entry")
+            if entry.name.lower() in names:
+                context.report("reserved_firewall_name", path, value=entry.name)
+            context.check_unique(seen, entry.name.lower(), path, "duplicate_firewall_entry")
 
 
 def _check_ipsets(context: CheckContext) -> None:
     """Check that each member exists, has a prefix, and is listed once. With a repeated network, no rules load."""
     firewall = context.description.firewall
-    aliases = {one.name.lower(): one.cidr for one in firewall.alias}
+    aliases = {alias.name.lower(): alias.cidr for alias in firewall.alias}
     for number, ipset in enumerate(firewall.ipset):
         seen: dict[object, Path] = {}
-        members: list[tuple[Any, str, Path]] = []
+        members = []
+        cidr_path = ("firewall", "ipset", number, "cidr")
         for index, member in enumerate(ipset.cidr or ()):
-            path, name = ("firewall", "ipset", number, "cidr", index), member.removeprefix("!")
-            if not context.is_valid(path[:-1]) or (is_reference(name) and not _check_reference(context, path, name)):
+            if not context.is_valid(cidr_path):
                 continue
-            network = aliases[name.lower()] if is_reference(name) else ipaddress.ip_network(name)
+            path = (*cidr_path, index)
+            name = member.removeprefix("!")
+            if is_reference(name):
+                is_described = _check_reference(context, path, name)
+                if not is_described:
+                    continue
+                network = aliases[name.lower()]
+            else:
+                network = ipaddress.ip_network(name)
+
             if network.prefixlen == 0:
                 context.report("ip_set_member_matches_everything", path, value=member)
             context.check_unique(seen, network, path, "duplicate_firewall_entry")
-            members.append((network, member, path))
-        if ipset.name.lower() == known.BLACKLIST and context.view.is_cluster:
+            members.append(_Member(network, member, path))
+
+        if ipset.name.lower() == pve_firewall.BLACKLIST and context.view.is_cluster:
             _check_blacklist(context, members)
 
 
-def _check_blacklist(context: CheckContext, members: list[tuple[Any, str, Path]]) -> None:
+def _check_blacklist(context: CheckContext, members: list[_Member]) -> None:
     """Report the first member that blocks the cluster's own traffic. The smallest matching network decides."""
     description = context.description
     networks = [link.network for link in description.link] + description.datacenter.list_transfer_networks()
     networks += filter(None, (description.ceph.network, description.ceph.cluster_network))
-    smallest_first = sorted(members, key=lambda one: -one[0].prefixlen)
-    for node in (node for node in context.view.nodes if context.is_valid(node.path)):
+    smallest_first = sorted(members, key=lambda member: member.network.prefixlen, reverse=True)
+
+    for node in context.view.nodes:
+        if not context.is_valid(node.path):
+            continue
         addresses = [address for network in networks for address in find_addresses_in_network(node, network)]
         for address in filter(None, (node.host_address, *addresses)):
-            for _, member, path in [one for one in smallest_first if address in one[0]][:1]:
-                if not member.startswith("!"):
-                    context.report(
-                        "firewall_blacklist_contains_node", path, value=member, node=node.name, address=address
-                    )
-                    return
+            deciding = next((member for member in smallest_first if address in member.network), None)
+            if deciding and not deciding.text.startswith("!"):
+                context.report(
+                    "firewall_blacklist_contains_node",
+                    deciding.path,
+                    value=deciding.text,
+                    node=node.name,
+                    address=address,
+                )
+                return
 
 
 def _check_reference(context: CheckContext, path: Path, value: str, table: str = "") -> bool:
     """Report an undescribed alias, IP set or group, and return whether it is described."""
     table = table or ("ipset" if value.startswith("+") else "alias")
     objects = getattr(context.description.firewall, table)
-    paths = [("firewall", table, number, key) for number, one in enumerate(objects) for key in one.KEYS]
+    paths = [("firewall", table, number, key) for number, entry in enumerate(objects) for key in entry.KEYS]
     if not context.is_valid(("firewall", table), *paths):
         return False
-    names = [one.name.lower() for one in objects] + [known.MANAGEMENT] * (table == "ipset")
+
+    names = [entry.name.lower() for entry in objects]
+    if table == "ipset":
+        names.append(pve_firewall.MANAGEMENT)
     if value.removeprefix("+").lower() not in names:
         context.report("unknown_firewall_object", path, value=value, table=table)
         return False
@@ -144,14 +184,16 @@ def _check_reference(context: CheckContext, path: Path, value: str, table: str =
 
 
 def _check_versions(context: CheckContext, path: Path, table: Table) -> None:
+    """Report each key, and each value, that needs a newer Proxmox VE than the target has."""
     for key in table.list_explicit_keys():
         value = getattr(table, key)
-        for name, since in ((key, known.SINCE.get(key)), (value, known.VALUE_SINCE.get((key, value)))):
+        for name, since in ((key, pve_firewall.SINCE.get(key)), (value, pve_firewall.VALUE_SINCE.get((key, value)))):
             if since and context.is_valid((*path, key)) and context.target_lacks_feature(since):
                 context.report("target_lacks_option", (*path, key), key=name, since=since)
 
 
 def _identify_rule(rule: FirewallRule) -> tuple[str, ...]:
+    """Return a value that is equal for duplicate rules. `log = "nolog"` is the same as no `log`."""
     values = (getattr(rule, key) for key in rule.KEYS if key not in ("enable", "comment"))
     return tuple(str(value).lower() if value != "nolog" else "none" for value in values)
 
@@ -163,10 +205,11 @@ def _check_rule(context: CheckContext, path: Path, rule: FirewallRule) -> None:
         context.report("rule_not_allowed_in_security_group", (*path, "iface" if rule.iface else "type"))
     elif rule.type == "group":
         _check_reference(context, (*path, "action"), rule.action, "group")
-        for key in (key for key in rule.list_explicit_keys() if key not in _GROUP_RULE_KEYS):
+        extra_keys = [key for key in rule.list_explicit_keys() if key not in _GROUP_RULE_KEYS]
+        for key in extra_keys:
             context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other='type = "group"')
     else:
-        verdicts = _VERDICTS[:2] if rule.type == "forward" else _VERDICTS
+        verdicts = _FORWARD_VERDICTS if rule.type == "forward" else _VERDICTS
         if rule.action not in verdicts:
             context.report("invalid_choice", (*path, "action"), key="action", value=rule.action, words=verdicts)
         if rule.type == "forward" and not any(node.firewall.nftables for node in context.description.node):
@@ -176,14 +219,19 @@ def _check_rule(context: CheckContext, path: Path, rule: FirewallRule) -> None:
 
 
 def _check_protocol(context: CheckContext, path: Path, rule: FirewallRule) -> None:
-    stated = [key for key in ("proto", "dport", "sport", "icmp_type") if getattr(rule, key)]
+    protocol_keys = [key for key in ("proto", "dport", "sport", "icmp_type") if getattr(rule, key)]
     if rule.macro:
-        for key in stated[:1]:
+        if protocol_keys:
+            key = protocol_keys[0]
             context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other="macro")
         return
-    for key in (key for key in ("dport", "sport") if key in stated and rule.proto not in known.PROTOCOLS_WITH_PORTS):
-        context.report("firewall_key_needs_protocol", (*path, key), "key", key=key, protocols='"tcp" or "udp"')
-    if rule.icmp_type and rule.proto not in known.ICMP_VERSIONS:
+
+    for key in ("dport", "sport"):
+        if key in protocol_keys and rule.proto not in pve_firewall.PROTOCOLS_WITH_PORTS:
+            context.report("firewall_key_needs_protocol", (*path, key), "key", key=key, protocols='"tcp" or "udp"')
+
+    types = pve_firewall.ICMP_TYPES if rule.proto == "icmp" else pve_firewall.ICMPV6_TYPES
+    if rule.icmp_type and rule.proto not in pve_firewall.ICMP_VERSIONS:
         context.report(
             "firewall_key_needs_protocol",
             (*path, "icmp_type"),
@@ -191,25 +239,31 @@ def _check_protocol(context: CheckContext, path: Path, rule: FirewallRule) -> No
             key="icmp_type",
             protocols='"icmp" or "ipv6-icmp"',
         )
-    elif rule.icmp_type not in (None, *(types := known.ICMP_TYPES if rule.proto == "icmp" else known.ICMPV6_TYPES)):
+    elif rule.icmp_type is not None and rule.icmp_type not in types:
         context.report("invalid_choice", (*path, "icmp_type"), key="icmp_type", value=rule.icmp_type, words=types)
 
 
 def _check_addresses(context: CheckContext, path: Path, rule: FirewallRule) -> None:
     """Check that the source and destination exist, and agree with each other and the protocol on the IP version."""
-    aliases = {one.name.lower(): one.cidr for one in context.description.firewall.alias}
+    aliases = {alias.name.lower(): alias.cidr for alias in context.description.firewall.alias}
     is_ipv6_macro = rule.macro == "NeighborDiscovery"
-    version = 6 if is_ipv6_macro else known.ICMP_VERSIONS.get(rule.proto or "")
+    version = 6 if is_ipv6_macro else pve_firewall.ICMP_VERSIONS.get(rule.proto or "")
     for key in ("source", "dest"):
         value = getattr(rule, key)
         if value is None or value.startswith("+sdn/"):
             continue
-        if is_reference(value) and (not _check_reference(context, (*path, key), value) or value.startswith("+")):
-            continue
-        own = aliases[value.lower()].version if is_reference(value) else get_ip_version(value)
-        if version not in (None, own):
+        if is_reference(value):
+            is_described = _check_reference(context, (*path, key), value)
+            is_ipset = value.startswith("+")
+            if is_ipset or not is_described:
+                continue
+            address_version: int = aliases[value.lower()].version
+        else:
+            address_version = get_ip_version(value)
+
+        if version not in (None, address_version):
             context.report("firewall_rule_mixes_ip_versions", (*path, key), value=value)
-        version = own
+        version = address_version
 
 
 def _check_logins_pass(context: CheckContext, number: int) -> None:
@@ -223,13 +277,15 @@ def _check_logins_pass(context: CheckContext, number: int) -> None:
     first_ports = () if context.view.undoes_deletions else description.firewall.allow or ()
     if any(port.protocol == "tcp" and port.first <= 22 <= port.last for port in first_ports):
         return
+
     for path, rules in lists:
         for index, rule in enumerate(rules):
             if not rule.enable or rule.type not in ("in", "group"):
                 continue
             if not context.is_valid(*((*path, "rule", index, key) for key in rule.KEYS)) or _may_accept_ssh(rule):
                 return
-            if rule.action in _VERDICTS[1:] and set(rule.list_explicit_keys()) <= {"type", "action", "log", "comment"}:
+            matches_everything = set(rule.list_explicit_keys()) <= {"type", "action", "log", "comment"}
+            if rule.action in _BLOCKING_VERDICTS and matches_everything:
                 context.report("firewall_rule_blocks_management", (*path, "rule", index, "action"))
                 return
 

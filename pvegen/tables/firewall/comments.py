@@ -9,6 +9,7 @@ from pvegen.describe.model.characters import find_invalid_comment_characters
 from pvegen.probe.facts import Facts
 from pvegen.tables.firewall.parsing import Data, read_line
 
+# The facts about cluster.fw have this in place of a node's name.
 _CLUSTER = "-"
 # The node, the section's header, the line within it if any, and the comment (print_firewall_comments in the probe).
 _FACT = re.compile(r"(\S+) (\[[^]]*\]) ?([^#]*?) ?# ?(.+)")
@@ -30,9 +31,12 @@ def import_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> N
 def _match_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> Iterator[tuple[Data, str]]:
     """Yield each table whose line has a comment, with that comment."""
     comments: dict[Hashable, str] = {}
-    for found in filter(None, map(_FACT.fullmatch, facts.lines["firewall-comment"])):
-        section, identity = read_line(found[2], found[3])
-        comments.setdefault((found[1], section, frozenset(identity.items())), found[4].strip())
+    for fact in facts.lines["firewall-comment"]:
+        if match := _FACT.fullmatch(fact):
+            owner, header, line, text = match.groups()
+            section, identity = read_line(header, line)
+            comments.setdefault((owner, section, frozenset(identity.items())), text.strip())
+
     for owner, firewall in {_CLUSTER: cluster, **nodes}.items():
         for section, identity, table in _list_tables(firewall):
             if comment := comments.get((owner, section, frozenset(identity.items()))):
@@ -40,7 +44,10 @@ def _match_comments(facts: Facts, cluster: Data, nodes: Mapping[str, Data]) -> I
 
 
 def _list_tables(firewall: Data) -> Iterator[tuple[str, Data, Data]]:
-    """Yield each table that can have a comment, after the result of `read_line` for its line."""
+    """Yield (section, identity, table) for each table that can have a comment.
+
+    As in `read_line`, an alias is identified by its name, a rule by all its keys, and a section's header by none.
+    """
     for alias in firewall.get("alias", ()):
         yield "aliases", {"name": alias["name"]}, alias
     for rule in firewall.get("rule", ()):

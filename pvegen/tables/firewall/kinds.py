@@ -1,4 +1,7 @@
-"""The value kinds of firewall rules and objects. They accept no more than the parsers in PVE::Firewall."""
+"""The value kinds of firewall rules and objects. They accept no more than the parsers in PVE::Firewall.
+
+"+NAME" refers to an IP set, and a plain name to an alias. A name may follow a scope: "dc/" (datacenter) or "sdn/".
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from pvegen.describe.model.kinds import (
     make_regex_value_type,
 )
 from pvegen.describe.model.kinds_cluster import NETWORK_OR_HOST
-from pvegen.pve import firewall as known
+from pvegen.pve import firewall as pve_firewall
 
 _NAME = "[A-Za-z][A-Za-z0-9_-]+"
 _MAX_ADDRESSES_LENGTH = 512
@@ -24,13 +27,16 @@ NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 60, 
 GROUP_NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 18, most=18)
 ACTION = GROUP_NAME._replace(name='"ACCEPT", "DROP", "REJECT", or a security group')
 POLICY = make_enum_value_type("ACCEPT", "DROP", "REJECT")
-LOG_LEVEL = make_enum_value_type(*known.LOG_LEVELS)
-ICMP_TYPE = make_enum_value_type(*dict.fromkeys(known.ICMP_TYPES + known.ICMPV6_TYPES))._replace(name="ICMP type")
+LOG_LEVEL = make_enum_value_type(*pve_firewall.LOG_LEVELS)
+ICMP_TYPE = make_enum_value_type(*dict.fromkeys(pve_firewall.ICMP_TYPES + pve_firewall.ICMPV6_TYPES))._replace(
+    name="ICMP type"
+)
 # The format pve-iface in PVE::JSONSchema, within the length that iptables accepts.
 INTERFACE = make_regex_value_type(
     "interface name", "[A-Za-z][A-Za-z0-9_]+(?:[.:][0-9]+)?", "invalid_interface_name", 15
 )
 _LIMIT = "(?:enable=[01]|burst=[0-9]{1,5}|rate=[1-9][0-9]{0,4}/(?:second|minute|hour|day))"
+# Such as "enable=1,burst=5,rate=1/second". `enable` is required, and may also be a bare 0 or 1 at the start.
 RATE_LIMIT = make_regex_value_type(
     "rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", "invalid_log_rate_limit"
 )
@@ -47,21 +53,30 @@ def format_network(network: Any) -> str:
 
 
 def _parse_protocol(value: str | int) -> str:
-    if str(value) not in (*known.PROTOCOLS, *map(str, known.PROTOCOLS.values())):
-        raise InvalidValue("unknown_ip_protocol", value=value, names=", ".join(known.PROTOCOLS))
+    if str(value) not in (*pve_firewall.PROTOCOLS, *map(str, pve_firewall.PROTOCOLS.values())):
+        raise InvalidValue("unknown_ip_protocol", value=value, names=", ".join(pve_firewall.PROTOCOLS))
     return str(value)
 
 
 def _parse_ports(value: str | int) -> str:
     """Parse a list of ports and ranges (parse_port_name_number_or_range). A range counts as two ports."""
-    items = str(value).split(",")
-    for item in (item for item in items if item not in known.SERVICES):
-        found = re.fullmatch("([1-9][0-9]{0,4}|0(?=:))(?::([0-9]{1,5}))?", item)
-        if not found or not int(found[1]) <= int(found[2] or found[1]) < 65536:
-            raise InvalidValue("invalid_firewall_port_list", value=value)
-    if len(items) + str(value).count(":") > _MAX_PORTS:
+    text = str(value)
+    items = text.split(",")
+    port_count = len(items) + text.count(":")
+    if port_count > _MAX_PORTS or not all(map(_is_port_or_range, items)):
         raise InvalidValue("invalid_firewall_port_list", value=value)
-    return str(value)
+    return text
+
+
+def _is_port_or_range(text: str) -> bool:
+    """Return whether the text is the name of a service, PORT or FIRST:LAST. Only a range may start with 0."""
+    if text in pve_firewall.SERVICES:
+        return True
+    match = re.fullmatch("([1-9][0-9]{0,4}|0(?=:))(?::([0-9]{1,5}))?", text)
+    if not match:
+        return False
+    first, last = match.groups()
+    return int(first) <= int(last or first) < 65536
 
 
 def _parse_addresses(value: str) -> str:
@@ -69,13 +84,19 @@ def _parse_addresses(value: str) -> str:
     name = re.sub("^([+]?)dc/", r"\1", value)
     if re.fullmatch(f"[+]?(?:{_NAME})|[+]sdn/{_NAME}", name):
         return name
-    first, _, last = value.partition("-")
-    items = [first, last] if "-" in value else value.split(",")
-    if len(value) > _MAX_ADDRESSES_LENGTH or not all(is_valid_for_value_type(NETWORK_OR_HOST, one) for one in items):
-        raise InvalidValue("invalid_firewall_source_or_destination", value=value)
-    networks = [NETWORK_OR_HOST.parse(one) for one in items]
-    if len({one.version for one in networks}) > 1 or (last and ("/" in value or networks[0] > networks[1])):
-        raise InvalidValue("invalid_firewall_source_or_destination", value=value)
+
+    error = InvalidValue("invalid_firewall_source_or_destination", value=value)
+    is_range = "-" in value
+    items = value.split("-", 1) if is_range else value.split(",")
+    if len(value) > _MAX_ADDRESSES_LENGTH or not all(is_valid_for_value_type(NETWORK_OR_HOST, item) for item in items):
+        raise error
+
+    networks = [NETWORK_OR_HOST.parse(item) for item in items]
+    ip_versions = {network.version for network in networks}
+    if len(ip_versions) > 1:
+        raise error
+    if is_range and ("/" in value or networks[0] > networks[1]):
+        raise error
     return value if len(items) > 1 else format_network(networks[0])
 
 
@@ -92,7 +113,7 @@ def get_ip_version(addresses: str) -> int:
 
 _TEXT = {"type": "string"}
 _TEXT_OR_NUMBER = {"type": ["integer", "string"]}
-MACRO = make_enum_value_type(*known.MACROS)._replace(name="macro of Proxmox VE")
+MACRO = make_enum_value_type(*pve_firewall.MACROS)._replace(name="macro of Proxmox VE")
 PROTOCOL = Kind("IP protocol, by name or number", "integer or string", _parse_protocol, _TEXT_OR_NUMBER)
 PORTS = Kind('port, or ports such as "80,443,8000:8099"', "integer or string", _parse_ports, _TEXT_OR_NUMBER)
 ADDRESSES = Kind("addresses or networks, a range, an alias, or +IPSET", "string", _parse_addresses, _TEXT)

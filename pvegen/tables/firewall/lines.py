@@ -1,6 +1,11 @@
 """Formats the described firewall as lines of cluster.fw and host.fw (save_clusterfw_conf in PVE::Firewall).
 
-snippets/firewall/model.awk reads them, and explains the lines that start with "@".
+A rule that starts with "|" is disabled. snippets/firewall/model.awk reads the lines, and these directives among them:
+
+- "@file node/NAME": the following lines belong to that node's host.fw.
+- "@complete": the section lists all of its entries.
+- "@exclusive", "@undo": a plan removes all undescribed objects, or those that an applied description had.
+- "@except PATTERN": the matching objects stay.
 """
 
 from __future__ import annotations
@@ -27,8 +32,9 @@ def list_described_lines(description: Description, scope: str, first_rules: Sequ
     """
     firewall = description.firewall
     yield from _format_section("[OPTIONS]", _list_options(firewall, "management", "allow", "enable"))
-    aliases = [_add_comment(f"{one.name} {format_network(one.cidr)}", one.comment) for one in firewall.alias]
+    aliases = [_add_comment(f"{alias.name} {format_network(alias.cidr)}", alias.comment) for alias in firewall.alias]
     yield from _format_section("[ALIASES]", aliases)
+
     for ipset in firewall.ipset:
         yield _add_comment(f"[IPSET {ipset.name.lower()}]", ipset.comment)
         if ipset.cidr is not None:
@@ -37,6 +43,7 @@ def list_described_lines(description: Description, scope: str, first_rules: Sequ
         yield _add_comment(f"[group {group.name.lower()}]", group.comment)
         yield from _list_rules(group.rule, scope)
     yield from _format_section("[RULES]", _list_rules(firewall.rule, scope, first_rules))
+
     for node in description.node:
         options = _format_section("[OPTIONS]", _list_options(node.firewall))
         rules = _list_rules(node.firewall.rule, scope, first_rules) if node.firewall.rule else []
@@ -46,7 +53,11 @@ def list_described_lines(description: Description, scope: str, first_rules: Sequ
 def list_removal_lines(view: View) -> list[str]:
     """Return the lines that say which undescribed objects a plan removes."""
     exclusive = view.description.exclusive
-    lines = ["@exclusive"] * ("firewall" in exclusive.tables) + ["@undo"] * view.undoes_deletions
+    lines = []
+    if "firewall" in exclusive.tables:
+        lines.append("@exclusive")
+    if view.undoes_deletions:
+        lines.append("@undo")
     if lines:
         lines += (f"@except {escape_non_ascii(pattern)}" for pattern in exclusive.exceptions if _may_match(pattern))
     return lines
@@ -61,11 +72,17 @@ def _may_match(pattern: str) -> bool:
 def format_rule(rule: FirewallRule, scope: str = "") -> str:
     """Format a rule without its comment. Proxmox VE finds a security group or IP set only by its name in lower case."""
     action = rule.action.lower() if rule.type == "group" else rule.action
-    words = [("" if rule.enable else "|") + rule.type.upper(), f"{rule.macro}({action})" if rule.macro else action]
+    if rule.macro:
+        action = f"{rule.macro}({action})"
+
+    words = [rule.type.upper(), action]
     for key, option in RULE_OPTIONS.items():
-        if (value := getattr(rule, key)) not in (None, "nolog"):
+        value = getattr(rule, key)
+        if value not in (None, "nolog"):
             words += [option, _add_scope(value, scope) if key in ("source", "dest") else value]
-    return " ".join(words)
+
+    line = " ".join(words)
+    return line if rule.enable else f"|{line}"
 
 
 def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequence[str] = ()) -> list[str]:
@@ -77,11 +94,15 @@ def _list_rules(rules: tuple[FirewallRule, ...], scope: str, first_rules: Sequen
 
 def _list_options(table: Table, *skipped: str) -> list[str]:
     keys = [key for key in table.list_explicit_keys() if key not in skipped and not table.KEYS[key].many]
-    values = {key: getattr(table, key) for key in keys}
-    return [
-        f"{key}: {','.join(value) if isinstance(value, tuple) else int(value) if isinstance(value, bool) else value}"
-        for key, value in values.items()
-    ]
+    return [f"{key}: {_format_option_value(getattr(table, key))}" for key in keys]
+
+
+def _format_option_value(value: object) -> str:
+    if isinstance(value, tuple):
+        return ",".join(value)
+    if isinstance(value, bool):
+        return str(int(value))
+    return str(value)
 
 
 def _format_section(header: str, lines: list[str]) -> list[str]:
@@ -89,6 +110,7 @@ def _format_section(header: str, lines: list[str]) -> list[str]:
 
 
 def _add_scope(text: str, scope: str) -> str:
+    """Turn a reference such as "+Office" into "+dc/office", if the scope is "dc/". An address is left unchanged."""
     if not is_reference(text):
         return text
     name = text.lstrip("+!")

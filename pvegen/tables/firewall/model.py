@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import (
     REQUIRED,
     Table,
@@ -29,7 +28,7 @@ def _declare_field(kind: Kind, doc: str, example: str, lands: str, default: Any 
 
 
 def _declare_comment() -> Any:
-    return declare_optional_key(own.TEXT, "A comment.", '"monitoring"', "after `#`")
+    return declare_optional_key(kinds_cluster.TEXT, "A comment.", '"monitoring"', "after `#`")
 
 
 def _add_versions(table: type[Table]) -> None:
@@ -78,7 +77,7 @@ class FirewallAlias(Table):
 
     name: str = declare_toml_key(kinds_firewall.NAME, "The name.", _FILE + "`[ALIASES]`", '"office"')
     cidr: IPNetwork = declare_toml_key(
-        own.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"'
+        kinds_cluster.NETWORK_OR_HOST, "The network or address.", _FILE + "`[ALIASES]`", '"10.0.5.0/24"'
     )
     comment: str | None = _declare_comment()
 
@@ -112,7 +111,7 @@ class Firewall(Table):
     """The host firewall of the nodes. It allows only the listed ports and those that the cluster needs."""
 
     management: tuple[IPNetwork, ...] = declare_toml_key(
-        ListOf(own.NETWORK_OR_HOST),
+        ListOf(kinds_cluster.NETWORK_OR_HOST),
         "The networks that can use SSH, the web interface and consoles. Proxmox VE adds the alias `local_network`, "
         "or without it the node's subnet.",
         _FILE + "`[IPSET management]`",
@@ -120,8 +119,8 @@ class Firewall(Table):
         default=(),
         unmanaged=True,
     )
-    allow: tuple[own.Port, ...] | None = declare_toml_key(
-        ListOf(own.PORT),
+    allow: tuple[kinds_cluster.Port, ...] | None = declare_toml_key(
+        ListOf(kinds_cluster.PORT),
         "Additional open ports on the nodes, for all sources or for one network or host. The rules take effect "
         "first. Without this key, there are none.",
         _FILE + "`[group pvegen-allow]`",

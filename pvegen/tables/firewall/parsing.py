@@ -21,40 +21,67 @@ _MACROS = {name.lower(): name for name in MACROS}
 
 def parse_sections(lines: Sequence[str]) -> Sections:
     """Group the lines of a file by section: "options", "aliases", "rules", "ipset NAME" or "group NAME"."""
-    found: Sections = {}
-    section: list[str] = []
+    sections: Sections = {}
+    current: list[str] = []  # the lines before the first header are dropped
     for line in map(_merge_own_groups, lines):
-        if head := _HEAD.fullmatch(line):
-            section = found.setdefault(" ".join(filter(None, head.groups())).lower(), [])
+        if header := _HEAD.fullmatch(line):
+            kind, name = header.groups()
+            section = f"{kind} {name}" if name else kind
+            current = sections.setdefault(section.lower(), [])
         else:
-            words = _NETWORK.sub(_clear_host_bits, " ".join(line.split()))
-            section.append(re.sub(r"(^|[ +!])dc/", r"\1", words).removesuffix(" -log nolog"))
-    return found
+            current.append(_normalize_line(line))
+    return sections
+
+
+def _normalize_line(line: str) -> str:
+    """Remove what has no effect: repeated blanks, host bits, the scope "dc/" of names, and the default log level."""
+    line = " ".join(line.split())
+    line = _NETWORK.sub(_clear_host_bits, line)
+    line = re.sub(r"(^|[ +!])dc/", r"\1", line)
+    return line.removesuffix(" -log nolog")
 
 
 def parse_rule(line: str) -> Data:
-    """Convert a rule to a table (parse_fw_rule in PVE::Firewall). A malformed rule gives an invalid table."""
+    """Convert a rule to a table (parse_fw_rule in PVE::Firewall). A malformed rule gives an invalid table.
+
+    An example is "IN SSH(ACCEPT) -source 10.0.0.0/24". A leading "|" disables the rule.
+    """
     kind, action, *words = [*line.removeprefix("|").split(), "", ""]
     rule: Data = {"type": kind.lower(), "action": action}
     if macro := re.fullmatch(r"(.+)\((\w+)\)", action):
-        rule |= {"action": macro[2], "macro": _MACROS.get(macro[1].lower(), macro[1])}
+        name, verdict = macro.groups()
+        rule |= {"action": verdict, "macro": _MACROS.get(name.lower(), name)}
+
     for option, value in zip(words[::2], words[1::2], strict=False):
         if option and (option, value) != ("-log", "nolog"):
             key = _RULE_KEYS.get(option.lstrip("-"), "unknown")
-            rule[key] = int(value) if key.endswith("port") and re.fullmatch("[1-9][0-9]{0,4}", value) else value
-    return rule | ({"enable": False} if line.startswith("|") else {})
+            is_port_number = key.endswith("port") and re.fullmatch("[1-9][0-9]{0,4}", value)
+            rule[key] = int(value) if is_port_number else value
+
+    if line.startswith("|"):
+        rule["enable"] = False
+    return rule
 
 
 def read_line(header: str, line: str) -> tuple[str, Data]:
     """Return the name of a section, and the rule or the name of the alias in one of its lines, which may be empty."""
-    section, lines = next(iter(parse_sections([header, line]).items()), ("", []))
+    sections = parse_sections([header, line])
+    if not sections:
+        return "", {}
+
+    section, lines = next(iter(sections.items()))
     if not any(lines):
         return section, {}
-    return section, {"name": lines[0].partition(" ")[0]} if section == "aliases" else parse_rule(lines[0])
+    if section == "aliases":
+        return section, {"name": lines[0].partition(" ")[0]}
+    return section, parse_rule(lines[0])
 
 
 def _merge_own_groups(line: str) -> str:
-    """Read the group that has the ports of `allow` since format 3 as a part of the group that had them before."""
+    """Read the group that has the ports of `allow` since format 3 as a part of the group that had them before.
+
+    That is, "pvegen-allow" becomes "pvegen" in a group's header and in a rule that refers to the group.
+    """
     return re.sub(rf"(?i)^([\[|]?group\s+){ALLOW_GROUP}(?![-\w])", rf"\g<1>{OWN}", line)
 
 

@@ -1,10 +1,14 @@
-"""Template values for the `firewall` step. The rules that the cluster itself needs come first."""
+"""Template values for the `firewall` step. The rules that the cluster itself needs come first.
+
+`OWN` is "pvegen": the name of the security group with those rules, and of the IP set of the nodes' addresses. A
+"line" has the syntax of cluster.fw. `scope` is "dc/" if the target writes that before the name of an IP set.
+"""
 
 from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from pvegen.describe.derivation import time_servers
 from pvegen.describe.derivation.views import NodeView, View, assign_link_numbers, find_addresses_in_network
@@ -24,7 +28,32 @@ from pvegen.targets import Target
 _NODE_PORTS = "22,3128,5900:5999,8006,60000:60050"
 _NTP_PORT = "123"
 _QDEVICE_PORTS = "22,5403"
-_CEPH_RULE_ENDINGS = tuple(f" tcp {ports}" for ports in CEPH_PORTS)
+# Corosync links use consecutive ports, from 5405 to 5412.
+_COROSYNC_PORTS = "5404:5412"
+_CEPH_MONITOR_PORT = "6789"
+_DNS_PORT = "53"
+_DHCP_SERVER_PORT = "67"
+_DHCP_CLIENT_PORT = "68"
+_VXLAN_PORT = 4789
+# EVPN and BGP controllers turn on BFD, for one hop or several (generate_frr_config in EvpnPlugin and BgpPlugin).
+_BGP_AND_BFD_PORTS = (("tcp", "179"), ("udp", "3784"), ("udp", "4784"))
+
+
+class _PortRule(NamedTuple):
+    """A rule that opens ports for incoming traffic. The source "any" matches every address."""
+
+    source: str
+    protocol: str
+    ports: str
+
+    def format_argument(self) -> str:
+        """Format the rule for the shell function `want_ports`."""
+        return f"{self.source} {self.protocol} {self.ports}"
+
+    def format_line(self) -> str:
+        """Format the rule as it appears in cluster.fw (PVE::Firewall, save_clusterfw_conf)."""
+        source = "" if self.source == "any" else f" -source {self.source}"
+        return f"IN ACCEPT{source} -p {self.protocol} -dport {self.ports}"
 
 
 def plan_firewall_steps(view: View, target: Target, node: NodeView) -> list[Step]:
@@ -33,12 +62,12 @@ def plan_firewall_steps(view: View, target: Target, node: NodeView) -> list[Step
     return [Step("firewall", "firewall", plan_firewall_step(view, target))] if is_needed else []
 
 
-def is_firewall_step_needed(stated: Firewall) -> bool:
+def is_firewall_step_needed(firewall: Firewall) -> bool:
     """Return whether the node script needs a firewall step.
 
     If no management networks are set, the step can only disable the firewall.
     """
-    return bool(stated.management) or stated.enable is False
+    return bool(firewall.management) or firewall.enable is False
 
 
 def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, Any]:
@@ -56,60 +85,83 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
     - `is_new`: whether to enable the firewall only if it has never been configured.
     - `described`: all other lines of cluster.fw and host.fw. Without `target`, their names have no scope.
     """
-    stated = view.description.firewall
+    firewall = view.description.firewall
     scope = "dc/" if target and not get_min_version_to_check_on_node(target, SCOPES_SINCE) else ""
-    own_rules = dict.fromkeys([*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view)])
-    rules = dict.fromkeys([*own_rules, *_list_acme_rules(view), *_list_allowed_rules(stated)])
-    lines = [_format_cluster_fw_line(*rule.split(" ")) for rule in rules]
-    first_count = len(own_rules) if view.undoes_deletions else len(rules)
+
+    cluster_rules = dict.fromkeys([*_list_corosync_rules(view), *_list_ceph_rules(view), *_list_sdn_rules(view)])
+    rules = dict.fromkeys([*cluster_rules, *_list_acme_rules(view), *_list_allowed_rules(firewall)])
+    lines = [rule.format_line() for rule in rules]
+    first_count = len(cluster_rules) if view.undoes_deletions else len(rules)
+
     described: list[str] = []
-    if stated.management:
+    if firewall.management:
         described += list_cluster_traffic_lines(view, scope)
         described += list_described_lines(view.description, scope, list_vnet_lines(view))
     described += list_removal_lines(view)
+
     return {
         "maker": view.nodes[0].name,
         "members": list_management_networks(view),
-        "rules": list(rules),
+        "rules": [rule.format_argument() for rule in rules],
         "lines": lines,
         "first_lines": lines[:first_count],
-        "last_lines": lines[first_count:] if stated.management else [],
+        "last_lines": lines[first_count:] if firewall.management else [],
         "has_last_group": view.undoes_deletions,
         "acme_nodes": list_http_challenge_nodes(view.description) if view.undoes_deletions else [],
-        "are_all": stated.allow is not None or view.undoes_deletions,
-        "has_ceph": any(" 6789" in rule for rule in rules),
+        "are_all": firewall.allow is not None or view.undoes_deletions,
+        "has_ceph": any(rule.ports.startswith(_CEPH_MONITOR_PORT) for rule in rules),
         "sdn_objects": [name for name, _ in _list_overlay_rules(view)],
-        "enable": int(stated.enable is not False),
-        "is_new": stated.enable is None,
+        "enable": int(firewall.enable is not False),
+        "is_new": firewall.enable is None,
         "described": described,
     }
 
 
 def list_cluster_traffic_lines(view: View, scope: str = "") -> Iterator[str]:
     """Yield the IP set of the nodes, and the rules for their own traffic that are not among the open ports."""
-    rules = []
+    lines: list[str] = []
     if view.is_cluster:
-        addresses = dict.fromkeys(_list_cluster_addresses(view))
-        yield from (f"[IPSET {OWN}]", "@complete", *map(str, addresses))
-        protocols = dict.fromkeys("icmp" if address.version == 4 else "ipv6-icmp" for address in addresses)
-        for way in (f"IN ACCEPT -source +{scope}{OWN}", f"OUT ACCEPT -dest +{scope}{OWN}"):
-            rules += [f"{way} -p tcp -dport {_NODE_PORTS}", *(f"{way} -p {protocol}" for protocol in protocols)]
-        # Corosync 2 sends to a multicast address.
-        rules += [
-            f"{way} -p udp -dport {_COROSYNC_PORTS}" for way in (f"IN ACCEPT -source +{scope}{OWN}", "OUT ACCEPT")
-        ]
-        rules += _list_time_lines(view, scope)
-        if device := view.description.qdevice.address:
-            rules.append(f"OUT ACCEPT{_format_destination(str(device))} -p tcp -dport {_QDEVICE_PORTS}")
+        addresses = list(dict.fromkeys(_list_cluster_addresses(view)))
+        yield f"[IPSET {OWN}]"
+        yield "@complete"  # scripts remove any other member
+        yield from map(str, addresses)
+        lines += _list_node_traffic_lines(view, scope, addresses)
+    lines += _list_outgoing_lines(view)
+
+    if lines:
+        yield f"[group {OWN}]"
+        yield from dict.fromkeys(lines)
+
+
+def _list_node_traffic_lines(view: View, scope: str, addresses: list[Any]) -> Iterator[str]:
+    """Yield the rules for the traffic between the nodes, which have these addresses, and to their QDevice."""
+    from_nodes = f"IN ACCEPT -source +{scope}{OWN}"
+    to_nodes = f"OUT ACCEPT -dest +{scope}{OWN}"
+    icmp_protocols = dict.fromkeys("icmp" if address.version == 4 else "ipv6-icmp" for address in addresses)
+    for direction in (from_nodes, to_nodes):
+        yield f"{direction} -p tcp -dport {_NODE_PORTS}"
+        for protocol in icmp_protocols:
+            yield f"{direction} -p {protocol}"
+
+    yield f"{from_nodes} -p udp -dport {_COROSYNC_PORTS}"
+    # Corosync 2 sends to a multicast address.
+    yield f"OUT ACCEPT -p udp -dport {_COROSYNC_PORTS}"
+
+    yield from _list_time_lines(view, scope)
+    if qdevice := view.description.qdevice.address:
+        yield f"OUT ACCEPT{_format_destination(str(qdevice))} -p tcp -dport {_QDEVICE_PORTS}"
+
+
+def _list_outgoing_lines(view: View) -> Iterator[str]:
+    """Yield the outgoing counterparts of the rules that open the ports of Ceph and SDN."""
     # The ports of an undescribed Ceph are in `allow`.
-    ceph = [rule for rule in _list_allowed_rules(view.description.firewall) if rule.endswith(_CEPH_RULE_ENDINGS)]
-    for peer, protocol, ports in map(str.split, [*_list_ceph_rules(view), *ceph, *_list_sdn_rules(view)]):
+    allowed = _list_allowed_rules(view.description.firewall)
+    allowed_ceph = [rule for rule in allowed if rule.protocol == "tcp" and rule.ports in CEPH_PORTS]
+    for peer, protocol, ports in (*_list_ceph_rules(view), *allowed_ceph, *_list_sdn_rules(view)):
         # A DHCP server answers to the client's port. The answers of a DNS server belong to the client's connection.
-        if ports != "53":
-            remote_ports = "68" if ports == "67" else ports
-            rules.append(f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {remote_ports}")
-    if rules:
-        yield from (f"[group {OWN}]", *dict.fromkeys(rules))
+        if ports != _DNS_PORT:
+            remote_ports = _DHCP_CLIENT_PORT if ports == _DHCP_SERVER_PORT else ports
+            yield f"OUT ACCEPT{_format_destination(peer)} -p {protocol} -dport {remote_ports}"
 
 
 def _list_time_lines(view: View, scope: str) -> Iterator[str]:
@@ -129,26 +181,25 @@ def list_vnet_lines(view: View) -> list[str]:
     They cannot be in the group pvegen, whose rules have no interface (verify_rule in PVE::Firewall).
     """
     vnets = dict.fromkeys(subnet.vnet for subnet in _list_dhcp_subnets(view) if ":" in str(subnet.subnet))
-    return [
-        line
-        for vnet in vnets
-        for line in (
+    lines = []
+    for vnet in vnets:
+        lines += [
             f"IN ACCEPT -i {vnet} -source fe80::/10 -p udp -dport 547",
             f"OUT ACCEPT -i {vnet} -dest fe80::/10 -p udp -dport 546",
             f"OUT ACCEPT -i {vnet} -p ipv6-icmp -icmp-type router-advertisement",
-        )
-    ]
+        ]
+    return lines
 
 
-def list_allowed_lines(stated: Firewall) -> list[str]:
+def list_allowed_lines(firewall: Firewall) -> list[str]:
     """Return the rules that the key `allow` gives, in the syntax of cluster.fw."""
-    return [_format_cluster_fw_line(*rule.split(" ")) for rule in _list_allowed_rules(stated)]
+    return [rule.format_line() for rule in _list_allowed_rules(firewall)]
 
 
-def _list_allowed_rules(stated: Firewall) -> Iterator[str]:
-    for port in stated.allow or ():
+def _list_allowed_rules(firewall: Firewall) -> Iterator[_PortRule]:
+    for port in firewall.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
-        yield _format_firewall_rule(port.source, port.protocol, ports)
+        yield _make_rule(port.source, port.protocol, ports)
 
 
 def _format_destination(peer: str) -> str:
@@ -171,16 +222,15 @@ def _list_cluster_addresses(view: View) -> Iterator[Any]:
 
 def list_management_networks(view: View) -> list[str]:
     """Return the entries of the management IP set: the described networks, and the nodes' addresses outside them."""
-    # An IP set cannot contain the prefix length 0.
-    stated = view.description.firewall.management
-    networks = [part for network in stated for part in ([network] if network.prefixlen else network.subnets())]
-    outside = [node for node in _list_node_addresses(view) if not any(node in network for network in networks)]
-    return list(dict.fromkeys(map(_format_ipset_member, [*networks, *outside] if networks else ())))
+    networks: list[Any] = []
+    for network in view.description.firewall.management:
+        # An IP set cannot contain the prefix length 0, so such a network is split into its halves.
+        networks += network.subnets() if network.prefixlen == 0 else [network]
+    if not networks:
+        return []
 
-
-def _format_cluster_fw_line(source: str, protocol: str, ports: str) -> str:
-    """Format a rule as it appears in cluster.fw (PVE::Firewall, save_clusterfw_conf)."""
-    return f"IN ACCEPT{'' if source == 'any' else f' -source {source}'} -p {protocol} -dport {ports}"
+    outside = [address for address in _list_node_addresses(view) if not any(address in network for network in networks)]
+    return list(dict.fromkeys(map(_format_ipset_member, networks + outside)))
 
 
 def _format_ipset_member(network: Any) -> str:
@@ -188,12 +238,9 @@ def _format_ipset_member(network: Any) -> str:
     return str(network).removesuffix("/128" if ":" in str(network) else "/32")
 
 
-def _format_firewall_rule(source: Any, protocol: str, ports: str) -> str:
-    """Format a firewall rule as an argument for the shell function `want_ports`.
-
-    The source "any" matches every address.
-    """
-    return f"{_format_ipset_member(source) if source else 'any'} {protocol} {ports}"
+def _make_rule(source: Any, protocol: str, ports: str) -> _PortRule:
+    """Return a rule for an address or network, or for any source if that is None."""
+    return _PortRule(_format_ipset_member(source) if source else "any", protocol, ports)
 
 
 def _list_node_addresses(view: View) -> Iterator[Any]:
@@ -206,20 +253,16 @@ def _list_node_addresses(view: View) -> Iterator[Any]:
             yield from find_addresses_in_network(node, network)
 
 
-# Corosync links use consecutive ports, from 5405 to 5412.
-_COROSYNC_PORTS = "5404:5412"
-
-
-def _list_corosync_rules(view: View) -> Iterator[str]:
+def _list_corosync_rules(view: View) -> Iterator[_PortRule]:
     """Yield a rule for each corosync link after the first, since these use ports from 5406 on."""
     if not view.is_cluster:
         return
     for link, number in zip(view.description.link, assign_link_numbers(view.description), strict=True):
         if number > 0:
-            yield _format_firewall_rule(link.network, "udp", _COROSYNC_PORTS)
+            yield _make_rule(link.network, "udp", _COROSYNC_PORTS)
 
 
-def _list_sdn_rules(view: View) -> Iterator[str]:
+def _list_sdn_rules(view: View) -> Iterator[_PortRule]:
     """Yield the rules for VXLAN, BGP, BFD, DHCP and DNS traffic of the described SDN.
 
     Proxmox VE opens none of these ports by itself (PVE::Firewall, enable_host_firewall).
@@ -227,26 +270,32 @@ def _list_sdn_rules(view: View) -> Iterator[str]:
     for _, rules in _list_overlay_rules(view):
         yield from rules
     if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
-        yield _format_firewall_rule(None, "udp", "67")
+        yield _make_rule(None, "udp", _DHCP_SERVER_PORT)
     for subnet in _list_dhcp_subnets(view):
         # Without another DNS server, dnsmasq announces itself (configure_subnet in PVE::Network::SDN::Dhcp::Dnsmasq).
         if getattr(subnet, "dhcp-dns-server") in (None, subnet.gateway):
-            yield from (_format_firewall_rule(subnet.subnet, protocol, "53") for protocol in ("udp", "tcp"))
+            yield from (_make_rule(subnet.subnet, protocol, _DNS_PORT) for protocol in ("udp", "tcp"))
 
 
-def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[str]]]:
+def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[_PortRule]]]:
     """Yield the name and the rules of each controller and zone whose peers are described."""
-    controllers = {str(one.controller): one for one in list_described_objects(view.description, "sdn.controller")}
-    for name, one in controllers.items():
-        if one.type in ("evpn", "bgp") and one.peers:
-            # Both turn on BFD, for one hop or several (generate_frr_config in EvpnPlugin and BgpPlugin).
-            services = (("tcp", "179"), ("udp", "3784"), ("udp", "4784"))
-            yield f"controllers/{name}", [_format_firewall_rule(peer, *port) for port in services for peer in one.peers]
+    controllers = {str(table.controller): table for table in list_described_objects(view.description, "sdn.controller")}
+    for name, controller in controllers.items():
+        if controller.type in ("evpn", "bgp") and controller.peers:
+            rules = []
+            for protocol, port in _BGP_AND_BFD_PORTS:
+                rules += [_make_rule(peer, protocol, port) for peer in controller.peers]
+            yield f"controllers/{name}", rules
+
     for zone in list_described_objects(view.description, "sdn.zone"):
-        controller = controllers.get(str(zone.controller)) if zone.type == "evpn" else None
-        if peers := controller.peers if controller else zone.peers if zone.type == "vxlan" else None:
-            port = str(getattr(zone, "vxlan-port") or 4789)
-            yield f"zones/{zone.zone}", [_format_firewall_rule(peer, "udp", port) for peer in peers]
+        peers = None
+        if zone.type == "vxlan":
+            peers = zone.peers
+        elif zone.type == "evpn" and str(zone.controller) in controllers:
+            peers = controllers[str(zone.controller)].peers
+        if peers:
+            port = str(getattr(zone, "vxlan-port") or _VXLAN_PORT)
+            yield f"zones/{zone.zone}", [_make_rule(peer, "udp", port) for peer in peers]
 
 
 def _list_dhcp_subnets(view: View) -> list[Any]:
@@ -256,15 +305,15 @@ def _list_dhcp_subnets(view: View) -> list[Any]:
     return [subnet for subnet in list_described_objects(view.description, "sdn.subnet") if subnet.vnet in vnets]
 
 
-def _list_acme_rules(view: View) -> Iterator[str]:
+def _list_acme_rules(view: View) -> Iterator[_PortRule]:
     """Yield the rule for the http-01 challenge, unless `allow` has one. Public ACME servers have no fixed addresses."""
     allowed = view.description.firewall.allow or ()
     is_open = any(port.protocol == "tcp" and port.first <= HTTP_PORT <= port.last for port in allowed)
     if uses_http_challenge(view.description) and not is_open:
-        yield _format_firewall_rule(None, "tcp", str(HTTP_PORT))
+        yield _make_rule(None, "tcp", str(HTTP_PORT))
 
 
-def _list_ceph_rules(view: View) -> Iterator[str]:
+def _list_ceph_rules(view: View) -> Iterator[_PortRule]:
     """Yield the firewall rules for Ceph if it runs on the cluster's own nodes.
 
     That is the case if [ceph] says so, or if a storage names the nodes as its monitors.
@@ -272,10 +321,14 @@ def _list_ceph_rules(view: View) -> Iterator[str]:
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):
-            yield from (_format_firewall_rule(network, "tcp", ports) for ports in CEPH_PORTS)
+            yield from (_make_rule(network, "tcp", ports) for ports in CEPH_PORTS)
         return
-    own = [address for node in view.nodes for interface in node.interfaces for address in interface.first_addresses]
-    monitors = {one.partition(":")[0] for storage in view.description.storage for one in storage.monhost}
-    here = any(one.type in ("rbd", "cephfs") and not one.monhost for one in view.description.storage)
-    if here or monitors & {str(address.ip) for address in own}:
-        yield from (_format_firewall_rule(address.network, "tcp", ports) for address in own for ports in CEPH_PORTS)
+
+    interfaces = [interface for node in view.nodes for interface in node.interfaces]
+    addresses = [address for interface in interfaces for address in interface.first_addresses]
+    storages = view.description.storage
+    monitors = {monitor.partition(":")[0] for storage in storages for monitor in storage.monhost}
+    uses_local_ceph = any(storage.type in ("rbd", "cephfs") and not storage.monhost for storage in storages)
+    if uses_local_ceph or any(str(address.ip) in monitors for address in addresses):
+        for address in addresses:
+            yield from (_make_rule(address.network, "tcp", ports) for ports in CEPH_PORTS)

@@ -1,4 +1,7 @@
-"""How `pvegen pull` treats the firewall of the cluster and of its nodes."""
+"""How `pvegen pull` treats the firewall of the cluster and of its nodes.
+
+`PullRules` documents the attributes and methods. A rule has no name, so its line in cluster.fw identifies it.
+"""
 
 from __future__ import annotations
 
@@ -28,36 +31,43 @@ class FirewallRules(PullRules):
 
     TABLES = (_FIREWALL, _NODE_FIREWALL, *_OBJECTS, *pull_new_access.RULES)
     ORDERED = pull_new_access.RULES
+    # No value means the same as the absence of these keys.
     DEFAULTS: ClassVar[Values] = dict.fromkeys(
         ["firewall.ebtables", "firewall.enable", *(f"{_NODE_FIREWALL}.{key}" for key in NodeFirewall.KEYS)]
     )
     ALWAYS_APPLIED = ("firewall.allow",)
 
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
-        table, reading.unknown_keys[_FIREWALL] = read_cluster_firewall(facts, view)
+        table, unreadable_keys = read_cluster_firewall(facts, view)
         reading.data[_FIREWALL] = table
-        reading.parts |= {f"firewall/ipset/management/{format_network(ip_network(one))}" for one in table["management"]}
+        reading.unknown_keys[_FIREWALL] = unreadable_keys
+        for network in table["management"]:
+            reading.parts.add(f"firewall/ipset/management/{format_network(ip_network(network))}")
         if not facts.lines["firewall"]:
             reading.built_in.add(_FIREWALL)
+
         # A node's firewall can be described only together with the cluster's.
         has_nodes = view.description.firewall.management and "node-firewalls" in facts.lines["reads"]
         nodes = read_node_firewalls(facts, view) if has_nodes else {}
         add_comments(facts, table, nodes)
-        reading.data["node"] = [{"name": name, _FIREWALL: one} for name, one in nodes.items()]
+        reading.data["node"] = [{"name": name, _FIREWALL: node_table} for name, node_table in nodes.items()]
 
     def adapt_entries(self, entries: list[Entry], description: Description) -> Iterator[Entry]:
         names: dict[Path, str] = {}
-        found: dict[str, Entry] = {}
+        by_name: dict[str, Entry] = {}
         for entry in entries:
-            parent = names.get(entry.path[:-2], "")
-            name = names[entry.path] = _name_entry(entry, parent, description)
+            parent_path = entry.path[:-2]  # without the array's name and the index
+            parent = names.get(parent_path, "")
+            name = _name_entry(entry, parent, description)
+            names[entry.path] = name
+
             # Among the copies of a rule, the first enabled one takes effect.
-            if name in found and found[name].values.get("enable") is False and entry.values.get("enable", True):
-                del found[name]
+            if name in by_name and by_name[name].values.get("enable") is False and entry.values.get("enable", True):
+                del by_name[name]
             # A node's firewall can have rules without any option.
             if entry.values or entry.table == _NODE_FIREWALL:
-                found.setdefault(name, entry._replace(name=name, parent=parent))
-        yield from found.values()
+                by_name.setdefault(name, entry._replace(name=name, parent=parent))
+        yield from by_name.values()
 
     def normalize(self, key: str, value: Any) -> Any:
         if (key, value) == ("log", "nolog"):
@@ -69,8 +79,9 @@ class FirewallRules(PullRules):
         return value.lower() if isinstance(value, str) and key != "iface" else value
 
     def list_new_access(self, old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Iterator[str]:
-        own = ({name: one for name, one in entries.items() if one.table in self.TABLES} for entries in (old, new))
-        return pull_new_access.list_new_access(*own)
+        old_entries = {name: entry for name, entry in old.items() if entry.table in self.TABLES}
+        new_entries = {name: entry for name, entry in new.items() if entry.table in self.TABLES}
+        return pull_new_access.list_new_access(old_entries, new_entries)
 
 
 def _name_entry(entry: Entry, parent: str, description: Description) -> str:
@@ -79,6 +90,7 @@ def _name_entry(entry: Entry, parent: str, description: Description) -> str:
         return f"{entry.table.replace('.', '/')}/{entry.values['name'].lower()}"
     if entry.table not in pull_new_access.RULES:
         return entry.name
+
     line = format_rule(FirewallRule(**entry.values | {"enable": True})).replace(" ", "_")
     if entry.path[0] == "node":
         return f"firewall/node/{description.node[int(entry.path[1])].name}/{line}"

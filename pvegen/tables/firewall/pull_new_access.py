@@ -27,23 +27,28 @@ _STRICT_VALUES: dict[str, tuple[Any, ...]] = {
 def list_new_access(old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Iterator[str]:
     """Yield a line for each difference between the entries of two firewalls, unless it is known to be no widening."""
     for name, entry in {**old, **new}.items():
-        before, after = (one[name].values if name in one else {} for one in (old, new))
+        before = old[name].values if name in old else {}
+        after = new[name].values if name in new else {}
         if entry.table in RULES:
             yield from _list_rule_change(entry, before, after)
             continue
         for key in before | after:
             if before.get(key) != after.get(key) and not _NEUTRAL_KEYS.fullmatch(key):
                 yield from _list_option_changes(entry, key, before.get(key), after.get(key))
-    orders = [
-        [name for name in one if name in other and one[name].table in RULES] for one, other in ((old, new), (new, old))
-    ]
-    if orders[0] != orders[1]:
+
+    old_order = [name for name, entry in old.items() if entry.table in RULES and name in new]
+    new_order = [name for name, entry in new.items() if entry.table in RULES and name in old]
+    if old_order != new_order:
         yield _format("firewall_reordered")
 
 
 def _list_rule_change(entry: Entry, before: Values, after: Values) -> Iterator[str]:
-    """The name of a rule is its whole line. A security group may have rules of both kinds."""
-    was_active, is_active = (bool(one) and one.get("enable", True) for one in (before, after))
+    """Yield a line if an accepting rule takes effect, or a blocking one ends. A security group counts as both.
+
+    The name of a rule is its whole line, so a changed rule appears as a deleted and an added one.
+    """
+    was_active = bool(before) and before.get("enable", True)
+    is_active = bool(after) and after.get("enable", True)
     if is_active and not was_active and entry.values["action"] not in _BLOCKING:
         yield _format("firewall_added", name=entry.name)
     elif was_active and not is_active and entry.values["action"] != "ACCEPT":
@@ -59,9 +64,13 @@ def _list_option_changes(entry: Entry, key: str, old: Any, new: Any) -> Iterator
         if entry.table == "firewall.ipset" and (removed := sorted(old_items - new_items)):
             yield _format("firewall_items_removed", name=entry.name, key=key, items=", ".join(removed))
         return
-    strict = _STRICT_VALUES.get(key)
-    if strict and (new in strict or old not in (None, *strict)):
-        return
+
+    if key in _STRICT_VALUES:
+        is_strict = new in _STRICT_VALUES[key]
+        was_loose = old is not None and old not in _STRICT_VALUES[key]
+        if is_strict or was_loose:
+            return
+
     if new is None:
         yield _format("firewall_unset", name=entry.name, key=key, value=json.dumps(old))
     else:

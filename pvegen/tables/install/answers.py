@@ -35,6 +35,7 @@ def render_answer_file(view: View, target: Target, node: NodeView, login: RootLo
     }
     if settings.first_boot:
         sections["first-boot"] = {"source": "from-iso", "ordering": settings.first_boot}
+
     cluster = view.description.cluster.name
     head = (
         f"# Answers for the installer: {node.name} of the cluster {cluster}. It erases {', '.join(settings.disks)}.\n"
@@ -61,8 +62,12 @@ def _build_answer_file_global_section(
         "root-password-hashed": login.password,
         "root-ssh-keys": login.keys,
     }
+
     # Powering off prevents a second installation from the same medium. The 8.3 installer lacks this option.
-    return section | ({"reboot-mode": "power-off"} if target.release["answer_keys"] == "-" else {})
+    has_reboot_mode = target.release["answer_keys"] == "-"
+    if has_reboot_mode:
+        section["reboot-mode"] = "power-off"
+    return section
 
 
 def _build_network_section(view: View, node: NodeView, settings: Installation) -> dict[str, Any]:
@@ -80,7 +85,7 @@ def _build_network_section(view: View, node: NodeView, settings: Installation) -
         "filter": by_mac if ":" in settings.nic else {"INTERFACE": settings.nic},
     }
     if pinned := list_pinned_names(node, settings):
-        mapping = {one.mac: one.name for one in pinned}
+        mapping = {nic.mac: nic.name for nic in pinned}
         section["interface-name-pinning"] = {"enabled": True, "mapping": mapping}
     return section
 
@@ -92,6 +97,9 @@ def _build_disk_section(settings: Installation) -> dict[str, Any]:
         section["filter"] = dict(disk.split("=", 1) for disk in settings.disks)
     else:
         section["disk-list"] = list(settings.disks)
-    if options := ({"raid": settings.raid} if settings.raid else {}) | settings.disk_options:
+
+    options = {"raid": settings.raid} if settings.raid else {}
+    options |= settings.disk_options
+    if options:
         section["lvm" if settings.filesystem in LVM else settings.filesystem] = options
     return section

@@ -34,31 +34,33 @@ def check_installer_settings(context: CheckContext) -> None:
     if not is_installation_described(view) or context.target is None:
         return
     if not context.target.release["answers_from"]:
-        tables: list[Path] = [("install",), *((*node.path, "install") for node in view.nodes)]
-        stated = [view.description.install, *(node.node.install for node in view.nodes)]
-        path = next(path for path, table in zip(tables, stated, strict=True) if has_install_settings(table))
+        tables: dict[Path, Install | None] = {("install",): view.description.install}
+        tables |= {(*node.path, "install"): node.node.install for node in view.nodes}
+        path = next(path for path, table in tables.items() if has_install_settings(table))
         context.report("target_lacks_answer_files", path, "key")
         return
-    serials: dict[str, int] = {}
+
+    node_by_serial: dict[str, int] = {}
     macs: dict[str, Path] = {}
     for node in view.nodes:
-        found = derive_installation(view, node)
-        _check_required_install_keys(context, node, found)
+        settings = derive_installation(view, node)
+        _check_required_install_keys(context, node, settings)
         _check_installer_network(context, node)
-        _check_install_disks(context, node, found, serials)
-        _check_zfs_options(context, node, found)
-        _check_nic_names(context, node, found, macs)
+        _check_install_disks(context, node, settings, node_by_serial)
+        _check_zfs_options(context, node, settings)
+        _check_nic_names(context, node, settings, macs)
 
 
 def _are_install_keys_valid(context: CheckContext, node: NodeView, *names: str) -> bool:
     """Return whether these installer settings were parsed without errors, in both [install] and [node.install]."""
-    return context.is_valid(*((*table, name) for name in names for table in (("install",), (*node.path, "install"))))
+    return all(context.is_valid(("install", name), (*node.path, "install", name)) for name in names)
 
 
-def _check_required_install_keys(context: CheckContext, node: NodeView, found: Installation) -> None:
+def _check_required_install_keys(context: CheckContext, node: NodeView, settings: Installation) -> None:
     """Report the settings that the installer requires and the description lacks."""
     wanted: list[tuple[Path, object]] = [
-        (locate_install_key(context.view, node, name), getattr(found, name)) for name in ("country", "mailto", "disks")
+        (locate_install_key(context.view, node, name), getattr(settings, name))
+        for name in ("country", "mailto", "disks")
     ]
     wanted.append((("network", "gateway"), node.main.gateway or node.main.keep))
     wanted.append((("network", "nameservers"), context.description.network.nameservers))
@@ -97,67 +99,78 @@ def _check_installer_network(context: CheckContext, node: NodeView) -> None:
             return
 
 
-def _check_install_disks(context: CheckContext, node: NodeView, found: Installation, serials: dict[str, int]) -> None:
+def _check_install_disks(
+    context: CheckContext, node: NodeView, settings: Installation, node_by_serial: dict[str, int]
+) -> None:
     path = locate_install_key(context.view, node, "disks")
-    if not found.disks or not _are_install_keys_valid(context, node, "disks"):
+    if not settings.disks or not _are_install_keys_valid(context, node, "disks"):
         return
-    properties = [disk.partition("=")[0] for disk in found.disks if "=" in disk]
-    if properties and len(properties) < len(found.disks):
+
+    properties = [disk.partition("=")[0] for disk in settings.disks if "=" in disk]
+    if properties and len(properties) < len(settings.disks):
         context.report("disk_names_mixed_with_properties", path)
     elif len(set(properties)) < len(properties):
-        again = next(name for number, name in enumerate(properties) if name in properties[:number])
-        context.report("disk_property_used_twice", path, name=again)
-    _check_raid_disk_count(context, node, found, path)
-    for number, disk in enumerate(found.disks):
-        if disk.startswith(_SERIAL) and serials.setdefault(disk, node.index) != node.index:
+        repeated = next(name for number, name in enumerate(properties) if name in properties[:number])
+        context.report("disk_property_used_twice", path, name=repeated)
+    _check_raid_disk_count(context, node, settings, path)
+
+    for number, disk in enumerate(settings.disks):
+        if not disk.startswith(_SERIAL):
+            continue
+        first_node_index = node_by_serial.setdefault(disk, node.index)
+        if first_node_index != node.index:
             context.report("install_disk_on_several_nodes", (*path, number), value=disk)
 
 
-def _check_raid_disk_count(context: CheckContext, node: NodeView, found: Installation, disks: Path) -> None:
+def _check_raid_disk_count(context: CheckContext, node: NodeView, settings: Installation, disks: Path) -> None:
     """Check that the file system supports the RAID level and the number of disks."""
     path = locate_install_key(context.view, node, "raid")
     if not _are_install_keys_valid(context, node, "raid", "filesystem"):
         return
-    count = len(found.disks)
-    facts: dict[str, Any] = {"filesystem": found.filesystem, "raid": found.raid, "count": count}
-    if found.filesystem in LVM:
-        if found.raid:
+
+    count = len(settings.disks)
+    facts: dict[str, Any] = {"filesystem": settings.filesystem, "raid": settings.raid, "count": count}
+    if settings.filesystem in LVM:
+        if settings.raid:
             context.report("raid_level_not_for_file_system", path, **facts)
         elif count > 1:
             context.report("single_disk_file_system_on_several_disks", disks, **facts)
-    elif found.raid is None:
+    elif settings.raid is None:
         _report_missing_install_keys(context, (*disks[:-1], "raid"))
-    elif found.filesystem == "btrfs" and found.raid.startswith("raidz"):
+    elif settings.filesystem == "btrfs" and settings.raid.startswith("raidz"):
         context.report("raid_level_not_for_file_system", path, **facts)
-    elif count < LEAST_DISKS[found.raid] or (found.raid == "raid10" and count % 2):
-        context.report("wrong_install_disk_count", disks, least=LEAST_DISKS[found.raid], **facts)
+    elif count < LEAST_DISKS[settings.raid] or (settings.raid == "raid10" and count % 2):
+        context.report("wrong_install_disk_count", disks, least=LEAST_DISKS[settings.raid], **facts)
 
 
-def _check_zfs_options(context: CheckContext, node: NodeView, found: Installation) -> None:
+def _check_zfs_options(context: CheckContext, node: NodeView, settings: Installation) -> None:
     """Report the options of ZFS on a node that is installed on another file system."""
-    if found.filesystem == "zfs" or not _are_install_keys_valid(context, node, "filesystem"):
+    if settings.filesystem == "zfs" or not _are_install_keys_valid(context, node, "filesystem"):
         return
-    for key in (key for key in ZFS_OPTIONS if key in found.disk_options):
+    zfs_keys = [key for key in ZFS_OPTIONS if key in settings.disk_options]
+    for key in zfs_keys:
         path = locate_install_key(context.view, node, key)
-        context.report("installer_option_needs_zfs", path, "key", key=key, filesystem=found.filesystem)
+        context.report("installer_option_needs_zfs", path, "key", key=key, filesystem=settings.filesystem)
 
 
-def _check_nic_names(context: CheckContext, node: NodeView, found: Installation, macs: dict[str, Path]) -> None:
+def _check_nic_names(context: CheckContext, node: NodeView, settings: Installation, macs: dict[str, Path]) -> None:
     """Check that nic_names covers every NIC that the node uses, with no duplicate names or MAC addresses."""
     path = locate_install_key(context.view, node, "nic_names")
-    if not found.nic_names or not _are_install_keys_valid(context, node, "nic_names"):
+    if not settings.nic_names or not _are_install_keys_valid(context, node, "nic_names"):
         return
     assert context.target is not None
     if not context.target.release["pins_nics_from"]:
         context.report("target_lacks_nic_naming", path, "key")
         return
+
     names: dict[str, Path] = {}
-    for number, one in enumerate(found.nic_names):
-        assert isinstance(one, NicName)
+    for number, nic in enumerate(settings.nic_names):
+        assert isinstance(nic, NicName)
         here: Path = (*path, number)
-        for value, known in ((one.name, names), (one.mac, macs)):
-            if value in known:
-                context.report("duplicate_nic_name_or_mac", here, value=value, first=LineReference(known[value]))
-            known.setdefault(value, here)
-    if without := [name for name in list_named_nics(node) if name not in names]:
-        context.report("nic_missing_from_nic_names", path, node=node.name, names=without)
+        for value, first_paths in ((nic.name, names), (nic.mac, macs)):
+            if value in first_paths:
+                context.report("duplicate_nic_name_or_mac", here, value=value, first=LineReference(first_paths[value]))
+            first_paths.setdefault(value, here)
+
+    if unnamed := [name for name in list_named_nics(node) if name not in names]:
+        context.report("nic_missing_from_nic_names", path, node=node.name, names=unnamed)

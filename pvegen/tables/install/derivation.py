@@ -12,6 +12,8 @@ from pvegen.tables.install.kinds import NicName
 from pvegen.tables.install.model import ZFS_OPTIONS, Install
 
 LVM = ("ext4", "xfs")
+"""The file systems that the installer puts on LVM."""
+_RAID_BY_DISK_COUNT = {1: "raid0", 2: "raid1"}
 # get_min_disks of proxmox-installer-common.
 LEAST_DISKS = {"raid0": 1, "raid1": 2, "raid10": 4, "raidz-1": 3, "raidz-2": 4, "raidz-3": 5}
 
@@ -49,30 +51,29 @@ class Installation(NamedTuple):
 
 def derive_installation(view: View, node: NodeView) -> Installation:
     """Return a node's installer settings with the defaults filled in."""
-    found = {name: _get_install_value(view, node, name) for name in Install.KEYS}
-    filesystem = found["filesystem"] or "ext4"
-    usual = "" if filesystem in LVM else {1: "raid0", 2: "raid1"}.get(len(found["disks"]))
+    values = {name: _get_install_value(view, node, name) for name in Install.KEYS}
+    filesystem = values["filesystem"] or "ext4"
+    default_raid = "" if filesystem in LVM else _RAID_BY_DISK_COUNT.get(len(values["disks"]))
     return Installation(
-        found["country"],
-        found["keyboard"] or "en-us",
-        found["mailto"],
-        filesystem,
-        found["raid"] or usual,
-        found["disks"],
-        _select_installer_nic(node, found["nic_names"]),
-        found["nic_names"],
-        found["first_boot"],
-        {name: found[name] for name in ("hdsize", *ZFS_OPTIONS) if found[name] is not None},
+        country=values["country"],
+        keyboard=values["keyboard"] or "en-us",
+        mailto=values["mailto"],
+        filesystem=filesystem,
+        raid=values["raid"] or default_raid,
+        disks=values["disks"],
+        nic=_select_installer_nic(node, values["nic_names"]),
+        nic_names=values["nic_names"],
+        first_boot=values["first_boot"],
+        disk_options={name: values[name] for name in ("hdsize", *ZFS_OPTIONS) if values[name] is not None},
     )
 
 
 def locate_install_key(view: View, node: NodeView, key: str) -> Path:
     """Return the description key path at which a node's installer setting is defined, or should be added."""
-    own = node.node.install
-    if has_install_settings(own) and (
-        getattr(own, key) not in (None, ()) or not has_install_settings(view.description.install)
-    ):
-        return (*node.path, "install", key)
+    if has_install_settings(node.node.install):
+        is_set_by_node = getattr(node.node.install, key) not in (None, ())
+        if is_set_by_node or not has_install_settings(view.description.install):
+            return (*node.path, "install", key)
     return ("install", key)
 
 
@@ -86,18 +87,18 @@ def list_lower_interfaces(node: NodeView) -> list[Interface]:
 
     The list ends early if an invalid description stacks the interfaces in a loop.
     """
-    found: list[Interface] = []
+    stack: list[Interface] = []
     interface: Interface | None = node.main
-    while interface is not None and interface not in found:
-        found.append(interface)
+    while interface is not None and interface not in stack:
+        stack.append(interface)
         lower = interface.bond_primary or next(iter(interface.lowers), "")
         interface = node.interface(lower)
-    return found
+    return stack
 
 
 def list_named_nics(node: NodeView) -> list[str]:
     """Return the NICs that the description refers to by name, not by MAC address."""
-    return [one.name for one in node.interfaces if one.kind == "nic" and ":" not in one.name]
+    return [interface.name for interface in node.interfaces if interface.kind == "nic" and ":" not in interface.name]
 
 
 def is_positional_name(name: str) -> bool:
@@ -117,7 +118,9 @@ def list_pinned_names(node: NodeView, settings: Installation) -> tuple[NicName, 
         return settings.nic_names
     stack = list_lower_interfaces(node)
     name = stack[-1].name
-    if any(one.kind == "bond" for one in stack) or not all(map(is_positional_name, [name, *list_named_nics(node)])):
+    has_bond = any(interface.kind == "bond" for interface in stack)
+    are_names_positional = all(map(is_positional_name, [name, *list_named_nics(node)]))
+    if has_bond or not are_names_positional:
         return ()
     return (NicName(name, node.node.mac),)
 
@@ -127,4 +130,4 @@ def _select_installer_nic(node: NodeView, names: tuple[Any, ...]) -> str:
     if node.node.mac:
         return node.node.mac
     name = list_lower_interfaces(node)[-1].name
-    return next((one.mac for one in names if one.name == name), name)
+    return next((nic.mac for nic in names if nic.name == name), name)

@@ -7,7 +7,7 @@ from typing import Any
 from pvegen.describe.model import kinds
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
-from pvegen.tables.install import kinds as own
+from pvegen.tables.install import kinds as kinds_install
 
 _ANSWER = "the answer file: "
 ZFS_OPTIONS = ("ashift", "compress", "checksum", "copies")
@@ -22,7 +22,7 @@ class Install(Table):
     """Settings that only the Proxmox VE installer needs. `pvegen answer` takes the rest from the other tables."""
 
     country: str | None = declare_toml_key(
-        own.COUNTRY,
+        kinds_install.COUNTRY,
         "The two-letter code of the country where the nodes are located.",
         _ANSWER + "`country`",
         '"ru"',
@@ -30,7 +30,7 @@ class Install(Table):
         derived="required by the installer",
     )
     keyboard: str | None = declare_toml_key(
-        own.KEYBOARD,
+        kinds_install.KEYBOARD,
         'The keyboard layout of the local console, such as "de" or "fr".',
         _ANSWER + "`keyboard`",
         '"en-us"',
@@ -38,7 +38,7 @@ class Install(Table):
         derived='`"en-us"`',
     )
     mailto: str | None = declare_toml_key(
-        own.MAIL,
+        kinds_install.MAIL,
         "The address that receives root's mail.",
         _ANSWER + "`mailto`",
         '"ops@example.org"',
@@ -62,7 +62,7 @@ class Install(Table):
         derived="`raid0` for one disk, `raid1` for two",
     )
     disks: tuple[str, ...] = declare_toml_key(
-        ListOf(own.DISK),
+        ListOf(kinds_install.DISK),
         "The system disks, **which the installer erases**. Give either kernel names or, for each disk, a udev "
         "property that is unique on the machine. `lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
         _ANSWER + "`disk-setup.disk-list` or `filter`",
@@ -91,8 +91,8 @@ class Install(Table):
     copies: int | None = _declare_disk_option(
         kinds.make_integer_value_type(1, 3), "`zfs`: how many copies of each block are stored.", "copies", "2"
     )
-    nic_names: tuple[own.NicName, ...] = declare_toml_key(
-        ListOf(own.NIC_NAME),
+    nic_names: tuple[kinds_install.NicName, ...] = declare_toml_key(
+        ListOf(kinds_install.NIC_NAME),
         "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "
         "by name needs an entry.",
         _ANSWER + "`network.interface-name-pinning`, since Proxmox VE 9.1",

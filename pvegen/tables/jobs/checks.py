@@ -9,8 +9,8 @@ from pvegen.describe.checks.entries import check_node_is_described
 from pvegen.describe.derivation.views import find_addresses_in_network
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.pve import datacenter as known
-from pvegen.pve import storage as storages
+from pvegen.pve import datacenter as pve_datacenter
+from pvegen.pve import storage as pve_storage
 from pvegen.tables.disks.derivation import LocalPool, find_pool_storages
 from pvegen.tables.jobs.model import Backup
 from pvegen.tables.storage.checks import check_retention_support
@@ -29,7 +29,8 @@ def check_options_and_backup_jobs(context: CheckContext) -> None:
     for number, job in enumerate(jobs):
         here: Path = ("backup", number)
         _check_backup_schedule(context, here, job)
-        _check_backup_job(context, here, job)
+        _check_guest_selection(context, here, job)
+        _check_backup_support(context, here, job)
         _check_backup_storage(context, here, job)
 
 
@@ -37,22 +38,25 @@ def _check_datacenter_options(context: CheckContext) -> None:
     options = context.description.datacenter
     for name in options.list_explicit_keys():
         value = getattr(options, name)
-        since = known.get_datacenter_setting_min_version(name, value)
+        since = pve_datacenter.get_datacenter_setting_min_version(name, value)
         if not context.target_lacks_feature(since):
             continue
-        if context.target_lacks_feature(known.OPTIONS[name].since):
+        if context.target_lacks_feature(pve_datacenter.OPTIONS[name].since):
             context.report("target_lacks_option", ("datacenter", name), "key", key=name, since=since)
         elif name == "language":
             context.report("target_may_lack_language", ("datacenter", name), value=value, since=since)
         else:
             context.report("target_lacks_option", ("datacenter", name), key=value, since=since)
+
     path: Path = ("datacenter", "mac_prefix")
     if options.mac_prefix == _DEFAULT_MAC_PREFIX and context.is_valid(path):
         context.report("value_is_already_default", path, value=_DEFAULT_MAC_PREFIX)
+
     path = ("datacenter", "next_id_upper")
     lower = options.next_id_lower or 100
     if options.next_id_upper is not None and options.next_id_upper <= lower and context.is_valid(path):
         context.report("empty_guest_id_range", path, value=options.next_id_upper, lower=lower)
+
     for name in ("migration_network", "replication_network"):
         _check_transfer_network(context, ("datacenter", name), getattr(options, name))
 
@@ -87,47 +91,56 @@ def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> No
         context.report("backup_without_schedule", here, "key")
 
 
-def _check_backup_job(context: CheckContext, here: Path, job: Backup) -> None:
-    """Check that a backup job's settings are consistent, and that the Proxmox VE version supports them."""
+def _check_guest_selection(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that a job selects its guests in only one way, and that its node and pool are described."""
     if job.guests == () and context.is_valid((*here, "guests")) and context.is_written((*here, "guests")):
         error = "empty_guest_list" if context.view.undoes_deletions else "empty_guest_list_is_ignored"
         context.report(error, (*here, "guests"))
+
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
         context.report("conflicting_guest_selection", (*here, "pool"), "key", other="guests")
     elif chosen and job.exclude:
         context.report("conflicting_guest_selection", (*here, "exclude"), "key", other=chosen[0])
+
     if job.node is not None:
         check_node_is_described(context, (*here, "node"), job.node)
     pools = {pool.name for pool in context.description.pool}
     if job.pool is not None and job.pool not in pools and context.is_valid((*here, "pool")):
         context.report_undescribed_object((*here, "pool"), "pool", job.pool)
+
+
+def _check_backup_support(context: CheckContext, here: Path, job: Backup) -> None:
+    """Check that the Proxmox VE version supports the job's settings and its ID."""
     if context.target is None:
         return
+
     for name in job.list_explicit_keys():
-        min_version = known.get_backup_setting_min_version(job, name)
-        if context.target_lacks_feature(min_version):
-            shown, part = ("zstd", "value") if name == "compress" else (name, "key")
-            context.report("target_lacks_option", (*here, name), part, key=shown, since=min_version)
-    if (
-        not context.target_lacks_feature(known.NAMED_JOBS_SINCE)
-        and context.is_valid((*here, "id"))
-        and not known.is_valid_backup_job_id(job.id)
-    ):
+        min_version = pve_datacenter.get_backup_setting_min_version(job, name)
+        if not context.target_lacks_feature(min_version):
+            continue
+        if name == "compress":
+            context.report("target_lacks_option", (*here, name), key="zstd", since=min_version)
+        else:
+            context.report("target_lacks_option", (*here, name), "key", key=name, since=min_version)
+
+    has_named_jobs = not context.target_lacks_feature(pve_datacenter.NAMED_JOBS_SINCE)
+    if has_named_jobs and context.is_valid((*here, "id")) and not pve_datacenter.is_valid_backup_job_id(job.id):
         context.report("invalid_object_id", (*here, "id"), value=job.id)
+
     check_retention_support(context, here, job)
-    for name in storages.KEEP:
+    for name in pve_storage.KEEP:
         if (
             getattr(job, name) is not None
             and context.target_lacks_feature(_CRON_RETENTION_SINCE)
-            and not context.target_lacks_feature(storages.PRUNE_SINCE)
+            and not context.target_lacks_feature(pve_storage.PRUNE_SINCE)
         ):
             context.report("target_may_corrupt_backup_option", (*here, name), "key", key=name)
 
 
 def _may_have_backup_retention(context: CheckContext, here: Path, table: object) -> bool:
     """Return whether a backup job or storage has a retention setting such as `keep_last`, even an invalid one."""
-    return any(getattr(table, name) is not None or not context.is_valid((*here, name)) for name in storages.KEEP)
+    return any(getattr(table, name) is not None or not context.is_valid((*here, name)) for name in pve_storage.KEEP)
 
 
 def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> None:
@@ -135,29 +148,34 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
     path = (*here, "storage")
     if not context.is_valid(path, ("storage",)):
         return
+
     has_retention = _may_have_backup_retention(context, here, job)
-    number, storage = next(
-        ((i, one) for i, one in enumerate(context.description.storage) if one.id == job.storage), (0, None)
-    )
-    if storage is None:
+    described_ids = [storage.id for storage in context.description.storage]
+    if job.storage not in described_ids:
         if pools := find_pool_storages(context.view).get(job.storage):
             _check_backup_storage_on_local_disks(context, path, job, pools)
-        elif job.storage not in storages.OWN:
+        elif job.storage not in pve_storage.OWN:
             context.report_undescribed_object(path, "storage", job.storage)
         if not has_retention:
             context.report("backup_without_retention", here, "key", value=job.storage)
         return
-    where: Path = ("storage", number)
-    if context.is_valid((*where, "type"), (*where, "content")) and "backup" not in storages.get_content_types(storage):
+
+    number = described_ids.index(job.storage)
+    storage = context.description.storage[number]
+    storage_path: Path = ("storage", number)
+    if context.is_valid(
+        (*storage_path, "type"), (*storage_path, "content")
+    ) and "backup" not in pve_storage.get_content_types(storage):
         context.report(
-            "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*where, "id"))
+            "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*storage_path, "id"))
         )
-    if not has_retention and not _may_have_backup_retention(context, where, storage):
+    if not has_retention and not _may_have_backup_retention(context, storage_path, storage):
         context.report("backup_without_retention", here, "key", value=job.storage)
+
     job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
-    without = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
-    if without:
-        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=without[:10])
+    lacking_nodes = [name for name in job_nodes if storage.nodes and name not in storage.nodes]
+    if lacking_nodes:
+        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=lacking_nodes[:10])
 
 
 def _check_backup_storage_on_local_disks(
@@ -170,5 +188,5 @@ def _check_backup_storage_on_local_disks(
             "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*first.path, "name"))
         )
     runners = [job.node] if job.node else [node.name for node in context.view.nodes]
-    if without := [name for name in runners if name not in pools]:
-        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=without[:10])
+    if lacking_nodes := [name for name in runners if name not in pools]:
+        context.report("backup_storage_not_on_all_nodes", path, value=job.storage, nodes=lacking_nodes[:10])

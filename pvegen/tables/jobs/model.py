@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options
-from pvegen.pve import datacenter as known
+from pvegen.pve import datacenter as pve_datacenter
 from pvegen.support.ip_types import IPNetwork
 from pvegen.tables.jobs.kinds import NOTES, NOTES_TEMPLATE
 
@@ -22,10 +21,10 @@ class Datacenter(Table):
     replication_network: IPNetwork | None  # one of OPTIONS
 
     language: str | None = declare_optional_key(
-        kinds.make_enum_value_type(*known.LANGUAGES), "Language of the web interface.", '"ru"'
+        kinds.make_enum_value_type(*pve_datacenter.LANGUAGES), "Language of the web interface.", '"ru"'
     )
     keyboard: str | None = declare_optional_key(
-        kinds.make_enum_value_type(*known.KEYBOARDS), "The keyboard layout of the guest consoles.", '"en-us"'
+        kinds.make_enum_value_type(*pve_datacenter.KEYBOARDS), "The keyboard layout of the guest consoles.", '"en-us"'
     )
     console: str | None = declare_optional_key(
         kinds.make_enum_value_type("html5", "xtermjs", "vv"),
@@ -33,16 +32,16 @@ class Datacenter(Table):
         '"html5"',
     )
     email_from: str | None = declare_optional_key(
-        own.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"'
+        kinds_cluster.MAIL, "Sender address of the cluster's mail.", '"pve@example.org"'
     )
     http_proxy: str | None = declare_optional_key(
-        own.PROXY,
+        kinds_cluster.PROXY,
         "The HTTP proxy for downloads. pvegen also passes it to APT, unless APT has a proxy of its own. "
         "If it needs a password, set it in the web interface instead.",
         '"http://10.0.0.3:3128"',
     )
     mac_prefix: str | None = declare_optional_key(
-        own.MAC_PREFIX, "First bytes of the MAC addresses of new guests.", '"02:AB:CD"'
+        kinds_cluster.MAC_PREFIX, "First bytes of the MAC addresses of new guests.", '"02:AB:CD"'
     )
     max_workers: int | None = declare_optional_key(
         kinds.make_integer_value_type(1, 64),
@@ -137,24 +136,24 @@ class Backup(Table):
     notification_mode: str | None  # one of OPTIONS
 
     id: str = declare_toml_key(
-        own.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
+        kinds_cluster.JOB_ID, "The job ID. Before Proxmox VE 7.1, jobs have no ID.", "`vzdump: <id>`", '"nightly"'
     )
-    storage: str = declare_toml_key(own.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
+    storage: str = declare_toml_key(kinds_cluster.STORAGE_ID, "The storage for the backups.", "`storage`", '"backup"')
     time: str | None = declare_optional_key(
-        own.TIME,
+        kinds_cluster.TIME,
         "The start time, in the nodes' local time. A job needs either `time` or `schedule`.",
         '"21:00"',
         "`schedule`",
         unmanaged=False,
     )
     schedule: str | None = declare_optional_key(
-        own.CALENDAR_EVENT,
+        kinds_cluster.CALENDAR_EVENT,
         "When the job runs, as a Proxmox VE calendar event. It replaces `time` and `days`.",
         '"mon..fri 2,22:30"',
         unmanaged=False,
     )
     days: tuple[str, ...] | None = declare_optional_key(
-        ListOf(kinds.make_enum_value_type(*known.DAYS)),
+        ListOf(kinds.make_enum_value_type(*pve_datacenter.DAYS)),
         "The days of the week on which the job runs at `time`.",
         '["sat"]',
         "`schedule`",
@@ -172,7 +171,7 @@ class Backup(Table):
         unmanaged=False,
     )
     pool: str | None = declare_optional_key(
-        own.GROUP_NAME, "Back up only the guests of this pool.", '"web"', unmanaged=False
+        kinds_cluster.GROUP_NAME, "Back up only the guests of this pool.", '"web"', unmanaged=False
     )
     exclude: tuple[int, ...] | None = declare_optional_key(
         ListOf(kinds.make_integer_value_type(100, 999999999)),
@@ -201,9 +200,9 @@ class Backup(Table):
         derived="a new job runs on every node, each for its own guests",
     )
     mailto: str | None = declare_optional_key(
-        own.MAIL_ADDRESSES, "The mail addresses for notifications.", '"ops@example.org"'
+        kinds_cluster.MAIL_ADDRESSES, "The mail addresses for notifications.", '"ops@example.org"'
     )
-    comment: str | None = declare_optional_key(own.TEXT, "A comment.", '"Every night"')
+    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"Every night"')
     notes_template: str | None = declare_optional_key(
         NOTES_TEMPLATE,
         "The template for the notes of each backup. Variables such as `{{guestname}}` are expanded. "
@@ -211,9 +210,9 @@ class Backup(Table):
         '"{{guestname}}, {{node}}"',
         "`notes-template`",
     )
-    keep_last: int | None = own.declare_backup_retention_setting("most recent")
-    keep_hourly: int | None = own.declare_backup_retention_setting("hourly")
-    keep_daily: int | None = own.declare_backup_retention_setting("daily")
-    keep_weekly: int | None = own.declare_backup_retention_setting("weekly")
-    keep_monthly: int | None = own.declare_backup_retention_setting("monthly")
-    keep_yearly: int | None = own.declare_backup_retention_setting("yearly")
+    keep_last: int | None = kinds_cluster.declare_backup_retention_setting("most recent")
+    keep_hourly: int | None = kinds_cluster.declare_backup_retention_setting("hourly")
+    keep_daily: int | None = kinds_cluster.declare_backup_retention_setting("daily")
+    keep_weekly: int | None = kinds_cluster.declare_backup_retention_setting("weekly")
+    keep_monthly: int | None = kinds_cluster.declare_backup_retention_setting("monthly")
+    keep_yearly: int | None = kinds_cluster.declare_backup_retention_setting("yearly")

@@ -1,4 +1,10 @@
-"""Template values for the `datacenter` and `backup` steps."""
+"""Template values for the `datacenter` and `backup` steps.
+
+- `maker`: the node that applies the step for the whole cluster.
+- `since`: the minimum Proxmox VE version that the script must check, if any.
+- `words`: the options. KEY=VALUE sets one, KEY+=PARTS keeps its other parts, and KEY?=VALUE is only for a new object.
+- `has_names`: whether the jobs are in jobs.cfg. Older versions have them in vzdump.cron, without IDs.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +12,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
-from pvegen.pve import datacenter as known
+from pvegen.pve import datacenter as pve_datacenter
 from pvegen.pve.options import format_options
 from pvegen.pve.storage import format_backup_retention
 from pvegen.pve.text import format_option_value
@@ -26,42 +32,48 @@ def plan_job_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]
 
 def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
     """Return the template values for the script step that sets the options in datacenter.cfg."""
-    options, stated = view.description.datacenter, view.description.datacenter.list_explicit_keys()
-    introduced = [known.get_datacenter_setting_min_version(name, getattr(options, name)) for name in stated]
+    options = view.description.datacenter
+    keys = options.list_explicit_keys()
+    min_versions = [pve_datacenter.get_datacenter_setting_min_version(key, getattr(options, key)) for key in keys]
     # An option that no release of the target supports has only caused a warning, and sets no minimum version.
-    since = max((one for one in introduced if not target_lacks_feature(target, one)), key=parse_version, default="4.0")
+    min_versions = [version for version in min_versions if not target_lacks_feature(target, version)]
+    since = max(min_versions, key=parse_version, default="4.0")
+
+    # format_options handles the keys in OPTIONS, which pve/options.toml declares.
+    other_keys = [key for key in keys if key not in options.OPTIONS]
     return {
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, since),
-        "words": _format_datacenter_options(options, [name for name in stated if name not in options.OPTIONS])
-        + format_options("datacenter", options),
+        "words": _format_datacenter_options(options, other_keys) + format_options("datacenter", options),
     }
 
 
-def _format_datacenter_options(options: Datacenter, stated: list[str]) -> list[str]:
+def _format_datacenter_options(options: Datacenter, keys: list[str]) -> list[str]:
     """Return the datacenter.cfg options as arguments for the shell function `want_thing`, which applies them.
 
     A property string includes only the properties that the description specifies.
     """
-    found: dict[str, str] = {}
+    assignments: dict[str, str] = {}
     parts: dict[str, list[str]] = {}
-    for name in stated:
-        definition, value = known.OPTIONS[name], format_option_value(options, name)
+    for name in keys:
+        definition, value = pve_datacenter.OPTIONS[name], format_option_value(options, name)
         if definition.part:
             parts.setdefault(definition.name, []).append(f"{definition.part}={value}")
-            found[f"{definition.name}+"] = ",".join(sorted(parts[definition.name]))
+            assignments[f"{definition.name}+"] = ",".join(sorted(parts[definition.name]))
         else:
-            found[definition.name] = value
-    return [f"{name}={value}" for name, value in found.items()]
+            assignments[definition.name] = value
+    return [f"{name}={value}" for name, value in assignments.items()]
 
 
 def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
     """Return the template values for the script step that sets up the backup jobs."""
     jobs = view.description.backup
-    has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
-    introduced = [known.get_backup_setting_min_version(job, name) for job in jobs for name in job.list_explicit_keys()]
+    has_names = not target_lacks_feature(target, pve_datacenter.NAMED_JOBS_SINCE)
+    introduced = [
+        pve_datacenter.get_backup_setting_min_version(job, name) for job in jobs for name in job.list_explicit_keys()
+    ]
     if has_names:
-        introduced.append(known.NAMED_JOBS_SINCE)
+        introduced.append(pve_datacenter.NAMED_JOBS_SINCE)
     return {
         "maker": view.nodes[0].name,
         "since": get_min_version_to_check_on_node(target, max(introduced, key=parse_version)),
@@ -83,19 +95,19 @@ def _format_guest_selection(job: Backup) -> str:
 
 def _format_job_options(job: Backup, target: Target) -> list[str]:
     """Return the backup job options that are the same for jobs in jobs.cfg and in vzdump.cron."""
-    found = [f"compress?={known.choose_default_compression(target)}"] if job.compress is None else []
+    options = [f"compress?={pve_datacenter.choose_default_compression(target)}"] if job.compress is None else []
     if job.exclude is not None:
-        found.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
+        options.append(f"exclude={','.join(sorted(map(str, job.exclude)))}")
     for name in ("mode", "compress", "node", "mailto", "comment", "notes_template", "enabled"):
         if getattr(job, name) is not None:
-            found.append(f"{name.replace('_', '-')}={format_option_value(job, name)}")
-    return found + format_options("backup", job) + format_backup_retention(job, target)
+            options.append(f"{name.replace('_', '-')}={format_option_value(job, name)}")
+    return options + format_options("backup", job) + format_backup_retention(job, target)
 
 
 def _format_weekdays(job: Backup) -> str:
     """Return the job's days in weekday order, or "" if it runs every day."""
-    days = [day for day in known.DAYS if day in (job.days or ())]
-    return ",".join(days) if len(days) < len(known.DAYS) else ""
+    days = [day for day in pve_datacenter.DAYS if day in (job.days or ())]
+    return ",".join(days) if len(days) < len(pve_datacenter.DAYS) else ""
 
 
 def _format_schedule(job: Backup, view: View) -> str:
@@ -135,8 +147,10 @@ def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:
         _format_guest_selection(job) or "all=1",
     ]
     words += _format_job_options(job, target)
+
     # All releases that use vzdump.cron accept maxfiles, but only 6.4 accepts prune-backups.
-    last = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
-    if job.keep_last is not None and words[-1] in last:
+    # The retention is the last word.
+    simple_retentions = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
+    if job.keep_last is not None and words[-1] in simple_retentions:
         words[-1] = f"maxfiles={job.keep_last}"
     return {"id": job.id, "words": words, "names_guests": bool(job.guests or job.exclude)}

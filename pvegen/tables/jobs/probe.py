@@ -1,4 +1,7 @@
-"""Imports datacenter.cfg as [datacenter], and the backup jobs as [[backup]]."""
+"""Imports datacenter.cfg as [datacenter], and the backup jobs as [[backup]].
+
+An `ImportedTable` has the TOML table, and in `left` the options that are left out, which become comments.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from pvegen.probe.sections import (
     import_option,
     parse_config_sections,
 )
-from pvegen.pve import datacenter as known
+from pvegen.pve import datacenter as pve_datacenter
 from pvegen.pve.calendar_event import find_invalid_part
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless, is_harmless
 from pvegen.pve.storage import list_legacy_options
@@ -30,7 +33,8 @@ from pvegen.targets import Target
 
 _SIMPLE_EVENT = re.compile(r"(?:([a-z.,]+) )?([0-9]{1,2}):([0-9]{2})")
 _CRON_SCHEDULE = re.compile(r"(?:([a-z0-9,-]+) )?([0-9]{1,2}):([0-9]{2})")
-_NAMES = {
+# The keys of [[backup]], by the name of their option.
+_BACKUP_KEYS = {
     key.replace("_", "-"): key
     for key in (
         "storage",
@@ -45,6 +49,12 @@ _NAMES = {
         "exclude",
     )
 } | {"vmid": "guests"}
+# The keys of [datacenter] that pve/options.toml does not declare, by their option and its property, if any.
+_DATACENTER_KEYS = {
+    (option.name, option.part): key for key, option in pve_datacenter.OPTIONS.items() if key not in Datacenter.OPTIONS
+}
+# The minute, hour, day, month, weekdays, user and command.
+_CRON_FIELD_COUNT = 7
 
 
 def import_table(context: ImportContext) -> Notes:
@@ -54,41 +64,51 @@ def import_table(context: ImportContext) -> Notes:
     notes: Notes = {("datacenter",): [import_message("option", option=option) for option in datacenter.left]}
     if datacenter.table or datacenter.left:
         context.data["datacenter"] = datacenter.table
+
     # jobs.cfg also has the sync jobs, which are described with their realms.
     sync_jobs = import_realm_sync_jobs(facts.lines["job"], import_realms(facts.lines["realm"])[0])
-    found, others = import_backup_jobs(facts, context.target, sync_jobs)
-    return notes | add_imported_tables("backup", found, others, context.data)
+    jobs, unsupported = import_backup_jobs(facts, context.target, sync_jobs)
+    return notes | add_imported_tables("backup", jobs, unsupported, context.data)
 
 
 def import_datacenter_options(lines: Sequence[str]) -> ImportedTable:
     """Return the [datacenter] table for the lines of datacenter.cfg."""
-    found = ImportedTable({}, [])
-    keys = {(option.name, option.part): key for key, option in known.OPTIONS.items() if key not in Datacenter.OPTIONS}
+    datacenter = ImportedTable({}, [])
     for line in lines:
-        name, _, text = (part.strip() for part in line.partition(":"))
+        name, _, text = map(str.strip, line.partition(":"))
         if not is_harmless("datacenter.cfg", name, text):
-            found.left.append(import_message("hidden", option=name.partition(" ")[0]))
+            datacenter.left.append(import_message("hidden", option=name.partition(" ")[0]))
             continue
-        if import_declared_option(found, "datacenter", name, text):
+        is_imported = import_declared_option(datacenter, "datacenter", name, text)
+        if is_imported:
             continue
+
         if name == "description":
             notes = "\n".join(other.partition(": ")[2] for other in lines if other.startswith("description:"))
             # A value must not start or end with a space.
             text = notes.removesuffix("%20").strip()
-        if (name, "") in keys:
-            found.table[keys[name, ""]] = convert_to_toml_value(Datacenter.KEYS[keys[name, ""]].kind, text)
-            continue
-        for part in text.split(","):
-            # The migration type may be given without "type=".
-            key, _, said = part.rpartition("=") if "=" not in part else part.partition("=")
-            key = key or "type"
-            if (name, key) == ("migration", "network"):
-                said = _normalize_network(said)
-            if (name, key) in keys:
-                found.table[keys[name, key]] = convert_to_toml_value(Datacenter.KEYS[keys[name, key]].kind, said)
-            else:
-                found.left.append(f"{name}: {part}")
-    return found
+        if key := _DATACENTER_KEYS.get((name, "")):
+            datacenter.table[key] = convert_to_toml_value(Datacenter.KEYS[key].kind, text)
+        else:
+            _import_properties(datacenter, name, text)
+    return datacenter
+
+
+def _import_properties(datacenter: ImportedTable, option: str, text: str) -> None:
+    """Add a key for each part of a property string, such as "secure,network=10.0.0.0/24"."""
+    for part in text.split(","):
+        name, equals, value = part.partition("=")
+        if not equals:
+            name, value = "", part
+        # The migration type may be given without "type=".
+        name = name or "type"
+        if (option, name) == ("migration", "network"):
+            value = _normalize_network(value)
+
+        if key := _DATACENTER_KEYS.get((option, name)):
+            datacenter.table[key] = convert_to_toml_value(Datacenter.KEYS[key].kind, value)
+        else:
+            datacenter.left.append(f"{option}: {part}")
 
 
 class _Job(NamedTuple):
@@ -100,40 +120,46 @@ class _Job(NamedTuple):
 
 
 def import_backup_jobs(
-    facts: Facts, target: Target, told_already: Container[str] = ()
+    facts: Facts, target: Target, ignored_ids: Container[str] = ()
 ) -> tuple[list[ImportedTable], list[str]]:
     """Convert a cluster's scheduled jobs to [[backup]] tables.
 
-    Return the tables, and a short text for each job that could not be converted. Jobs in `told_already` are skipped.
+    Return the tables, and a short text for each job that could not be converted. Jobs in `ignored_ids` are skipped.
     """
-    has_names = not target_lacks_feature(target, known.NAMED_JOBS_SINCE)
+    has_names = not target_lacks_feature(target, pve_datacenter.NAMED_JOBS_SINCE)
     sections = parse_config_sections("jobs.cfg", facts.lines["job"])
-    named = [_Job(*section) for section in sections if section.id not in told_already]
-    names = _NAMES | list_legacy_options(target)
-    found, others = [], []
-    for number, job in enumerate([*named, *map(_parse_vzdump_cron_line, facts.lines["cron"])], 1):
-        table = _import_backup_job(job, number, names) if bool(job.id) == has_names else None
+    named_jobs = [_Job(*section) for section in sections if section.id not in ignored_ids]
+    keys_by_option = _BACKUP_KEYS | list_legacy_options(target)
+
+    tables, unsupported = [], []
+    for number, job in enumerate([*named_jobs, *map(_parse_vzdump_cron_line, facts.lines["cron"])], 1):
+        # Scripts manage either jobs.cfg or vzdump.cron, depending on the target.
+        is_in_managed_file = bool(job.id) == has_names
+        table = _import_backup_job(job, number, keys_by_option) if is_in_managed_file else None
         if table:
-            found.append(table)
+            tables.append(table)
         else:
-            others.append(" ".join(filter(None, (f"{job.type}:", job.id, dict(job.options).get("schedule")))))
-    return found, others
+            unsupported.append(" ".join(filter(None, (f"{job.type}:", job.id, dict(job.options).get("schedule")))))
+    return tables, unsupported
 
 
-def _import_backup_job(job: _Job, number: int, names: Mapping[str, str]) -> ImportedTable | None:
+def _import_backup_job(job: _Job, number: int, keys_by_option: Mapping[str, str]) -> ImportedTable | None:
     """Return the table for a job, or None if it is no backup job, or its schedule or guests cannot be described."""
     schedule = _import_schedule(job)
     if job.type != "vzdump" or schedule is None:
         return None
-    found = ImportedTable({"id": job.id or f"job{number}", **schedule}, [])
+
+    backup = ImportedTable({"id": job.id or f"job{number}", **schedule}, [])
     for option, text in job.options:
         if option == "schedule" or (option, text) in (("all", "1"), ("enabled", "1")):
             continue
-        if not import_declared_option(found, "backup", option, text):
-            import_option(found, Backup.KEYS, names, option, text)
+        is_imported = import_declared_option(backup, "backup", option, text)
+        if not is_imported:
+            import_option(backup, Backup.KEYS, keys_by_option, option, text)
+
     # A table without a selection means all guests.
     has_all_guests = convert_to_toml_value(BOOLEAN, dict(job.options).get("all", "0")) is True
-    return found if has_all_guests or any(found.table.get(key) for key in ("guests", "pool", "exclude")) else None
+    return backup if has_all_guests or any(backup.table.get(key) for key in ("guests", "pool", "exclude")) else None
 
 
 def _import_schedule(job: _Job) -> dict[str, Any] | None:
@@ -147,10 +173,16 @@ def _import_schedule(job: _Job) -> dict[str, Any] | None:
 
 def split_calendar_event(text: str, form: re.Pattern[str] = _SIMPLE_EVENT) -> dict[str, Any] | None:
     """Return the keys `time` and `days` for a schedule, or None if they cannot express it."""
-    simple = form.fullmatch(text)
-    if simple and (days := _parse_weekdays(simple[1] or "")) is not None:
-        return {"time": f"{int(simple[2]):02}:{simple[3]}"} | ({"days": days} if days else {})
-    return None
+    match = form.fullmatch(text)
+    if not match:
+        return None
+    weekdays, hour, minute = match.groups(default="")
+    days = _parse_weekdays(weekdays)
+    if days is None:
+        return None
+
+    time = f"{int(hour):02}:{minute}"
+    return {"time": time, "days": days} if days else {"time": time}
 
 
 def _normalize_network(text: str) -> str:
@@ -163,30 +195,52 @@ def _normalize_network(text: str) -> str:
 
 def _parse_weekdays(text: str) -> list[str] | None:
     """Return the weekdays in "mon..fri,sun" (PVE::CalendarEvent) or "1-5,7" (cron), or None for any other form."""
-    numbers = {name: number for number, day in enumerate(known.DAYS) for name in (day, str(number + 1))} | {"0": 6}
-    found: list[str] = []
-    for span in text.split(",") if text else ():
+    if not text:
+        return []
+
+    indexes = {"0": pve_datacenter.DAYS.index("sun")}
+    for index, day in enumerate(pve_datacenter.DAYS):
+        indexes[day] = index
+        indexes[str(index + 1)] = index
+
+    days: list[str] = []
+    for span in text.split(","):
         first, _, last = span.replace("..", "-").partition("-")
-        those = known.DAYS[numbers.get(first, 7) : numbers.get(last or first, -1) + 1]
-        if not those:
+        start, end = indexes.get(first), indexes.get(last or first)
+        if start is None or end is None or start > end:
             return None
-        found += those
-    return found
+        days += pve_datacenter.DAYS[start : end + 1]
+    return days
 
 
 def _parse_vzdump_cron_line(line: str) -> _Job:
     """Parse a line of vzdump.cron, such as "0 21 * * 1,2 root vzdump 100 101 --storage data"."""
-    minute, hour, _, _, days, _, command, *words = [*line.replace("'", "").split(), *["-"] * 7]
-    options, guests, rest = [], [], iter(words[:-7])
-    for word in rest:
+    fields = line.replace("'", "").split()
+    fields += ["-"] * (_CRON_FIELD_COUNT - len(fields))
+    minute, hour, _day, _month, weekdays, _user, command, *arguments = fields
+
+    time = f"{hour}:{minute:0>2}"
+    schedule = time if weekdays == "*" else f"{weekdays} {time}"
+    enabled = "0" if "#" in command else "1"
+    return _Job("vzdump", "", [("schedule", schedule), *_parse_vzdump_arguments(arguments), ("enabled", enabled)])
+
+
+def _parse_vzdump_arguments(arguments: list[str]) -> list[tuple[str, str]]:
+    """Return the arguments of vzdump as the options that the job would have in jobs.cfg."""
+    options, guests = [], []
+    remaining = iter(arguments)
+    for word in remaining:
         if re.fullmatch("--[a-z][a-z-]*", word):
-            options.append((word[2:], hide_unless_harmless("jobs.cfg", word[2:], next(rest, ""))))
+            option = word.removeprefix("--")
+            value = next(remaining, "")
+            if option != "quiet":
+                options.append((option, hide_unless_harmless("jobs.cfg", option, value)))
         elif re.fullmatch("[0-9,]+", word):
             guests.append(word)
         else:
             options.append((import_message("rest_of_line"), HIDDEN))
             break
-    options = [(option, text) for option, text in options if option != "quiet"]
-    options += [("vmid", ",".join(guests))] if guests else []
-    options.append(("enabled", str(int("#" not in command))))
-    return _Job("vzdump", "", [("schedule", f"{'' if days == '*' else days + ' '}{hour}:{minute:0>2}"), *options])
+
+    if guests:
+        options.append(("vmid", ",".join(guests)))
+    return options

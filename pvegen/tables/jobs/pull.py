@@ -1,4 +1,7 @@
-"""How `pvegen pull` treats the datacenter options and backup jobs."""
+"""How `pvegen pull` treats the datacenter options and backup jobs.
+
+`PullRules` documents the attributes and methods. A "dialog" is a form of the Proxmox VE web interface.
+"""
 
 from __future__ import annotations
 
@@ -38,17 +41,21 @@ class JobRules(PullRules):
             if section.type == "vzdump":
                 schedules[section.id] = dict(section.options).get("schedule")
                 reading.add_existing(f"job/{section.id}", section.options)
-        jobs = [one.table for one in import_backup_jobs(facts, target)[0] if one.table["id"] in schedules]
+
+        imported_jobs, _ = import_backup_jobs(facts, target)
+        jobs = [job.table for job in imported_jobs if job.table["id"] in schedules]
         if facts.lines["cron"] and not schedules:
             # All jobs are in vzdump.cron, as they are before Proxmox VE 7.1.
             reading.unseen |= {f"job/{job.id}" for job in view.description.backup}
         _drop_deleted_guests(jobs, facts, view, reading)
         reading.data["backup"] = [_replace_schedule(job, {"schedule": schedules[job["id"]]}) for job in jobs]
+
         reading.data["datacenter"] = import_datacenter_options(facts.lines["option"]).table
-        options = (line.partition(": ")[::2] for line in facts.lines["option"])
-        reading.hidden_options["datacenter"] = {
-            name for name, text in options if not is_harmless("datacenter.cfg", name, text)
-        }
+        reading.hidden_options["datacenter"] = set()
+        for line in facts.lines["option"]:
+            name, _, text = line.partition(": ")
+            if not is_harmless("datacenter.cfg", name, text):
+                reading.hidden_options["datacenter"].add(name)
 
     def respell(self, values: Values, described: Values) -> Values:
         if "schedule" in described and "time" in values:
@@ -75,8 +82,13 @@ class JobRules(PullRules):
 
 
 def _drop_deleted_guests(jobs: list[Values], facts: Facts, view: View, reading: Reading) -> None:
-    """A guest that is deleted without "purge" stays in its jobs, which then fail, or skip the next guest."""
-    lost, doubtful = (set(facts.lines[key]) for key in ("lost-guest", "doubtful-guest"))
+    """Remove the deleted guests from the jobs' lists, and note the exclusions that may be of a deleted guest.
+
+    A guest that is deleted without "purge" stays in its jobs, which then fail, or skip the next guest with its ID.
+    The facts have the form "job/ID VMID" or "job/ID:exclude VMID".
+    """
+    lost = set(facts.lines["lost-guest"])
+    doubtful = set(facts.lines["doubtful-guest"])
     with_guests = {job.id for job in view.description.backup if job.guests}
     for job in jobs:
         name = f"job/{job['id']}"
@@ -84,6 +96,7 @@ def _drop_deleted_guests(jobs: list[Values], facts: Facts, view: View, reading: 
             job["exclude"] = [guest for guest in job["exclude"] if f"{name}:exclude {guest}" not in lost]
             if guests := [str(guest) for guest in job["exclude"] if f"{name}:exclude {guest}" in doubtful]:
                 reading.notes[name] = format_message("pull", "doubtful_exclusion", name=name, guests=", ".join(guests))
+
         if job.get("guests") and job["id"] in with_guests:
             job["guests"] = [guest for guest in job["guests"] if f"{name} {guest}" not in lost]
             # Without the key, it would be a job for all guests.

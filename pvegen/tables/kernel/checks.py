@@ -127,11 +127,12 @@ def _check_sysctl(
     has_firewall = firewall.enable is not False and bool(firewall.list_explicit_keys())
     has_valid_modules = context.is_valid(("kernel", "modules"), (*node.path, "kernel", "modules"))
     module = next((name for prefix, name in _SYSCTL_MODULES.items() if key.startswith(prefix)), None)
+
     if key == "kernel.hostname" or (key == "kernel.modules_disabled" and value != "0"):
         context.report("sysctl_breaks_proxmox", path, "key", key=key)
     elif _cuts_network(node, key, value):
         context.report("kernel_setting_breaks_network", path, value=f"{key} = {value}", node=node.name)
-    elif has_firewall and FIREWALL_SYSCTLS.get(key, value) != value:
+    elif has_firewall and key in FIREWALL_SYSCTLS and FIREWALL_SYSCTLS[key] != value:
         context.report("sysctl_overridden_by_firewall", path, "key", key=key)
     elif module and module not in kernel.modules and has_valid_modules:
         context.report("sysctl_module_loaded_too_late", path, "key", key=key, module=module)
@@ -139,19 +140,31 @@ def _check_sysctl(
 
 def _cuts_network(node: NodeView, key: str, value: str) -> bool:
     """Returns whether the setting turns off what the node's described network needs."""
-    interface, name = get_sysctl_interface(key), key.rpartition(".")[2]
+    scope = get_sysctl_interface(key)
+    name = key.rpartition(".")[2]
     if name == "disable_ipv6":
-        names = _list_ipv6_interfaces(node)
-        return value != "0" and bool(names) and interface in ("all", "default", *names)
+        with_ipv6 = _list_ipv6_interfaces(node)
+        return value != "0" and bool(with_ipv6) and scope in ("all", "default", *with_ipv6)
     if name == "arp_ignore":
-        return value == "8" and interface in ("all", "default", *(one.name for one in node.interfaces if one.address))
-    # Both of these keys name one setting (devinet_sysctl_forward in devinet.c).
-    key = "net.ipv4.ip_forward" if key == "net.ipv4.conf.all.forwarding" else key
-    needed = {path for one in node.interfaces for path in list_forwarding_sysctls(node, one)}
-    if name == "forwarding" and interface in ("default", *(one.name for one in node.interfaces)):
-        return value == "0" and key.startswith("net.ipv4.") and "net/ipv4/ip_forward" in needed
-    return value != "1" and key.translate(str.maketrans("./", "/.")) in needed
+        # With the value 8, the kernel answers no ARP request.
+        with_address = [interface.name for interface in node.interfaces if interface.address]
+        return value == "8" and scope in ("all", "default", *with_address)
+
+    # These are paths below /proc/sys, in which "." and "/" have the opposite roles.
+    needed_paths = {path for interface in node.interfaces for path in list_forwarding_sysctls(node, interface)}
+    interface_names = [interface.name for interface in node.interfaces]
+    if name == "forwarding" and scope in ("default", *interface_names):
+        return value == "0" and key.startswith("net.ipv4.") and "net/ipv4/ip_forward" in needed_paths
+
+    if key == "net.ipv4.conf.all.forwarding":
+        # Both of these keys name one setting (devinet_sysctl_forward in devinet.c).
+        key = "net.ipv4.ip_forward"
+    return value != "1" and key.translate(str.maketrans("./", "/.")) in needed_paths
 
 
 def _list_ipv6_interfaces(node: NodeView) -> list[str]:
-    return [one.name for one in node.interfaces if any(address.version == 6 for address in one.all_addresses)]
+    return [
+        interface.name
+        for interface in node.interfaces
+        if any(address.version == 6 for address in interface.all_addresses)
+    ]

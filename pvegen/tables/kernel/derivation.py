@@ -54,7 +54,8 @@ def get_parameter_selector(parameter: str) -> str:
 
 def are_parameters_contradictory(first: str, second: str) -> bool:
     """Returns whether the second parameter on a command line overrides the first."""
-    name, values = get_parameter_name(first), {one.partition("=")[2] for one in (first, second)}
+    name = get_parameter_name(first)
+    values = {parameter.partition("=")[2] for parameter in (first, second)}
     if name != get_parameter_name(second) or name in _CUMULATIVE or len(values) == 1:
         return False
     return name not in _REPEATABLE or values == {"on", "off"}
@@ -62,23 +63,25 @@ def are_parameters_contradictory(first: str, second: str) -> bool:
 
 def derive_kernel_settings(description: Description, node: NodeView) -> KernelSettings:
     """Returns the parameters, modules and module options of a node."""
-    found = KernelSettings({}, {}, {}, {})
+    settings = KernelSettings({}, {}, {}, {})
     tables: list[tuple[Path, Kernel]] = [
         (("kernel",), description.kernel),
         ((*node.path, "kernel"), node.node.kernel),
     ]
     for path, table in tables:
-        _replace_parameters(found.parameters, _locate_items(table.parameters, (*path, "parameters")))
+        _replace_parameters(settings.parameters, _locate_items(table.parameters, (*path, "parameters")))
+
         for name in table.modules:
-            found.blacklist.pop(name, None)
+            settings.blacklist.pop(name, None)
         for name in table.blacklist:
-            found.modules.pop(name, None)
-        found.modules.update(_locate_items(table.modules, (*path, "modules")))
-        found.blacklist.update(_locate_items(table.blacklist, (*path, "blacklist")))
+            settings.modules.pop(name, None)
+        settings.modules.update(_locate_items(table.modules, (*path, "modules")))
+        settings.blacklist.update(_locate_items(table.blacklist, (*path, "blacklist")))
+
         for module, text in (table.options or {}).items():
             options = dict.fromkeys(text.split(), (*path, "options", module))
-            _replace_parameters(found.options.setdefault(module, {}), options)
-    return found
+            _replace_parameters(settings.options.setdefault(module, {}), options)
+    return settings
 
 
 def derive_kernel_pin(description: Description, node: Node) -> str | None:
@@ -95,17 +98,18 @@ def removes_old_kernels(description: Description, node: Node) -> bool:
 
 def derive_sysctl_settings(description: Description, node: NodeView) -> dict[str, SysctlSetting]:
     """Returns the sysctl settings of a node, sorted by key, except that each follows the keys that reset it."""
-    found: dict[str, SysctlSetting] = {}
+    settings: dict[str, SysctlSetting] = {}
     for path, table in ((("sysctl",), description.sysctl), ((*node.path, "sysctl"), node.node.sysctl)):
-        found |= {key: SysctlSetting(str(value), (*path, key)) for key, value in (table or {}).items()}
-    keys = sorted(found)
+        settings |= {key: SysctlSetting(str(value), (*path, key)) for key, value in (table or {}).items()}
+
+    keys = sorted(settings)
     ordered: dict[str, SysctlSetting] = {}
 
     def add(key: str) -> None:
         for earlier in keys:
             if earlier not in ordered and resets_sysctl(earlier, key):
                 add(earlier)
-        ordered[key] = found[key]
+        ordered[key] = settings[key]
 
     for key in keys:
         add(key)
@@ -121,15 +125,19 @@ def resets_sysctl(key: str, other: str) -> bool:
     if key in FORWARDING_SYSCTLS:
         is_forwarding = other.startswith("net.ipv4.conf.") and other.endswith(".forwarding")
         return other == "net.ipv4.conf.all.accept_redirects" or (is_forwarding and other not in FORWARDING_SYSCTLS)
+
     source, receiver = get_sysctl_interface(key), get_sysctl_interface(other)
     if source not in ("all", "default") or receiver in (None, "all", source):
         return False
-    parts, other_parts = key.split("."), other.split(".")
-    return (parts[:3], parts[4]) == (other_parts[:3], other_parts[4])
+    _net, protocol, section, _interface, name = key.split(".")
+    return other.startswith(f"net.{protocol}.{section}.") and other.endswith(f".{name}")
 
 
 def get_sysctl_interface(key: str) -> str | None:
-    """Returns the interface that a sysctl key belongs to, which may be "all" or "default"."""
+    """Returns the interface that a sysctl key belongs to, which may be "all" or "default".
+
+    Such a key has the form net.PROTOCOL.conf|neigh.INTERFACE.NAME, with "/" for each dot in the interface's name.
+    """
     parts = key.split(".")
     is_of_interface = len(parts) == 5 and parts[0] == "net" and parts[2] in ("conf", "neigh")
     return parts[3].replace("/", ".") if is_of_interface else None
@@ -142,6 +150,7 @@ def _locate_items(items: Sequence[str], path: Path) -> dict[str, Path]:
 def _replace_parameters(parameters: dict[str, Path], later: dict[str, Path]) -> None:
     """Appends the later parameters, and removes those that they replace."""
     replaced = set(map(get_parameter_selector, later))
-    for parameter in [one for one in parameters if get_parameter_selector(one) in replaced]:
-        del parameters[parameter]
+    for parameter in list(parameters):
+        if get_parameter_selector(parameter) in replaced:
+            del parameters[parameter]
     parameters.update(later)

@@ -1,4 +1,8 @@
-"""Template values for the steps `kernel` and `sysctl`."""
+"""Template values for the steps `kernel` and `sysctl`.
+
+A selector says which existing kernel parameters a described one replaces: "NAME" all of that name, and "NAME=VALUE"
+only that one. A file's `follow_up` is what must be rebuilt after it changes.
+"""
 
 from __future__ import annotations
 
@@ -39,23 +43,24 @@ def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
     """Returns the step for the node's kernel pin, parameters and modules, if it has any."""
     kernel = derive_kernel_settings(view.description, node)
     pin = derive_kernel_pin(view.description, node.node)
-    if not any(kernel) and not pin:
+    if not (kernel.parameters or kernel.modules or kernel.blacklist or kernel.options or pin):
         return []
+
     parameters = list(kernel.parameters)
     selectors = list(dict.fromkeys(map(get_parameter_selector, parameters)))
     is_alt = target.release["package_manager"] == "rpm"
     grub = _format_grub_settings(parameters, selectors)
     modprobe = [f"blacklist {module}" for module in sorted(kernel.blacklist)]
     modprobe += [f"options {module} {' '.join(options)}" for module, options in sorted(kernel.options.items())]
-    files = [
-        {"path": path, "text": text, "follow_up": follow_up}
-        for path, text, follow_up, is_used in (
-            (GRUB_DROP_IN, _HEADING + grub, "boot-entries", parameters and not is_alt),
-            (MODPROBE_FILE, _format_file(modprobe), "initramfs", modprobe),
-            (MODULES_FILE, _format_file(kernel.modules), "", kernel.modules),
-        )
-        if is_used
-    ]
+
+    files = []
+    if parameters and not is_alt:
+        files.append({"path": GRUB_DROP_IN, "text": _HEADING + grub, "follow_up": "boot-entries"})
+    if modprobe:
+        files.append({"path": MODPROBE_FILE, "text": _format_file(modprobe), "follow_up": "initramfs"})
+    if kernel.modules:
+        files.append({"path": MODULES_FILE, "text": _format_file(kernel.modules), "follow_up": ""})
+
     values: dict[str, Any] = {
         "parameters": " ".join(parameters),
         "selectors": " ".join(selectors),
@@ -76,6 +81,7 @@ def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
     settings = derive_sysctl_settings(view.description, node)
     if not settings:
         return []
+
     interfaces = {interface.name for interface in node.managed_interfaces}
     # Changing from one name of IP forwarding to the other must not turn it off in between.
     synonyms = FORWARDING_SYSCTLS if any(key in settings for key in FORWARDING_SYSCTLS) else ()
@@ -88,7 +94,7 @@ def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
                 "key": key,
                 "value": setting.value,
                 "is_of_described_interface": get_sysctl_interface(key) in interfaces,
-                "is_set_by_firewall": FIREWALL_SYSCTLS.get(key, setting.value) != setting.value,
+                "is_set_by_firewall": key in FIREWALL_SYSCTLS and FIREWALL_SYSCTLS[key] != setting.value,
                 "resets": [other for other in settings if resets_sysctl(key, other)],
             }
             for key, setting in settings.items()
@@ -104,8 +110,17 @@ def _format_file(lines: Iterable[str]) -> str:
 
 def _format_grub_settings(parameters: Sequence[str], selectors: Sequence[str]) -> str:
     """Returns shell code for grub-mkconfig that merges the parameters into those which its other files have set."""
-    any_value = '(=([^ "]|"[^"]*")*)?'
-    patterns = [one.replace(".", "[.]").replace("+", "[+]") for one in selectors]
-    names = "|".join(one.replace("_", "[-_]") for one in patterns if "=" not in one)
-    alternatives = [f"({names}){any_value}"] * bool(names) + [one for one in patterns if "=" in one]
-    return _GRUB_SETTINGS.format(parameters=" ".join(parameters), pattern=f" ({'|'.join(alternatives)}) ")
+    names, alternatives = [], []
+    for selector in selectors:
+        escaped = selector.replace(".", "[.]").replace("+", "[+]")
+        if "=" in selector:
+            alternatives.append(escaped)
+        else:
+            names.append(escaped.replace("_", "[-_]"))
+    if names:
+        any_value = '(=([^ "]|"[^"]*")*)?'
+        alternatives.insert(0, f"({'|'.join(names)}){any_value}")
+
+    # The sed command deletes each match from the command line.
+    replaced_parameter = f" ({'|'.join(alternatives)}) "
+    return _GRUB_SETTINGS.format(parameters=" ".join(parameters), pattern=replaced_parameter)

@@ -1,4 +1,7 @@
-"""Imports the kernel parameters and modules of the nodes."""
+"""Imports the kernel parameters and modules of the nodes.
+
+A "recorded" setting is one that a node script has applied. The probe finds the others in the node's configuration.
+"""
 
 from __future__ import annotations
 
@@ -36,40 +39,51 @@ def import_table(context: ImportContext) -> Notes:
 
 def list_skipped_settings(nodes: Sequence[Facts], table: str) -> list[str]:
     """Returns a comment for each reason why the probe has skipped settings of this table."""
-    return [
-        import_message(message, names=", ".join(names))
-        for reason, message in _SKIPPED.items()
-        if (names := sorted({name for facts in nodes for name in facts.lines[f"{table}-{reason}"]}))
-    ]
+    comments = []
+    for reason, message in _SKIPPED.items():
+        names = {name for facts in nodes for name in facts.lines[f"{table}-{reason}"]}
+        if names:
+            comments.append(import_message(message, names=", ".join(sorted(names))))
+    return comments
 
 
 def _read_kernel_table(facts: Facts) -> dict[str, Any]:
     """Returns a node's settings. The recorded ones replace the others, as they do on the node."""
-    options: dict[str, dict[str, str]] = {}
-    found = [line.partition(" ") for line in facts.lines["kernel-option"]]
-    for module, _, option in [*found, *(one.partition(".") for one in _list_recorded(facts, "module-option"))]:
-        # The node's key zfs_arc_max describes this one.
-        if not option.startswith("zfs_arc_max="):
-            options.setdefault(module, {})[option.partition("=")[0]] = option
     recorded = _list_recorded(facts, "parameter")
     replaced = set(map(get_parameter_selector, recorded))
-    parameters = [one for one in facts.lines["kernel-parameter"] if get_parameter_selector(one) not in replaced]
+    parameters = [word for word in facts.lines["kernel-parameter"] if get_parameter_selector(word) not in replaced]
+
     loaded = _list_recorded(facts, "module")
     blacklist = sorted({*facts.lines["kernel-blacklist"], *_list_recorded(facts, "blacklist")} - {*loaded})
     modules = dict.fromkeys(name.replace("-", "_") for name in (*loaded, *facts.lines["kernel-module"]))
+
     table = {
         "parameters": list(dict.fromkeys([*parameters, *recorded])),
         "modules": [name for name in modules if name not in blacklist],
         "blacklist": blacklist,
         "pin": facts.get_records("kernel-pin").get("pin") or next(iter(facts.lines["kernel-pin"]), None),
-        "options": {module: " ".join(found.values()) for module, found in sorted(options.items())},
+        "options": _read_module_options(facts),
     }
     return {key: value for key, value in table.items() if value}
 
 
+def _read_module_options(facts: Facts) -> dict[str, str]:
+    """Returns each module's options, from the facts "MODULE NAME=VALUE" and the records "MODULE.NAME=VALUE"."""
+    settings = [line.partition(" ") for line in facts.lines["kernel-option"]]
+    settings += [record.partition(".") for record in _list_recorded(facts, "module-option")]
+
+    by_module: dict[str, dict[str, str]] = {}
+    for module, _, option in settings:
+        # The node's key zfs_arc_max describes this one.
+        if not option.startswith("zfs_arc_max="):
+            name = option.partition("=")[0]
+            by_module.setdefault(module, {})[name] = option
+    return {module: " ".join(options.values()) for module, options in sorted(by_module.items())}
+
+
 def _list_recorded(facts: Facts, kind: str) -> list[str]:
     """Returns the recorded settings of this kind, except those whose value the probe has withheld."""
-    return [setting for setting, mark in facts.get_records(kind).items() if mark]
+    return [setting for setting, is_complete in facts.get_records(kind).items() if is_complete]
 
 
 def list_records(view: View, node: NodeView) -> dict[str, set[str]]:

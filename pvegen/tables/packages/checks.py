@@ -1,4 +1,8 @@
-"""Checks the described packages and APT repositories."""
+"""Checks the described packages and APT repositories.
+
+A target's `form` is the format of its APT sources: "list", "sources" (deb822), "rpm" (ALT), or "" if pvegen manages
+none. The `at` of a repository is "enterprise", "no-subscription" or a URL.
+"""
 
 from __future__ import annotations
 
@@ -21,37 +25,42 @@ PROXMOX_RELEASE_KEYS = {
 
 def check_apt_repositories(context: CheckContext) -> None:
     """Check that each APT repository and the Ceph release are available for the nodes' OS and Proxmox VE version."""
-    stated = context.description.packages
+    packages = context.description.packages
     if context.target is None:
         return
-    known = context.target.packages
+    target_packages = context.target.packages
     for name in ("proxmox", "ceph", "ceph_release", "system", "security"):
         path: Path = ("packages", name)
-        if getattr(stated, name) is None or not context.is_valid(path):
+        if getattr(packages, name) is None or not context.is_valid(path):
             continue
-        if known["form"] == "" or (known["form"] == "rpm" and name != "system"):
+        if target_packages["form"] == "" or (target_packages["form"] == "rpm" and name != "system"):
             context.report("target_lacks_repository", path, "key", key=name)
-    if stated.ceph is None or known["form"] in ("", "rpm"):
+
+    if packages.ceph is None or target_packages["form"] in ("", "rpm"):
         return
     release: Path = ("packages", "ceph_release")
-    if stated.ceph_release is None and "/" not in stated.ceph.at:
-        context.report("missing_ceph_release", ("packages", "ceph"), known=known["ceph"])
-    elif stated.ceph_release is not None and stated.ceph_release not in known["ceph"] and context.is_valid(release):
-        context.report("target_lacks_ceph_release", release, value=stated.ceph_release, known=known["ceph"])
+    if packages.ceph_release is None and "/" not in packages.ceph.at:
+        context.report("missing_ceph_release", ("packages", "ceph"), known=target_packages["ceph"])
+    elif (
+        packages.ceph_release is not None
+        and packages.ceph_release not in target_packages["ceph"]
+        and context.is_valid(release)
+    ):
+        context.report("target_lacks_ceph_release", release, value=packages.ceph_release, known=target_packages["ceph"])
 
 
 def check_installation(context: CheckContext) -> None:
     """Check that Proxmox VE can be installed with `proxmox_key`."""
-    stated, path = context.description.packages, ("packages", "proxmox_key")
-    if stated.proxmox_key is None or context.target is None or not context.is_valid(path, ("packages", "proxmox")):
+    packages, path = context.description.packages, ("packages", "proxmox_key")
+    if packages.proxmox_key is None or context.target is None or not context.is_valid(path, ("packages", "proxmox")):
         return
     if context.target.packages["suite"] != _INSTALLATION_SUITE:
         context.report("target_lacks_installation", path, "key")
-    elif stated.proxmox is None or stated.proxmox.at == "enterprise":
+    elif packages.proxmox is None or packages.proxmox.at == "enterprise":
         context.report("installation_without_repository", path, "key")
-    elif armor_public_keys(stated.proxmox_key.data) is None:
+    elif armor_public_keys(packages.proxmox_key.data) is None:
         context.report("invalid_openpgp_key", path)
-    elif stated.proxmox.at == "no-subscription" and not _has_only_proxmox_keys(stated.proxmox_key.data):
+    elif packages.proxmox.at == "no-subscription" and not _has_only_proxmox_keys(packages.proxmox_key.data):
         context.report("signing_key_without_domain", path)
 
 
@@ -69,22 +78,22 @@ def check_packages(context: CheckContext) -> None:
         _check_repository(context, ("packages", "repository", number), repository)
 
 
-def _check_package_lists(context: CheckContext, path: Path, stated: Packages | NodePackages) -> None:
+def _check_package_lists(context: CheckContext, path: Path, packages: Packages | NodePackages) -> None:
     vital = [*_VITAL_PACKAGES, *(context.target.release["packages"] if context.target else ())]
-    for number, name in enumerate(stated.remove):
+    for number, name in enumerate(packages.remove):
         here: Path = (*path, "remove", number)
         if not context.is_valid(here):
             continue
         if name in vital:
             context.report("required_package_removed", here, value=name)
-        elif name in stated.install and context.is_valid((*path, "install")):
+        elif name in packages.install and context.is_valid((*path, "install")):
             context.report("package_installed_and_removed", here, value=name, first=LineReference((*path, "install")))
     if context.target is None:
         return
     form = context.target.packages["form"]
-    if stated.components and form == "" and context.is_valid((*path, "components")):
+    if packages.components and form == "" and context.is_valid((*path, "components")):
         context.report("target_lacks_repository", (*path, "components"), "key", key="components")
-    if stated.backports and form in ("", "rpm") and context.is_valid((*path, "backports")):
+    if packages.backports and form in ("", "rpm") and context.is_valid((*path, "backports")):
         context.report("target_lacks_repository", (*path, "backports"), "key", key="backports")
 
 
@@ -92,15 +101,17 @@ def _check_repository(context: CheckContext, path: Path, repository: Repository)
     if context.target is None or not context.is_valid(*((*path, key) for key in repository.KEYS)):
         return
     form = context.target.packages["form"]
-    needed, unknown = ("signer", "key") if form == "rpm" else ("key", "signer")
-    flat = [suite.endswith("/") for suite in repository.suites]
+    signing_key, wrong_key = ("signer", "key") if form == "rpm" else ("key", "signer")
+    # A flat repository has a directory in place of a suite, and no components.
+    are_flat = [suite.endswith("/") for suite in repository.suites]
     if form == "":
         context.report("target_lacks_repository", (*path, "name"), key=repository.name)
-    elif getattr(repository, unknown) is not None:
-        context.report("target_lacks_signing_key_option", (*path, unknown), "key", key=unknown, other=needed)
-    elif getattr(repository, needed) is None:
-        context.report("repository_without_signing_key", (*path, "name"), value=repository.name, key=needed)
+    elif getattr(repository, wrong_key) is not None:
+        context.report("target_lacks_signing_key_option", (*path, wrong_key), "key", key=wrong_key, other=signing_key)
+    elif getattr(repository, signing_key) is None:
+        context.report("repository_without_signing_key", (*path, "name"), value=repository.name, key=signing_key)
     elif repository.key is not None and armor_public_keys(repository.key.data) is None:
         context.report("invalid_openpgp_key", (*path, "key"))
-    if any(flat) and (repository.components or not all(flat) or form == "rpm"):
+
+    if any(are_flat) and (repository.components or not all(are_flat) or form == "rpm"):
         context.report("invalid_flat_repository", (*path, "suites"))

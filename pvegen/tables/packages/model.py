@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf, make_regex_value_type
 from pvegen.describe.model.node_scope import declare_nodes_key
@@ -30,7 +29,7 @@ class Repository(Table):
 
     name: str = declare_toml_key(_NAME, "A name for its files.", _REPOSITORY_FILE, '"vendor"')
     url: str = declare_toml_key(
-        own.MIRROR, "The repository's URL.", _REPOSITORY_FILE, '"https://packages.example.org/debian"'
+        kinds_cluster.MIRROR, "The repository's URL.", _REPOSITORY_FILE, '"https://packages.example.org/debian"'
     )
     suites: tuple[str, ...] = declare_toml_key(
         ListOf(_SUITE, at_least=1),
@@ -114,8 +113,8 @@ class Packages(Table):
 
     install: tuple[str, ...] = _SHARED_KEYS["install"]
     remove: tuple[str, ...] = _SHARED_KEYS["remove"]
-    proxmox: own.PackageRepository | None = declare_toml_key(
-        own.SOURCE,
+    proxmox: kinds_cluster.PackageRepository | None = declare_toml_key(
+        kinds_cluster.SOURCE,
         'The Proxmox VE repository: "enterprise", "no-subscription", or the URL of a mirror or a mounted medium '
         "(`file:///...`). Add the component after the URL unless it is `pve-no-subscription`.",
         _FILES + "proxmox.list` or `.sources`",
@@ -134,8 +133,8 @@ class Packages(Table):
         default=None,
         derived="no installation",
     )
-    ceph: own.PackageRepository | None = declare_toml_key(
-        own.SOURCE,
+    ceph: kinds_cluster.PackageRepository | None = declare_toml_key(
+        kinds_cluster.SOURCE,
         'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
         _FILES + "ceph.list` or `.sources`",
         '"http://10.0.0.9/debian/ceph-squid"',
@@ -143,14 +142,14 @@ class Packages(Table):
         unmanaged=True,
     )
     ceph_release: str | None = declare_toml_key(
-        own.CEPH_RELEASE,
+        kinds_cluster.CEPH_RELEASE,
         "The Ceph release that the cluster runs or will run.",
         _FILES + "ceph.list` or `.sources`",
         '"squid"',
         default=None,
     )
     system: str | None = declare_toml_key(
-        own.MIRROR,
+        kinds_cluster.MIRROR,
         "The mirror or medium for the base system: Debian, or the ALT branch.",
         _FILES + "system.list` or `.sources`",
         '"http://10.0.0.9/debian"',
@@ -158,7 +157,7 @@ class Packages(Table):
         unmanaged=True,
     )
     security: str | None = declare_toml_key(
-        own.MIRROR,
+        kinds_cluster.MIRROR,
         "The mirror or medium for Debian's security updates.",
         _FILES + "security.list` or `.sources`",
         '"http://10.0.0.9/debian-security"',

@@ -1,4 +1,8 @@
-"""The steps of [packages]: `packages` and `repositories` write APT's sources, and `install` runs APT."""
+"""The steps of [packages]: `packages` and `repositories` write APT's sources, and `install` runs APT.
+
+A target's `form` is the format of its APT sources: "list", "sources" (deb822) or "rpm" (ALT). The `at` of a repository
+is "enterprise", "no-subscription" or a URL.
+"""
 
 from __future__ import annotations
 
@@ -31,22 +35,23 @@ class _Repository(NamedTuple):
 
 def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the steps that a node needs for [packages] and [node.packages]."""
-    shared, own = view.description.packages, node.node.packages
-    components = list(dict.fromkeys([*shared.components, *own.components]))
-    has_backports = shared.backports if own.backports is None else own.backports
+    cluster_table, node_table = view.description.packages, node.node.packages
+    components = list(dict.fromkeys([*cluster_table.components, *node_table.components]))
+    has_backports = cluster_table.backports if node_table.backports is None else node_table.backports
     backports = f"{target.packages['suite']}-backports" if has_backports else ""
-    repositories = select_node_entries(shared.repository, node.name, "name")
+    repositories = select_node_entries(cluster_table.repository, node.name, "name")
     install, remove = list_described_packages(view, node)
+
     steps = []
     if sources := plan_apt_repositories(view, target):
-        steps.append(Step("packages", "packages", {"sources": sources, "further": [*components, *backports.split()]}))
+        further = [*components, backports] if backports else list(components)
+        steps.append(Step("packages", "packages", {"sources": sources, "further": further}))
     if components or backports or repositories:
         steps.append(_plan_further_repositories(target, components, backports, repositories))
     if install or remove:
         described = _list_described_sources(view, target, node) if install else []
         steps.append(Step("install", "install", {"install": install, "remove": remove, "sources": described}))
-    if not steps:
-        return []
+
     if proxy := view.description.datacenter.http_proxy:
         return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]
     return steps
@@ -54,9 +59,9 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
 
 def list_described_packages(view: View, node: NodeView) -> tuple[list[str], list[str]]:
     """Return the packages that a node must have, and those that it must not have."""
-    shared, own = view.description.packages, node.node.packages
-    install = {*shared.install} - {*own.remove} | {*own.install}
-    remove = {*shared.remove} - {*own.install} | {*own.remove}
+    cluster_table, node_table = view.description.packages, node.node.packages
+    install = set(cluster_table.install).difference(node_table.remove).union(node_table.install)
+    remove = set(cluster_table.remove).difference(node_table.install).union(node_table.remove)
     return sorted(install), sorted(remove)
 
 
@@ -67,18 +72,18 @@ def get_repository_keyring(name: str) -> str:
 
 def _list_described_sources(view: View, target: Target, node: NodeView) -> list[str]:
     """Return the URIs of a node's described repositories, and the source files that [[file]] writes."""
-    sources = [one.uri for one in _list_repositories(view, target)]
-    sources += [one.url for one in select_node_entries(view.description.packages.repository, node.name, "name")]
+    sources = [entry.uri for entry in _list_repositories(view, target)]
+    sources += [entry.url for entry in select_node_entries(view.description.packages.repository, node.name, "name")]
     files = select_node_entries(view.description.file, node.name, "path")
-    sources += [one.path for one in files if one.path.startswith("/etc/apt/sources.list") and not one.absent]
+    sources += [file.path for file in files if file.path.startswith("/etc/apt/sources.list") and not file.absent]
     return list(dict.fromkeys(sources))
 
 
 def plan_apt_repositories(view: View, target: Target) -> list[dict[str, Any]]:
     """Return the kind, file name and file content of the repositories of Proxmox VE, Ceph and the base system."""
     return [
-        {"kind": one.kind, "file": _get_source_path(one, target), "text": _format_source_file(one, target)}
-        for one in _list_repositories(view, target)
+        {"kind": source.kind, "file": _get_source_path(source, target), "text": _format_source_file(source, target)}
+        for source in _list_repositories(view, target)
     ]
 
 
@@ -96,7 +101,9 @@ def _plan_further_repositories(
 ) -> Step:
     files = [file for repository in repositories for file in _list_repository_files(repository, target)]
     # Only the node knows which format its entries for the base system have.
-    copies = [f"{_SOURCES}components.{suffix}" for suffix in ("list", "sources")] if components or backports else []
+    component_files = (
+        [f"{_SOURCES}components.{suffix}" for suffix in ("list", "sources")] if components or backports else []
+    )
     paths = [file["path"] for file in files]
     # The step itself removes a repository's file in the format of earlier releases.
     paths += [path.removesuffix(".sources") + ".list" for path in paths if path.endswith(".sources")]
@@ -106,57 +113,86 @@ def _plan_further_repositories(
         "components": components,
         "backports": backports,
         "files": files,
-        "paths": [*copies, *paths],
+        "paths": [*component_files, *paths],
     }
     return Step("repositories", "repositories", values)
 
 
-def _list_repository_files(stated: Repository, target: Target) -> Iterator[dict[str, str]]:
+def _list_repository_files(table: Repository, target: Target) -> Iterator[dict[str, str]]:
     """Yield the path and the text of a repository's key, and then those of its source file."""
-    kind, is_rpm = f"repository-{stated.name}", target.packages["form"] == "rpm"
-    suites = list(stated.suites) or (["x86_64", "noarch"] if is_rpm else [target.packages["suite"]])
-    components = " ".join(stated.components) or ("classic" if is_rpm else "" if suites[0].endswith("/") else "main")
-    if is_rpm:
-        one = _Repository(kind, stated.url.replace("file://", "file:"), suites, components, stated.signer or "")
+    kind = f"repository-{table.name}"
+    components = " ".join(table.components)
+    if target.packages["form"] == "rpm":
+        suites = list(table.suites) or ["x86_64", "noarch"]
+        uri = table.url.replace("file://", "file:")
+        repository = _Repository(kind, uri, suites, components or "classic", table.signer or "")
     else:
-        one = _Repository(kind, stated.url, suites, components, get_repository_keyring(stated.name))
-        yield {"path": one.key, "text": (stated.key and armor_public_keys(stated.key.data)) or ""}
-    yield {"path": _get_source_path(one, target), "text": _format_source_file(one, target)}
+        suites = list(table.suites) or [target.packages["suite"]]
+        is_flat = suites[0].endswith("/")
+        if not components and not is_flat:
+            components = "main"
+        repository = _Repository(kind, table.url, suites, components, get_repository_keyring(table.name))
+        armored_key = armor_public_keys(table.key.data) if table.key else None
+        yield {"path": repository.key, "text": armored_key or ""}
+
+    yield {"path": _get_source_path(repository, target), "text": _format_source_file(repository, target)}
 
 
-def _get_source_path(one: _Repository, target: Target) -> str:
-    return f"{_SOURCES}{one.kind}.{'sources' if target.packages['form'] == 'sources' else 'list'}"
+def _get_source_path(repository: _Repository, target: Target) -> str:
+    return f"{_SOURCES}{repository.kind}.{'sources' if target.packages['form'] == 'sources' else 'list'}"
 
 
-def _format_source_file(one: _Repository, target: Target) -> str:
+def _format_source_file(repository: _Repository, target: Target) -> str:
     format_lines = _format_deb822_stanza if target.packages["form"] == "sources" else _format_sources_list_lines
-    return "".join(f"{line}\n" for line in format_lines(one, target))
+    return "".join(f"{line}\n" for line in format_lines(repository, target))
 
 
 def _list_repositories(view: View, target: Target) -> Iterator[_Repository]:
-    stated, known = view.description.packages, target.packages
-    suite, key = known["suite"], known["key"]
-    if stated.proxmox is not None:
-        server = _SERVERS.get(stated.proxmox.at)
-        component = stated.proxmox.component or f"pve-{stated.proxmox.at if server else 'no-subscription'}"
-        yield _Repository("proxmox", f"{server}/debian/pve" if server else stated.proxmox.at, [suite], component, key)
-    if stated.ceph is not None:
-        # Before Proxmox VE 8, there is no separate enterprise repository for Ceph.
-        at = stated.ceph.at if known["ceph_by_key"] or "/" in stated.ceph.at else "no-subscription"
-        component = "main" if not known["ceph_by_key"] else at if at in _SERVERS else "no-subscription"
-        uri = f"{_SERVERS[at]}/debian/ceph-{stated.ceph_release}" if at in _SERVERS else at
-        yield _Repository("ceph", uri, [suite], stated.ceph.component or component, key)
-    if stated.system is not None and known["form"] == "rpm":
+    packages, target_packages = view.description.packages, target.packages
+    suite, key = target_packages["suite"], target_packages["key"]
+    if packages.proxmox is not None:
+        origin = packages.proxmox.at
+        if origin in _SERVERS:
+            uri, component = f"{_SERVERS[origin]}/debian/pve", f"pve-{origin}"
+        else:
+            uri, component = origin, "pve-no-subscription"
+        yield _Repository("proxmox", uri, [suite], packages.proxmox.component or component, key)
+
+    if packages.ceph is not None:
+        uri, component = _locate_ceph_repository(packages.ceph.at, packages.ceph_release, target)
+        yield _Repository("ceph", uri, [suite], packages.ceph.component or component, key)
+
+    if packages.system is not None and target_packages["form"] == "rpm":
         suites = [f"{suite}/branch/{kind}" for kind in ("x86_64", "noarch")]
-        yield _Repository("system", stated.system.replace("file://", "file:"), suites, "classic", key)
-    elif stated.system is not None:
+        yield _Repository("system", packages.system.replace("file://", "file:"), suites, "classic", key)
+    elif packages.system is not None:
         yield _Repository(
-            "system", stated.system, [suite, f"{suite}-updates"], known["components"], get_debian_keyring(target)
+            "system",
+            packages.system,
+            [suite, f"{suite}-updates"],
+            target_packages["components"],
+            get_debian_keyring(target),
         )
-    if stated.security is not None:
+    if packages.security is not None:
         yield _Repository(
-            "security", stated.security, [known["security"]], known["components"], get_debian_keyring(target)
+            "security",
+            packages.security,
+            [target_packages["security"]],
+            target_packages["components"],
+            get_debian_keyring(target),
         )
+
+
+def _locate_ceph_repository(origin: str, release: str | None, target: Target) -> tuple[str, str]:
+    """Return the URI and the default component of Ceph's repository. `origin` is a name in _SERVERS, or a URL."""
+    # Before Proxmox VE 8, there is no separate enterprise repository for Ceph.
+    has_enterprise_repository = target.packages["ceph_by_key"]
+    public_component = "no-subscription" if has_enterprise_repository else "main"
+    if origin not in _SERVERS:
+        return origin, public_component
+    if origin == "enterprise" and has_enterprise_repository:
+        return f"{_SERVERS['enterprise']}/debian/ceph-{release}", "enterprise"
+    return f"{_SERVERS['no-subscription']}/debian/ceph-{release}", public_component
 
 
 def get_debian_keyring(target: Target) -> str:
@@ -164,23 +200,23 @@ def get_debian_keyring(target: Target) -> str:
     return _DEBIAN_KEY if target.packages["form"] == "sources" else ""
 
 
-def _format_deb822_stanza(one: _Repository, _: Target) -> Iterator[str]:
+def _format_deb822_stanza(repository: _Repository, _: Target) -> Iterator[str]:
     """Yield the lines of a repository in the deb822 format, which Proxmox VE 9 uses."""
-    yield from ("Types: deb", f"URIs: {one.uri}", f"Suites: {' '.join(one.suites)}")
-    if one.components:
-        yield f"Components: {one.components}"
-    yield f"Signed-By: {one.key}"
-    if one.uri.startswith("file:"):
+    yield from ("Types: deb", f"URIs: {repository.uri}", f"Suites: {' '.join(repository.suites)}")
+    if repository.components:
+        yield f"Components: {repository.components}"
+    yield f"Signed-By: {repository.key}"
+    if repository.uri.startswith("file:"):
         # A local medium is never refreshed, so its Release file expires.
         yield "Check-Valid-Until: no"
 
 
-def _format_sources_list_lines(one: _Repository, target: Target) -> Iterator[str]:
+def _format_sources_list_lines(repository: _Repository, target: Target) -> Iterator[str]:
     """Yield one sources.list line for each suite. On ALT, the line also names the signing key."""
     if target.packages["form"] == "rpm":
-        kind = f"rpm [{one.key}]"
+        kind = f"rpm [{repository.key}]"
     else:
-        options = [f"signed-by={one.key}"] if one.key.startswith(_KEYRINGS) else []
-        options += ["check-valid-until=false"] if one.uri.startswith("file:") else []
+        options = [f"signed-by={repository.key}"] if repository.key.startswith(_KEYRINGS) else []
+        options += ["check-valid-until=false"] if repository.uri.startswith("file:") else []
         kind = f"deb [{' '.join(options)}]" if options else "deb"
-    yield from (f"{kind} {one.uri} {suite} {one.components}".rstrip() for suite in one.suites)
+    yield from (f"{kind} {repository.uri} {suite} {repository.components}".rstrip() for suite in repository.suites)

@@ -29,11 +29,13 @@ def check_site_steps(context: CheckContext) -> None:
         path: Path = ("step", number, "script")
         if not context.is_valid(path):
             continue
+
         faults: dict[str, list[str]] = {}
         for error_name, line, word in _find_faults(step.script.data):
             faults.setdefault(error_name, []).append(f"{word} in line {line}")
-        for error_name, found in faults.items():
-            context.report(error_name, path, value=step.script.path, found=found[:5] + ["..."] * (len(found) > 5))
+        for error_name, places in faults.items():
+            shown = places if len(places) <= 5 else [*places[:5], "..."]
+            context.report(error_name, path, value=step.script.path, found=shown)
         if not faults and _is_plain_shell(step.script.data):
             context.report("site_step_in_plain_shell", path, value=step.script.path)
 
@@ -41,8 +43,12 @@ def check_site_steps(context: CheckContext) -> None:
 def _is_plain_shell(data: bytes) -> bool:
     """Return whether a valid script has commands, but calls no documented function."""
     commands = outline_script(textfile.decode_text(data).removesuffix("\n") + "\n").commands
-    names = {next((word for word in one.words if word not in _PLAN_PREFIXES), "") for one in commands}
+    names = set(map(_get_command_name, commands))
     return bool(names) and names.isdisjoint(list_documented_functions())
+
+
+def _get_command_name(command: Command) -> str:
+    return next((word for word in command.words if word not in _PLAN_PREFIXES), "")
 
 
 def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:
@@ -50,39 +56,35 @@ def _find_faults(data: bytes) -> Iterator[tuple[str, int, str]]:
     try:
         text = textfile.decode_text(data)
     except UnicodeDecodeError as error:
-        yield (
-            "site_step_not_plain_text",
-            data.count(b"\n", 0, error.start) + 1,
-            f"byte 0x{error.object[error.start]:02x}",
-        )
+        number = data.count(b"\n", 0, error.start) + 1
+        yield "site_step_not_plain_text", number, f"byte 0x{error.object[error.start]:02x}"
         return
-    for number, line in enumerate(text.split("\n"), 1):
-        if not (visible := line.replace("\t", "")).isprintable():
-            yield (
-                "site_step_not_plain_text",
-                number,
-                f"U+{next(ord(one) for one in visible if not one.isprintable()):04X}",
-            )
+
+    for number, line in enumerate(text.replace("\t", "").split("\n"), 1):
+        if not line.isprintable():
+            unprintable = next(character for character in line if not character.isprintable())
+            yield "site_step_not_plain_text", number, f"U+{ord(unprintable):04X}"
             return
+
     try:
         outline = outline_script(text.removesuffix("\n") + "\n")
     except Unbalanced as error:
         yield "site_step_unclosed_quote", error.line, error.token
         return
-    yield from (("site_step_uses_reserved_name", line, name) for line, name in _find_reserved_names(outline))
-    yield from (
-        ("site_step_affects_whole_shell", one.line, one.words[0])
-        for one in outline.commands
-        if _changes_whole_shell(one)
-    )
+
+    for number, name in _find_reserved_names(outline):
+        yield "site_step_uses_reserved_name", number, name
+    for command in outline.commands:
+        if _changes_whole_shell(command):
+            yield "site_step_affects_whole_shell", command.line, command.words[0]
 
 
 def _find_reserved_names(outline: Outline) -> list[tuple[int, str]]:
     """Return the first line and the name of each variable and function that could be one of the shared code."""
     variables = [
-        one
-        for one in outline.variables
-        if one.name not in _OPEN_VARIABLES and (not one.name.isupper() or one.name in _ENVIRONMENT)
+        variable
+        for variable in outline.variables
+        if variable.name not in _OPEN_VARIABLES and (not variable.name.isupper() or variable.name in _ENVIRONMENT)
     ]
     lines: dict[str, int] = {}
     for line, name in sorted([*variables, *outline.functions]):

@@ -1,4 +1,7 @@
-"""Checks that each storage has the right keys for its type and is supported by the target."""
+"""Checks that each storage has the right keys for its type and is supported by the target.
+
+In pve/storage.py, a type `needs` its required keys, `takes` optional ones, and `can` hold certain content types.
+"""
 
 from __future__ import annotations
 
@@ -9,11 +12,13 @@ from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.model.kinds_cluster import split_host_and_port
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
-from pvegen.pve import storage as known
+from pvegen.pve import storage as pve_storage
 from pvegen.tables.storage.model import Storage
 
 # The keys that all storage types accept.
-_COMMON = {"id", "type", "content", "nodes", "disable", *known.KEEP}
+_COMMON = {"id", "type", "content", "nodes", "disable", *pve_storage.KEEP}
+_ISCSI_PORT = 3260
+_BACKUP_SERVER_PORT = 8007
 
 
 def check_storages(context: CheckContext) -> None:
@@ -26,11 +31,16 @@ def check_storages(context: CheckContext) -> None:
         if _is_meant_as_zfspool(storage):
             context.report("synonym_of_choice", (*here, "type"), value="zfs", key="type", right="zfspool")
             continue
-        _check_storage_keys(context, here, storage)
+
+        if storage.id in pve_storage.OWN and context.is_valid((*here, "id")):
+            _check_built_in_storage(context, here, storage)
+        else:
+            _check_built_in_paths(context, here, storage)
+            _check_storage_keys(context, here, storage)
         _check_version_supports_storage(context, here, storage)
         _check_content_types(context, here, storage)
         _check_mount_point(context, here, storage)
-        if context.is_valid(here, *((*here, name) for name in known.PLACE)):
+        if context.is_valid(here, *((*here, name) for name in pve_storage.PLACE)):
             _check_storage_location_unique(context, here, storage, places)
 
 
@@ -39,17 +49,23 @@ def _is_meant_as_zfspool(storage: Storage) -> bool:
     return storage.type == "zfs" and not (storage.portal or storage.target or storage.iscsiprovider)
 
 
+def _check_built_in_storage(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that the table of a built-in storage, such as `local`, changes neither its type, path nor nodes."""
+    storage_type, path = pve_storage.OWN[storage.id]
+    if storage.type != storage_type or storage.path not in (None, path) or storage.nodes:
+        context.report("built_in_storage_redefined", (*here, "id"), value=storage.id, type=storage_type, directory=path)
+
+
+def _check_built_in_paths(context: CheckContext, here: Path, storage: Storage) -> None:
+    """Check that a storage does not use the directory of a built-in one."""
+    for built_in_id, (_, path) in pve_storage.OWN.items():
+        if storage.path == path and context.is_valid((*here, "path")):
+            context.report("built_in_storage_redefined", (*here, "path"), value=built_in_id, type="dir", directory=path)
+
+
 def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> None:
     """Check that a storage has the required keys of its type, and no keys of other types."""
-    kind = known.TYPES[storage.type]
-    if storage.id in known.OWN and context.is_valid((*here, "id")):
-        own, path = known.OWN[storage.id]
-        if storage.type != own or storage.path not in (None, path) or storage.nodes:
-            context.report("built_in_storage_redefined", (*here, "id"), value=storage.id, type=own, directory=path)
-        return
-    for own, (_, path) in known.OWN.items():
-        if storage.path == path and context.is_valid((*here, "path")):
-            context.report("built_in_storage_redefined", (*here, "path"), value=own, type="dir", directory=path)
+    kind = pve_storage.TYPES[storage.type]
     takes = _COMMON | {*kind.needs, *kind.takes}
     for name in storage.list_explicit_keys():
         if name not in takes:
@@ -61,8 +77,9 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
                 type=storage.type,
                 takes=[*kind.needs, *kind.takes],
             )
+
     needs = list(kind.needs)
-    if storage.type == "rbd" and context.target_lacks_feature(known.OWN_CEPH_SINCE):
+    if storage.type == "rbd" and context.target_lacks_feature(pve_storage.OWN_CEPH_SINCE):
         needs.append("monhost")
     if storage.type == "zfs" and storage.iscsiprovider == "LIO":
         needs.append("lio_tpg")
@@ -70,6 +87,7 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
         # Proxmox VE passes the portal to ssh (zfs_request in PVE::Storage::ZFSPlugin).
         form = "host name or IP address, without a port or brackets"
         context.report("wrong_value_format", (*here, "portal"), value=storage.portal, key="portal", form=form)
+
     missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
     if missing:
         context.report("missing_storage_keys", here, "key", type=storage.type, keys=missing)
@@ -81,13 +99,14 @@ def _has_port(portal: str) -> bool:
 
 def _check_version_supports_storage(context: CheckContext, here: Path, storage: Storage) -> None:
     """Check that the Proxmox VE version supports the storage's type, options and values."""
-    kind = known.TYPES[storage.type]
+    kind = pve_storage.TYPES[storage.type]
     if context.target_lacks_feature(kind.since, kind.gone):
         context.report("target_lacks_storage_type", (*here, "type"), value=storage.type, since=kind.since)
         return
     for name in storage.list_explicit_keys():
         # Report a value separately if it is newer than its key. Content types and downloads have their own checks.
-        since, key_since = known.get_storage_setting_min_version(storage, name), kind.takes.get(name, kind.since)
+        key_since = kind.takes.get(name, kind.since)
+        since = pve_storage.get_storage_setting_min_version(storage, name)
         if context.target_lacks_feature(key_since):
             context.report("target_lacks_option", (*here, name), "key", key=name, since=key_since)
         elif name not in ("content", "download") and context.target_lacks_feature(since):
@@ -97,19 +116,21 @@ def _check_version_supports_storage(context: CheckContext, here: Path, storage: 
 
 def check_retention_support(context: CheckContext, here: Path, table: object) -> None:
     """Check that `keep_last` is the only backup retention setting if Proxmox VE is too old for `prune-backups`."""
-    if not context.target_lacks_feature(known.PRUNE_SINCE):
+    if not context.target_lacks_feature(pve_storage.PRUNE_SINCE):
         return
-    for name in known.KEEP[1:]:
-        if getattr(table, name) is not None:
-            context.report("target_lacks_retention_option", (*here, name), "key", key=name, since=known.PRUNE_SINCE)
+    for name in pve_storage.KEEP:
+        if name != "keep_last" and getattr(table, name) is not None:
+            context.report(
+                "target_lacks_retention_option", (*here, name), "key", key=name, since=pve_storage.PRUNE_SINCE
+            )
 
 
 def _check_content_types(context: CheckContext, here: Path, storage: Storage) -> None:
     """Check that the storage type and the Proxmox VE version support each of the storage's content types."""
-    kind = known.TYPES[storage.type]
+    kind = pve_storage.TYPES[storage.type]
     for number, content in enumerate(storage.content):
         path = (*here, "content", number)
-        since = known.get_content_min_version(storage, content)
+        since = pve_storage.get_content_min_version(storage, content)
         if content not in kind.can:
             context.report("content_type_not_for_storage", path, value=content, type=storage.type, can=kind.can)
         elif since != kind.since and context.target_lacks_feature(since):
@@ -123,10 +144,11 @@ def _check_mount_point(context: CheckContext, here: Path, storage: Storage) -> N
     keys = [(*here, key) for key in ("path", "is_mountpoint", "nodes")]
     if storage.type != "dir" or storage.is_mountpoint is not None or storage.disable or not context.is_valid(*keys):
         return
+
     mount_points = {path for node in context.view.nodes for path in node.node.pool_mount_points}
     pool = next((path for path in mount_points if f"{storage.path}/".startswith(f"{path}/")), None)
-    users = [node for node in context.view.nodes if not storage.nodes or node.name in storage.nodes]
-    lacking = [node.name for node in users if pool not in node.node.pool_mount_points]
+    storage_nodes = [node for node in context.view.nodes if not storage.nodes or node.name in storage.nodes]
+    lacking = [node.name for node in storage_nodes if pool not in node.node.pool_mount_points]
     if pool and lacking:
         context.report("storage_directory_on_missing_pool", (*here, "path"), id=storage.id, pool=pool, nodes=lacking)
     elif str(storage.path).startswith(("/mnt/", "/media/")) and not storage.nodes and context.view.is_cluster:
@@ -138,7 +160,7 @@ def _check_storage_location_unique(
 ) -> None:
     """Report two storages that keep the same content type in the same location and are used by the same node."""
     nodes = storage.nodes or tuple(node.name for node in context.view.nodes)
-    for place in product(_iter_storage_locations(storage), nodes, known.get_content_types(storage)):
+    for place in product(_iter_storage_locations(storage), nodes, pve_storage.get_content_types(storage)):
         first = places.setdefault(place, here)
         if first != here:
             other = context.description.storage[int(first[1])].id
@@ -158,22 +180,25 @@ def _iter_storage_locations(storage: Storage) -> Iterator[tuple[object, ...]]:
 
     Each Ceph monitor and the mount point count as separate places.
     """
-    if storage.id in known.OWN:
-        yield known.OWN[storage.id]
+    if storage.id in pve_storage.OWN:
+        yield pve_storage.OWN[storage.id]
         return
     if storage.type == "esxi":  # it is only read
         return
     if storage.type in ("dir", "btrfs"):
         yield "dir", storage.path
         return
-    place = {name: getattr(storage, name) for name in known.PLACE}
+
+    place = {name: getattr(storage, name) for name in pve_storage.PLACE}
     place["server"] = str(storage.server).lower()
     # Share names are not case-sensitive.
     place["share"] = str(storage.share).lower()
     if storage.portal:
-        place["portal"] = split_host_and_port(storage.portal.lower(), 3260)
-    place["port"] = storage.port or 8007
+        place["portal"] = split_host_and_port(storage.portal.lower(), _ISCSI_PORT)
+    place["port"] = storage.port or _BACKUP_SERVER_PORT
+
     for monitor in storage.monhost or ("",):
-        yield storage.type, *{**place, "monhost": split_host_and_port(monitor.lower(), 0)[0]}.values()
-    if storage.type in known.MOUNTED_TYPES:
+        place["monhost"], _port = split_host_and_port(monitor.lower(), 0)
+        yield storage.type, *place.values()
+    if storage.type in pve_storage.MOUNTED_TYPES:
         yield "dir", f"/mnt/pve/{storage.id}"

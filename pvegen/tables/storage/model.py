@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from pvegen.describe.model import downloads, kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import downloads, kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_optional_key, declare_table_array, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.options import declare_options
-from pvegen.pve import storage as known
+from pvegen.pve import storage as pve_storage
 
 
 class Download(Table):
@@ -31,7 +30,7 @@ class Download(Table):
         downloads.SHA256, "The checksum of the file.", "`--checksum`", f'"{"0123456789abcdef" * 4}"'
     )
     filename: str | None = declare_toml_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "The name on the storage. Its extension decides the content type, which the storage must have: `iso` for "
         "`.iso` and `.img`; `vztmpl` for `.tar.gz`, `.tar.xz` and `.tar.zst`; `import` for `.ova`, `.qcow2`, `.raw` "
         "and `.vmdk`.",
@@ -55,10 +54,10 @@ class Storage(Table):
     OPTIONS = declare_options("storage")
 
     id: str = declare_toml_key(
-        own.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"'
+        kinds_cluster.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"'
     )
     type: str = declare_toml_key(
-        kinds.make_enum_value_type(*known.TYPES),
+        kinds.make_enum_value_type(*pve_storage.TYPES),
         "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
         "the others are network storage. `zfs` is ZFS over iSCSI, and `esxi` offers VMware guests for import.",
         "`<type>: <id>`",
@@ -82,10 +81,10 @@ class Storage(Table):
     )
     disable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
     path: str | None = declare_optional_key(
-        own.STORAGE_PATH, "`dir`, `btrfs`: the directory.", '"/srv/data"', unmanaged=False
+        kinds_cluster.STORAGE_PATH, "`dir`, `btrfs`: the directory.", '"/srv/data"', unmanaged=False
     )
     is_mountpoint: bool | str | None = declare_optional_key(
-        own.MOUNTPOINT,
+        kinds_cluster.MOUNTPOINT,
         "`dir`, `btrfs`: whether `path` must be a mount point, or the parent directory that must be "
         "one. Without this key, "
         "a node whose disk is not mounted fills up its system disk.",
@@ -104,16 +103,16 @@ class Storage(Table):
         "true",
     )
     vgname: str | None = declare_optional_key(
-        own.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False
+        kinds_cluster.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False
     )
     thinpool: str | None = declare_optional_key(
-        own.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False
+        kinds_cluster.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False
     )
     saferemove: bool | None = declare_optional_key(
         kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", "true"
     )
     pool: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`zfspool`, `zfs`: the pool or file system; `rbd`: Ceph's pool.",
         '"rpool/data"',
         unmanaged=False,
@@ -122,26 +121,28 @@ class Storage(Table):
         kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", "true"
     )
     blocksize: str | None = declare_optional_key(
-        own.WORD, "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.", '"16k"'
+        kinds_cluster.WORD,
+        "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.",
+        '"16k"',
     )
     server: str | None = declare_optional_key(
         kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", '"10.0.0.9"', unmanaged=False
     )
     export: str | None = declare_optional_key(
-        own.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
+        kinds_cluster.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
     )
-    share: str | None = declare_optional_key(own.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
+    share: str | None = declare_optional_key(kinds_cluster.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
     options: str | None = declare_optional_key(
-        own.MOUNT_OPTIONS,
+        kinds_cluster.MOUNT_OPTIONS,
         "`nfs`, `cifs`, `cephfs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or "
         "later.",
         '"vers=4.2"',
     )
     portal: str | None = declare_optional_key(
-        own.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False
+        kinds_cluster.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False
     )
     target: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`iscsi`, `iscsidirect`, `zfs`: the target's name.",
         '"iqn.2004-05.org.example:disks"',
         unmanaged=False,
@@ -153,7 +154,7 @@ class Storage(Table):
         unmanaged=False,
     )
     datastore: str | None = declare_optional_key(
-        own.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
+        kinds_cluster.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
     )
     port: int | None = declare_optional_key(
         kinds.make_integer_value_type(1, 65535),
@@ -167,7 +168,7 @@ class Storage(Table):
         '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
     )
     username: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`cifs`, `pbs`, `rbd`, `cephfs`, `esxi`: the account on the server. For `pbs`, include the realm and, for an "
         "API token, the token name. The password is not part of the description.",
         '"pve@pbs"',
@@ -181,17 +182,17 @@ class Storage(Table):
         derived="false",
         unmanaged=False,
     )
-    domain: str | None = declare_optional_key(own.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
+    domain: str | None = declare_optional_key(kinds_cluster.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
     smbversion: str | None = declare_optional_key(
         kinds.make_enum_value_type("2.0", "2.1", "3", "3.0", "3.11", "default"),
         "`cifs`: version of the protocol.",
         '"3"',
     )
     subdir: str | None = declare_optional_key(
-        own.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"'
+        kinds_cluster.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"'
     )
     monhost: tuple[str, ...] = declare_optional_key(
-        ListOf(own.PORTAL),
+        ListOf(kinds_cluster.PORTAL),
         "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
         '["10.0.0.21", "10.0.0.22"]',
         default=(),
@@ -211,24 +212,24 @@ class Storage(Table):
     )
     fuse: bool | None = declare_optional_key(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
     fs_name: str | None = declare_optional_key(
-        own.CONFIG_ID,
+        kinds_cluster.CONFIG_ID,
         "`cephfs`: the file system name, if Ceph has several.",
         '"cephfs"',
         "`fs-name`",
     )
-    namespace: str | None = declare_optional_key(own.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
+    namespace: str | None = declare_optional_key(kinds_cluster.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
     data_pool: str | None = declare_optional_key(
-        own.WORD,
+        kinds_cluster.WORD,
         "`rbd`: pool for the data, if `pool` is only for the metadata.",
         '"data"',
         "`data-pool`",
     )
-    keep_last: int | None = own.declare_backup_retention_setting("most recent")
-    keep_hourly: int | None = own.declare_backup_retention_setting("hourly")
-    keep_daily: int | None = own.declare_backup_retention_setting("daily")
-    keep_weekly: int | None = own.declare_backup_retention_setting("weekly")
-    keep_monthly: int | None = own.declare_backup_retention_setting("monthly")
-    keep_yearly: int | None = own.declare_backup_retention_setting("yearly")
+    keep_last: int | None = kinds_cluster.declare_backup_retention_setting("most recent")
+    keep_hourly: int | None = kinds_cluster.declare_backup_retention_setting("hourly")
+    keep_daily: int | None = kinds_cluster.declare_backup_retention_setting("daily")
+    keep_weekly: int | None = kinds_cluster.declare_backup_retention_setting("weekly")
+    keep_monthly: int | None = kinds_cluster.declare_backup_retention_setting("monthly")
+    keep_yearly: int | None = kinds_cluster.declare_backup_retention_setting("yearly")
     download: tuple[Download, ...] = declare_table_array(
         Download, "`dir`, `btrfs`, `nfs`, `cifs`, `cephfs`: the files to download to the storage."
     )

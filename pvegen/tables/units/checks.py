@@ -15,7 +15,9 @@ def check_services(context: CheckContext) -> None:
     """Report the entries that would break a node, or contradict another step of its script."""
     for number, service in enumerate(context.description.service):
         path = ("service", number, "name")
-        if context.is_valid(path, ("service", number, "state")) and (error_name := _find_error(context, service)):
+        if not context.is_valid(path, ("service", number, "state")):
+            continue
+        if error_name := _find_error(context, service):
             context.report(error_name, path, value=service.name, state=service.state, **_explain_refusal(service))
 
 
@@ -23,6 +25,8 @@ def _explain_refusal(service: Service) -> dict[str, VerbatimText]:
     """Return why the unit cannot be stopped, and the alternative. Either text can be empty."""
     purposes = UNITS_BY_PURPOSE | {"pvegen": ("pvegen-*",), "other": ("*",)}
     purpose = next(purpose for purpose, units in purposes.items() if matches_unit(service.name, units))
+
+    # The message PURPOSE is the reason, and PURPOSE_do the alternative.
     texts = {} if service.state == "running" else load_catalogue().get_message_section("needed_units")
     alternative = texts.get(f"{purpose}_do", "").format(unit=shlex.quote(service.name))
     return {"reason": VerbatimText(texts.get(purpose, "")), "alternative": VerbatimText(f" {alternative}".rstrip())}
@@ -30,21 +34,23 @@ def _explain_refusal(service: Service) -> dict[str, VerbatimText]:
 
 def _find_error(context: CheckContext, service: Service) -> str:
     """Return the name of the entry's error, or "" if it has none."""
-    if service.name in HA_UNITS and service.state != "running":
+    is_stopped = service.state != "running"
+    if is_stopped and service.name in HA_UNITS:
         return "ha_service_stopped"
+    if is_stopped and matches_unit(service.name, NEEDED_UNITS):
+        return "required_service_stopped"
     if matches_unit(service.name, _list_managed_units(context)):
-        return (
-            "service_already_managed"
-            if service.state == "running" or not matches_unit(service.name, NEEDED_UNITS)
-            else "required_service_stopped"
-        )
-    if service.state != "running":
-        return "required_service_stopped" if matches_unit(service.name, NEEDED_UNITS) else ""
+        return "service_already_managed"
+    if is_stopped:
+        return ""
     if matches_unit(service.name, SHUTDOWN_UNITS):
         return "service_shuts_down_node"
-    nodes = [node for node in context.view.nodes if node.name in (service.nodes or (node.name,))]
-    is_rival = context.target is not None and service.name in context.target.network["rivals"]
-    return "second_network_manager" if is_rival and any(node.managed_interfaces for node in nodes) else ""
+
+    nodes = [node for node in context.view.nodes if not service.nodes or node.name in service.nodes]
+    is_network_manager = context.target is not None and service.name in context.target.network["rivals"]
+    if is_network_manager and any(node.managed_interfaces for node in nodes):
+        return "second_network_manager"
+    return ""
 
 
 def _list_managed_units(context: CheckContext) -> list[str]:

@@ -50,6 +50,7 @@ def _list_secret_files(service: Service, files: list[File]) -> list[str]:
 
 def _find_unit_file(service: Service, paths: set[str]) -> str:
     """Return the path among `paths` that is the unit's file or its template, or "" if there is none."""
-    names = (service.file_name, re.sub(r"@.*(\.[a-z]+)$", r"@\1", service.file_name))
+    template_name = re.sub(r"@.*(\.[a-z]+)$", r"@\1", service.file_name)  # getty@.service for getty@tty1.service
+    names = (service.file_name, template_name)
     candidates = (f"{directory}/systemd/system/{name}" for name in names for directory in _UNIT_DIRECTORIES)
     return next((path for path in candidates if path in paths), "")

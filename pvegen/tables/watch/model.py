@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds, kinds_cluster
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.pve.timers import get_period
 
@@ -20,7 +19,7 @@ class Watch(Table):
     ALONE: ClassVar[dict[str, Any]] = {"every": "daily"}
 
     every: str | None = declare_toml_key(
-        own.CALENDAR,
+        kinds_cluster.CALENDAR,
         'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
         "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
         '"daily"',
@@ -36,7 +35,7 @@ class Watch(Table):
         derived=str(DEFAULT_PATIENCE),
     )
     textfiles: str | None = declare_toml_key(
-        own.STORAGE_PATH,
+        kinds_cluster.STORAGE_PATH,
         "The directory that node_exporter's textfile collector reads. A node without this directory writes no metrics.",
         "`pvegen.prom` in this directory",
         '"/srv/metrics"',
@@ -50,7 +49,7 @@ class Watch(Table):
         return DEFAULT_PATIENCE if self.patience is None else self.patience
 
     @property
-    def place(self) -> str:
+    def metrics_directory(self) -> str:
         """The directory for node_exporter's metrics file."""
         return self.textfiles or DEFAULT_TEXTFILE_DIRECTORY
 

@@ -16,7 +16,7 @@ def plan_drift_detection(view: View, _: Target, node: NodeView) -> list[Step]:
         "every": stated.every,
         "seconds": stated.seconds,
         "minutes": stated.minutes,
-        "metrics": stated.place,
+        "metrics": stated.metrics_directory,
         # A cluster-wide problem is reported only by the first node that detects it.
         "before": " ".join(other.name for other in view.nodes[: node.index]),
     }

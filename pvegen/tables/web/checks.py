@@ -12,5 +12,5 @@ def check_web_access(context: CheckContext) -> None:
     for number, network in enumerate(stated.deny):
         path: Path = ("web", "deny", number)
         inside = [node for node in context.view.nodes if node.host_address is not None and node.host_address in network]
-        if inside and stated.decides == "deny" and context.is_valid(path, ("web", "policy")):
+        if inside and stated.effective_policy == "deny" and context.is_valid(path, ("web", "policy")):
             context.report("web_access_rule_blocks_node", path, value=network, node=inside[0].name)

@@ -44,6 +44,6 @@ class Web(Table):
         return bool(self.allow or self.deny or self.policy)
 
     @property
-    def decides(self) -> str:
+    def effective_policy(self) -> str:
         """The web interface's policy for addresses that are on both the allow and deny lists, or on neither."""
         return self.policy or ("deny" if self.allow else "allow")

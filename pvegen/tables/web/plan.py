@@ -23,12 +23,14 @@ def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:
 
     All nodes are always allowed, because each one proxies API requests to the others.
     """
-    stated = view.description.web
-    if not stated.is_restricted:
+    web = view.description.web
+    if not web.is_restricted:
         return []
-    nodes = [ipaddress.ip_network(one.host_address) for one in view.nodes if one.host_address is not None]
-    allow = [*_LOOPBACK, *_normalize_pveproxy_networks([*stated.allow, *nodes])]
-    policy, deny = stated.decides, _normalize_pveproxy_networks(stated.deny)
+
+    nodes = [ipaddress.ip_network(member.host_address) for member in view.nodes if member.host_address is not None]
+    allow = [*_LOOPBACK, *_normalize_pveproxy_networks([*web.allow, *nodes])]
+    policy, deny = web.effective_policy, _normalize_pveproxy_networks(web.deny)
+
     lines = [f'ALLOW_FROM="{",".join(allow)}"', f'DENY_FROM="{",".join(deny)}"', f'POLICY="{policy}"']
     values = {"allow": " ".join(allow), "deny": " ".join(deny), "policy": policy, "text": "\n".join(lines) + "\n"}
     return [Step("web", "web", values)]
@@ -36,13 +38,15 @@ def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:
 
 def _normalize_pveproxy_networks(networks: Iterable[Any]) -> list[str]:
     """Convert networks to a form that pveproxy accepts, and remove duplicates."""
-    found: dict[str, None] = {}
-    for network in networks:
-        parts = [network]
-        if network.version == 6 and network.overlaps(_IPV4_MAPPED):
-            parts = [part for part in _IPV6 if part.subnet_of(network)]
-            if network.subnet_of(_IPV4_MAPPED):
-                low = int(network.network_address) & 0xFFFFFFFF
-                parts = [ipaddress.IPv4Network((low, network.prefixlen - _IPV4_MAPPED.prefixlen))]
-        found.update(dict.fromkeys(map(str, parts)))
-    return list(found)
+    texts = [str(part) for network in networks for part in _avoid_mapped_addresses(network)]
+    return list(dict.fromkeys(texts))
+
+
+def _avoid_mapped_addresses(network: Any) -> list[Any]:
+    """Return the networks that replace one with IPv4-mapped addresses. Any other network stays as it is."""
+    if network.version != 6 or not network.overlaps(_IPV4_MAPPED):
+        return [network]
+    if network.subnet_of(_IPV4_MAPPED):
+        prefix_length = network.prefixlen - _IPV4_MAPPED.prefixlen
+        return [ipaddress.IPv4Network((network.network_address.ipv4_mapped, prefix_length))]
+    return [unicast_range for unicast_range in _IPV6 if unicast_range.subnet_of(network)]
