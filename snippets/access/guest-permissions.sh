@@ -1,44 +1,50 @@
 # ---------------------------------------------------------------------------
 # Permissions on a single guest, which Proxmox VE drops with the guest (remove_vm_access in PVE::AccessControl).
 # They stay if the guest migrates to another cluster (phase3_cleanup in PVE::QemuMigrate), or its file is deleted.
+# Such a permission is a reference to its guest; see guests/references.sh. HOLDER is a user, a token or @GROUP.
 # CHAPTER guest-permissions {{ digest }}
 
-# want_guest_rights /vms/NUMBER groups|users|tokens WHO ROLE...: like want_rights, but never for a later guest with this
-# number.
+# want_guest_rights /vms/NUMBER groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the guest,
+# but never on a later guest with this number. A role may end in =0 or =1; see want_rights.
 want_guest_rights() {
-    guest_holder=$3
-    if [ "$2" = groups ]; then guest_holder=@$3; fi
-    if ! select_references permission "acl/$1:$guest_holder" "${1##*/}"; then
-        want_rights "$@"
+    acl_path=$1 acl_holder_kind=$2 acl_who=$3 acl_guest=${1##*/} acl_holder=$3
+    if [ "$acl_holder_kind" = groups ]; then acl_holder=@$acl_who; fi
+    if ! select_references permission "acl/$acl_path:$acl_holder" "$acl_guest"; then
+        want_rights "$@" # this run cannot judge the guest
         return 0
     fi
+
     guest_roles=$(shift 3 && printf '%s\n' "$*" | sed 's/=[01]//g; s/ /,/g') permitted_guest=''
     # While the roles of the last apply are in place, the description may change them.
-    if has_guest_roles "$1" "$guest_roles" || has_guest_roles "$1" "$(print_applied_value)"; then
-        permitted_guest=${1##*/}
+    if has_guest_roles "$acl_path" "$acl_holder" "$guest_roles" ||
+        has_guest_roles "$acl_path" "$acl_holder" "$(print_applied_value)"; then
+        permitted_guest=$acl_guest
     fi
-    guest_revocation="pveum acldel $1 --$2 '$3' --roles $guest_roles"
-    if ! judge_references "$permitted_guest" {{ m("rights.line", path=v("$1"), who=v("$3")) }} "$guest_revocation"; then
-        # The roles on a later guest are its owner's business.
-        if [ "$reference_verdict" != replaced ]; then want_no_further_roles "$1" "$2" "$3"; fi
+
+    guest_revocation="pveum acldel $acl_path --$acl_holder_kind '$acl_who' --roles $guest_roles"
+    if ! judge_references "$permitted_guest" {{ m("rights.line", path=v("$acl_path"), who=v("$acl_who")) }} "$guest_revocation"; then
+        # The guest is gone or may be another one, so nothing is granted. A later guest's roles are left alone.
+        if ! has_reference_verdict replaced; then want_no_further_roles; fi
         return 0
     fi
     want_rights "$@"
-    if keeps_guest_record && has_guest_roles "$1" "$guest_roles"; then record_references "${1##*/}" "$guest_roles"; fi
+    if keeps_guest_record && has_guest_roles "$acl_path" "$acl_holder" "$guest_roles"; then
+        record_references "$acl_guest" "$guest_roles"
+    fi
 }
 
-# want_no_further_roles PATH groups|users|tokens WHO: ensures that WHO has no roles but $guest_roles, and grants none.
+# want_no_further_roles: ensures that $acl_holder has no roles but $guest_roles on $acl_path, and grants none.
 want_no_further_roles() {
     for guest_role in $(printf '%s\n' "$guest_roles" | tr , ' '); do
-        if has_guest_roles "$1" "$guest_role"; then set -- "$@" "$guest_role"; fi
+        if has_guest_roles "$acl_path" "$acl_holder" "$guest_role"; then set -- "$@" "$guest_role"; fi
     done
-    want_rights "$@"
+    want_rights "$acl_path" "$acl_holder_kind" "$acl_who" "$@"
 }
 
-# has_guest_roles PATH ROLE,...: returns whether $guest_holder has all of these roles on the path, and at least one.
+# has_guest_roles PATH HOLDER ROLE,...: returns whether HOLDER has all of these roles on the path, and at least one.
 has_guest_roles() {
-    cluster_values "acl:$1" | holder=$guest_holder awk -v list="$2" '
-        { is_assigned[$2] }
+    cluster_values "acl:$1" | holder=$2 awk -v list="$3" '
+        { holder_and_role = $2; is_assigned[holder_and_role] = 1 }
         END {
             for (i = split(list, roles, ","); i > 0; i--) if (!((ENVIRON["holder"] ":" roles[i]) in is_assigned)) exit 1
             exit list == ""

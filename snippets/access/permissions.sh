@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Permissions of users, groups and API tokens.
+# "make_so TEST COMMAND..." runs the command unless TEST succeeds, and reports the result under the name $thing.
+# $described collects the names of the step's objects. $rights_key is the holder as user.cfg spells it.
 # CHAPTER permissions {{ digest }}
 
 # want_rights PATH groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the path. ROLE=1
@@ -8,11 +10,13 @@ want_rights() {
     rights_path=$1 rights_of=$2 rights_who=$3 rights_key=$3
     if [ "$2" = groups ]; then rights_key=@$3; fi
     shift 3
+    rights_subject=${rights_of%s}/$rights_who # such as user/anna@pve
+    # Giving back a role that an apply has removed needs --take-back.
     for stated_role in "$@"; do
-        gives_access_to "${rights_of%s}/$rights_who" || break
+        gives_access_to "$rights_subject" || break
         track_cluster_return "acl/$rights_path:$rights_key:${stated_role%=*}"
     done
-    if [ "$phase" = need ] || ! in_its_cluster "${rights_of%s}/$rights_who"; then return 0; fi
+    if [ "$phase" = need ] || ! in_its_cluster "$rights_subject"; then return 0; fi
     if [ "$rights_of" = tokens ] && ! value_of "token/$rights_who" type; then
         if [ "$call" != verify ]; then
             point ok {{ m("rights.thing", who=v("$rights_who"), path=v("$rights_path")) }} \
@@ -29,9 +33,9 @@ want_assigned_roles() {
     for rights_role in "$@"; do
         described="$described""acl/$rights_path:$rights_key:${rights_role%=*} "
         thing={{ m("rights.role", who=v("$rights_who"), role=v("${rights_role%=1}"), path=v("$rights_path")) }}
-        case $rights_role in *=0) rights_below=0 ;; *) rights_below=1 ;; esac
+        case $rights_role in *=0) rights_propagate=0 ;; *) rights_propagate=1 ;; esac
         make_so has_assigned_role pveum aclmod "$rights_path" "--$rights_of" "$rights_who" \
-            --roles "${rights_role%=*}" --propagate "$rights_below"
+            --roles "${rights_role%=*}" --propagate "$rights_propagate"
     done
     # In an exclusive table, only a plan removes a permission.
     if is_word acl "${exclusive_kinds:-}"; then return 0; fi

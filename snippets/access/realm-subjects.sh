@@ -3,8 +3,8 @@
 # its permissions, tokens and members (update_acl in PVE::API2::ACL, update_user in PVE::API2::User).
 # CHAPTER realm-subjects {{ digest }}
 
-# await_realm_subject user/NAME|group/NAME [SYNC-COMMAND]: reports a manual task if it is missing, and adds it to
-# $missing_subjects. The rest of the step then leaves out whatever needs it.
+# await_realm_subject user/NAME|group/NAME [SYNC-COMMAND]: reports a manual task if the user or group is missing. It is
+# added to $missing_subjects, so that the rest of the step leaves out whatever needs it.
 await_realm_subject() {
     if [ "$phase" = need ]; then return 0; fi
     # The command "secret" also sets the groups of its user, but reports nothing else.

@@ -1,12 +1,14 @@
 # ---------------------------------------------------------------------------
 # Users of LDAP, Active Directory and OpenID realms. A sync can remove them, and a sync or a login sets their groups
 # NAME-REALM (update_users and update_groups in PVE::API2::Domains, login in PVE::API2::OpenId). apply reverts neither.
+# $realm_user_record lists the users and memberships that were applied. $missing_subjects lists the users and groups
+# that a realm has removed or has yet to create. CREATE and CHANGE are commands, and each WORD is an option KEY=VALUE.
 # CHAPTER realm-users {{ digest }}
 
 # shellcheck disable=SC2016 # awk text
 awk_realm_groups={{ awk("access/realm_groups") }}
 
-# want_realm_user user/NAME CREATE CHANGE WORD...: like want_thing, but keeps what the user's realm has changed.
+# want_realm_user user/NAME CREATE CHANGE WORD...: ensures that the user exists, but keeps the realm's changes.
 want_realm_user() {
     if [ "$phase" = need ]; then track_user_returns "$@"; fi
     if [ "$phase" = need ] || ! in_its_cluster "$1"; then return 0; fi
@@ -17,6 +19,7 @@ want_realm_user() {
         report_removed_user "${1#*/}"
     else
         realm_user=$1 described_groups=''
+        # Rebuild the arguments with the groups that the user must have now.
         for user_word in "$@"; do
             shift
             case $user_word in groups=* | groups+=*)
@@ -51,8 +54,9 @@ want_user_in_existing_groups() {
 
 # print_managing_realm_type REALM: prints the realm's type if it sets groups. One without a job can be synced manually.
 print_managing_realm_type() {
-    read_sections /etc/pve/domains.cfg |
-        awk -v realm="$1" '$1 == realm && ($2 ~ /^(ad|ldap)$/ || $3 == "groups-claim") { print $2; exit }'
+    read_sections /etc/pve/domains.cfg | awk -v realm="$1" '
+        { id = $1; type = $2; key = $3 }
+        id == realm && (type ~ /^(ad|ldap)$/ || key == "groups-claim") { print type; exit }'
 }
 
 # is_removed_user user/NAME: returns whether the user has existed while described, and is missing now.
@@ -63,13 +67,13 @@ is_removed_user() {
 # report_removed_user NAME: reports a manual task, and makes in_its_cluster leave out the user's tokens and permissions.
 report_removed_user() {
     missing_subjects="${missing_subjects:-} user/$1" actual=''
-    set -- "$(decode_escapes "$1")"
-    set -- "$1" "$(as_typed "$1")"
-    leave_to_people {{ fault("user.removed", name=v("$1")) }} "$1" {{ m("user.removed_task", name=v("$1")) }} \
-        {{ m("user.removed_do", name=v("$2")) }} false
+    removed_user=$(decode_escapes "$1")
+    quoted_removed_user=$(as_typed "$removed_user")
+    leave_to_people {{ fault("user.removed", name=v("$removed_user")) }} "$removed_user" \
+        {{ m("user.removed_task", name=v("$removed_user")) }} {{ m("user.removed_do", name=v("$quoted_removed_user")) }} false
 }
 
-# compare_realm_groups word|record: runs the awk program above for $realm_user.
+# compare_realm_groups word|record: prints the option "groups" that $realm_user must get, or the new record.
 compare_realm_groups() {
     { read_realm_user_record && cluster_values "$realm_user" && echo complete; } |
         user=$realm_user awk -v Output="$1" -v Word="$described_groups" "$awk_realm_groups"

@@ -4,7 +4,7 @@
 
 # need_user_group USER GROUP [DESCRIBED-GROUP...]: requires that the group exists, unless a site's step may create it.
 need_user_group() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -z "$makes" ] || will_provide site-change; then return 0; fi
+    if ! is_testing_changes || [ -z "$makes" ] || will_provide site-change; then return 0; fi
     if ! pmxcfs_is_up || ! in_its_cluster ''; then return 0; fi
     known_groups=$(read_user_entries | awk -F : '$1 == "group" { printf "%s ", $2 }')
     if is_word "$2" "$known_groups"; then return 0; fi

@@ -22,7 +22,7 @@ expect_ha_services() {
 # expect_ha_resources: fails verify for each described HA resource in the state "error", which the HA manager leaves
 # only when the resource is disabled (next_state_error in PVE::HA::Manager). Any other resource gets a note.
 expect_ha_resources() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     for failed_resource in $(read_ha_services 2>/dev/null | awk '$3 == "error" { print $1 }'); do
         if is_word "ha/resources.cfg/${failed_resource#*:}" "$described"; then
             failed {{ fault("ha.error", sid=v("$failed_resource")) }} help {{ m("ha.error_do", sid=v("$failed_resource")) }}
@@ -35,7 +35,7 @@ expect_ha_resources() {
 # check_new_ha_guests VMID[/FORBIDDEN-NODES[/REPLICATION-TARGETS]]...: makes a plan warn if HA could not recover a guest
 # that is about to become a resource. The lists come from the description. The step "health" tests existing resources.
 check_new_ha_guests() {
-    if [ "$call $phase" != 'check want' ] || [ -z "$makes" ] || ! in_its_cluster ''; then return 0; fi
+    if ! is_checking || [ -z "$makes" ] || ! in_its_cluster ''; then return 0; fi
     present_resources=$(read_ha_resources)
     for ha_placement in "$@"; do
         case $present_resources in *":${ha_placement%%/*} "*) continue ;; esac

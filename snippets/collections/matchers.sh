@@ -10,6 +10,7 @@ want_matcher() {
         return 0
     fi
     matcher_name=${2#*/} matcher_expression=$value described_conditions=''
+    # Take the conditions out of the arguments, and apply only the other options.
     for matcher_word in "$@"; do
         shift
         case $matcher_word in

@@ -1,14 +1,16 @@
 # ---------------------------------------------------------------------------
 # Prerequisites of cluster objects: the guests, nodes and servers that Proxmox VE requires before it accepts one.
+# want_thing applies an OBJECT, such as ha/rules.cfg/web, with the command CREATE or CHANGE and the options WORD....
+# $makes is set on the node that applies it. $described collects the step's objects, including those that wait.
 # CHAPTER prerequisites {{ digest }}
 
 # need_there WHAT...: requires that these nodes, directories or objects exist. It applies once there is a cluster;
 # verify reports them through want_after.
 need_there() {
-    if [ "$phase" = want ] || [ "$call" = verify ] || [ -z "$makes" ]; then return 0; fi
+    if ! is_testing_changes || [ -z "$makes" ]; then return 0; fi
     if [ -n "$other_nodes" ] && ! is_member; then return 0; fi
-    for there in "$@"; do
-        need {{ check("thing.there", what=v("$there")) }} {{ m("thing.there_do") }} prerequisite_exists "$there"
+    for prerequisite in "$@"; do
+        need {{ check("thing.there", what=v("$prerequisite")) }} {{ m("thing.there_do") }} prerequisite_exists "$prerequisite"
     done
 }
 
@@ -22,12 +24,12 @@ prerequisite_exists() {
     esac
 }
 
-# want_after "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: calls want_thing once the prerequisites exist. Before that,
-# Proxmox VE would reject the object.
+# want_after "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the object exists, once its prerequisites do.
+# Before that, Proxmox VE would reject it.
 want_after() {
     after_missing=''
-    for there in $1; do
-        if [ "$phase" = want ] && ! prerequisite_exists "$there"; then after_missing="$after_missing $there"; fi
+    for prerequisite in $1; do
+        if [ "$phase" = want ] && ! prerequisite_exists "$prerequisite"; then after_missing="$after_missing $prerequisite"; fi
     done
     shift
     # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to
@@ -36,7 +38,7 @@ want_after() {
         want_after_ha_groups "$@"
     elif ! value_of "$1" type; then
         defer_thing {{ m("thing.after", what=v("${after_missing# }")) }} "$@"
-    elif [ "${after_missing#* node/}" != "$after_missing" ]; then
+    elif [ "${after_missing#* node/}" != "$after_missing" ]; then # a node is missing
         defer_thing {{ m("thing.change_after", what=v("${after_missing# }")) }} "$@"
     else
         want_thing "$@"

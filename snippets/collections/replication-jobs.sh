@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Replication jobs. When a guest moves to the target of a job, Proxmox VE makes its former node the target
 # (switch_replication_job_target in PVE::ReplicationConfig). Deleting the guest deletes its jobs (remove_vmid_jobs).
+# OBJECT is replication.cfg/GUEST-NUMBER. Guests' numbers are reused, so guests/references.sh decides whether the job
+# may be applied: select_references fails if this run cannot tell, and judge_references if it may not.
 # CHAPTER replication-jobs {{ digest }}
 
 # want_replication "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the job exists, unless its guest was
@@ -9,7 +11,7 @@ want_replication() {
     replication_id=${2##*/}
     replicated_guest=${replication_id%-*}
     if ! select_references object "$2" "$replicated_guest"; then
-        # Another target never refuses the run.
+        # In the phase "need", want_after would refuse the run if the job has another target.
         if [ "$phase" = want ]; then want_after "$@"; fi
         return 0
     fi
@@ -19,7 +21,7 @@ want_replication() {
     judge_references "${present_target:+$replicated_guest}" {{ m("replication.line", id=v("$replication_id")) }} || return 0
     if [ -n "$present_target" ]; then
         if ! has_guest_or_replica "$described_target"; then report_other_target; fi
-        with_replaced_option target '' want_after "$@"
+        with_replaced_option target '' want_after "$@" # the job keeps its target
     elif has_guest_or_replica "$described_target"; then
         report_guest_task {{ fault("replication.taken_target", id=v("$replication_id"), target=v("$described_target")) }} \
             {{ m("replication.taken_target_todo", id=v("$replication_id")) }} {{ m("replication.taken_target_do") }}

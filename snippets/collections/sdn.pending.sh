@@ -1,9 +1,12 @@
 # --- Pending SDN changes: the description's own, and the drafts of other administrators
+#
+# A change is pending until an activation copies it to .running-config. $described_sdn has a line "OBJECT OPTION..." for
+# each described object. $sdn_changes has a line "own NAME" or "draft NAME" for each pending change.
 
 # shellcheck disable=SC2016 # awk text
 awk_sdn_changes={{ awk("collections/sdn_changes") }}
 
-# find_sdn_changes: sets $sdn_changes to the records of the awk program above, and $sdn_drafts to the drafts' names.
+# find_sdn_changes: sets $sdn_changes, and $sdn_drafts to the drafts' names.
 find_sdn_changes() {
     sdn_changes=$(list_changed_sdn_objects && list_other_changed_sdn_files)
     if ! are_own_sdn_objects_known; then sdn_changes=$(printf '%s\n' "$sdn_changes" | sed 's/^draft/own/'); fi
@@ -16,7 +19,7 @@ are_own_sdn_objects_known() {
     [ -n "${described_sdn:-}" ] || ! is_word sdn "$step_names"
 }
 
-# list_changed_sdn_objects: prints the records of the awk program above.
+# list_changed_sdn_objects: prints the lines of $sdn_changes for controllers, zones, VNets and subnets.
 list_changed_sdn_objects() {
     {
         printf '%s\n' "${described_sdn:-}" | sed 's/^/described /'

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
 # also activates any pending interfaces.new, and does not report its result.
+# $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
+# $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
 # CHAPTER sdn {{ digest }}
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
@@ -18,13 +20,17 @@ want_sdn_running() {
     fi
     # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
     if has_planned_sdn_changes && ! is_sdn_pending; then conditionally activate_sdn; fi
-    if is_sdn_pending && is_made_here; then
+    if is_sdn_pending; then
+        is_made_here || return 0
         can_reload_networks || return 0
         activate_sdn || return 0
         within "$limit_network" is_sdn_active || :
-    elif is_sdn_pending; then
-        return 0
     fi
+    report_sdn_state
+}
+
+# report_sdn_state: reports whether the nodes run the current configuration. $sdn_lacks names those that do not.
+report_sdn_state() {
     if is_sdn_active; then
         if [ -n "$thing_ran" ]; then report_outcome true; else same "$thing"; fi
     elif [ "$call" = check ]; then
@@ -42,12 +48,12 @@ is_sdn_missing_here() {
 
 # reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
 reload_own_network() {
-    set -- "$makes"
+    makes_before_reload=$makes
     makes=yes
     change_thing pvesh set "/nodes/$node/network"
-    set -- "$?" "$1"
-    makes=$2
-    return "$1"
+    own_reload_status=$?
+    makes=$makes_before_reload
+    return "$own_reload_status"
 }
 
 # can_reload_networks: returns whether apply may reload the network of the nodes. If not, it reports why.

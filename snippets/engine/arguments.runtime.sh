@@ -1,15 +1,18 @@
-# --- Command line
+# --- Command line. Most options set the variable of their name, which is otherwise empty. The others are:
+#   plan FILE   $plan_to      --plan FILE   $plan_from      --ask   $asks
+#   --text      $text is "all". It is "screen" by default on a terminal, and empty for TAP
 
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.
 read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
+    call='' only='' from='' quiet='' text='' argument_count=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
     verify_follows='' medium_dir=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
         if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call {{ m("call.no_watch") }}; fi
+        # A branch fails if its word is not valid here. One that takes $value shifts it.
         case $1 in
             -h | --help) call=help && return 0 ;;
             --ask) asks=yes ;;
@@ -60,7 +63,13 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
-    # The options that a suggested follow-up command must repeat.
+    set_repeated_options
+    if [ -n "$asks" ] && ! fits_ask; then wrong_call {{ m("call.ask_options") }}; fi
+    do_options_fit_command || wrong_call {{ m("call.options", call=v("$call")) }}
+}
+
+# set_repeated_options: sets $repeated_options to those that a suggested follow-up command must repeat.
+set_repeated_options() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
     repeated_options=$repeated_options${medium_dir:+ --medium $medium_dir}
@@ -69,17 +78,18 @@ read_call() {
     elif [ -n "$plan_from" ]; then
         repeated_options="$repeated_options --plan $(as_typed "$plan_from")"
     fi
-    if [ -n "$asks" ] && ! fits_ask; then wrong_call {{ m("call.ask_options") }}; fi
-    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
-    # --activate.
+}
+
+# do_options_fit_command: fails if an option has no effect on the command. check and verify accept those of apply.
+do_options_fit_command() {
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
         check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
-        rollback) [ "$activate$from$overwrite$take_back$receipt_file$medium_dir" = now ] ;;
+        rollback) [ "$activate" = now ] && [ -z "$from$overwrite$take_back$receipt_file$medium_dir" ] ;;
         secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;
-        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet$medium_dir" = now ] ;;
-        *) [ "$words" -le 1 ] ;;
-    esac || wrong_call {{ m("call.options", call=v("$call")) }}
+        watch) [ "$activate" = now ] && [ -z "$only$from$overwrite$take_back$receipt_file$quiet$medium_dir" ] ;;
+        *) [ "$argument_count" -le 1 ] ;;
+    esac
 }
 
 # fits_ask: returns whether --ask can be combined with the rest of the command line. On a terminal, only --tap clears

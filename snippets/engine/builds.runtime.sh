@@ -1,8 +1,12 @@
 # --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
+#
+# In $state_dir, "builds" lists the digests of the applied scripts, and newest.sh is a copy of the last one. STEP/look
+# is the program with which a timer runs that copy. --take-back allows an older script to revert changes.
 
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
+    # A script from a pipe leaves no copy for the timers.
     if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
         failed {{ fault("watch.file") }} help {{ m("watch.file_do") }}
     fi
@@ -20,6 +24,11 @@ need_newest() {
         awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
     if [ -z "$reverted_changes" ]; then return 0; fi
     failed {{ fault("need.newest", found=v("$reverted_changes")) }} help {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
+}
+
+# is_refused_as_older: returns whether need_newest has found changes that this script would revert.
+is_refused_as_older() {
+    [ -n "${reverted_changes:-}" ]
 }
 
 # find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
@@ -71,7 +80,7 @@ list_reverted_changes() {
 may_revert_other_steps() {
     if [ ! -f "$script_file" ]; then return 0; fi
     full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
-    case $? in 0 | 2) ;; *) return 0 ;; esac
+    case $? in 0 | 2) ;; *) return 0 ;; esac # 2 means that changes are pending
     for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
         comes_to "$reverting_step" || return 0
     done

@@ -52,3 +52,8 @@ is_following_plan() {
 uses_plan() {
     is_making_plan || is_following_plan
 }
+
+# is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
+is_only_reading() {
+    [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
+}

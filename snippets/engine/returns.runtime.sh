@@ -3,6 +3,10 @@
 #   PVEGEN_TIME      the workstation's or the signer's time, with which this run lists its removals
 #   PVEGEN_RETURNS   the lines of read_removed_access whose items the workstation's clone has put back since
 #   PVEGEN_APPLIES   set if an apply follows this plan, or this check of a plan
+#
+# An item is "STEP NAME", and an entry is "TIME STEP NAME"; the time 0 means that it never gave access. The cluster and
+# the node each have a list of entries. $described_removals collects the listed items that this script describes, and
+# $returned_access the entries of those that are missing now.
 
 # load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
 load_removed_access() {
@@ -20,7 +24,7 @@ is_removed_access() {
 # track_return NAME COMMAND...: notes an item that the current step gives. The command tests whether it is present.
 # apply asks again before the change, because /etc/pve may not have been mounted at its start.
 track_return() {
-    if ! is_removed_access "$1" || [ "$phase $call" = 'want check' ]; then return 0; fi
+    if ! is_removed_access "$1" || is_checking; then return 0; fi
     tracked_item="$step $1"
     described_removals=${described_removals:-}$tracked_item$line_break
     shift
@@ -63,7 +67,7 @@ need_no_returns() {
     refused_returns=$(list_refused_returns | name_returns)
     if [ -z "$refused_returns" ]; then
         note_warning {{ m("returns.allowed", found=v("$all_returns")) }}
-    elif leads_to_changes && [ -z "${reverted_changes:-}" ]; then
+    elif leads_to_changes && ! is_refused_as_older; then
         failed {{ fault("returns.refused", found=v("$refused_returns"), not_in_id="found") }} help "$(print_return_advice)"
     else
         note_warning {{ m("returns.refused", found=v("$all_returns")) }}". $(print_return_advice)"
@@ -104,8 +108,7 @@ name_returns() {
 
 # finish_access_of_step: updates the lists at the end of a step of apply, even if it has stopped part way.
 finish_access_of_step() {
-    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
-    access_before_step=''
+    record_revoked_access
     if [ -z "${described_removals:-}" ] || [ "$points_bad" -gt 0 ] || stays_older; then return 0; fi
     # Each item is present now, or is allowed and waits for something else, as a token does for "secret".
     ended_removals=$(printf '%s' "$described_removals" | grep -e "^$step ") || return 0

@@ -1,4 +1,4 @@
-# --- The lock, log, commands and receipt of a run
+# --- The lock (descriptor 9), log (descriptor 8), commands and receipt of a run
 
 # take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
 # lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
@@ -44,7 +44,7 @@ begin_changes() {
         if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
-        "${reference_keeper:-true}"
+        "${reference_keeper:-true}" # a function of scripts that refer to guests
         record_build
     fi
 }
@@ -74,12 +74,12 @@ run() {
     run_what=$1
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
-    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop {{ m("plan.unplanned_command", command=v("$*")) }} {{ m("plan.unplanned_command_do") }}
+    if [ -z "$allows_commands" ]; then
+        if is_following_plan && is_applying; then
+            stop {{ m("plan.unplanned_command", command=v("$*")) }} {{ m("plan.unplanned_command_do") }}
+        fi
+        case $step in site-*) stop {{ m("site.unchecked_command", command=v("$*")) }} {{ m("site.unchecked_command_do") }} ;; esac
     fi
-    case $step-$allows_commands in
-        site-*-) stop {{ m("site.unchecked_command", command=v("$*")) }} {{ m("site.unchecked_command_do") }} ;;
-    esac
     stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null

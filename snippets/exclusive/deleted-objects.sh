@@ -19,7 +19,8 @@ want_no_deleted_objects() {
     case $deleted_objects in *'deleted sdn/'*) is_word sdn-running "$step_names" || want_sdn_running ;; esac
 }
 
-# list_deleted_objects: prints the lines "deleted", "revoked" and "unrecognized" that exclusive/model.awk explains.
+# list_deleted_objects: prints "deleted NAME" for each object that a plan may remove, and "revoked NAME" if any apply
+# does. "unrecognized NAME" follows if its guest may be a later one with the same number, so that it must stay.
 list_deleted_objects() {
     judge_dropped_objects | while read -r deleted_verdict deleted_name; do
         case "$deleted_verdict $deleted_name" in
@@ -41,11 +42,12 @@ select_by_recorded_guest() {
     esac
 }
 
-# judge_recorded_guest NAME: prints "GUEST=VERDICT" as guests/references.awk does, if the object was ever in place.
+# judge_recorded_guest NAME: prints "GUEST=same|gone|replaced|unknown", if the record has a guest for the object.
 judge_recorded_guest() {
     recorded_reference=$(read_guest_record | awk -v name="$1" '$1 == name || $1 == "deleted:" name { print $1, $2 }')
     if [ -z "$recorded_reference" ]; then return 0; fi
     recorded_reference=${recorded_reference##*"$line_break"}
+    # compare_references reads these. The object counts as missing, so that the verdict is about its guest.
     reference_kind=object reference_name=${recorded_reference% *} reference_guests=${recorded_reference#* }
     compare_references verdicts ''
 }

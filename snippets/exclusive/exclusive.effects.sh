@@ -1,9 +1,9 @@
-# --- The effect of a removal in words. objects/removal_summary.awk explains the ranks
+# --- The effect of a removal in words. A plan sorts its removals by a rank, from 1 (most harmful) to 5 (harmless)
 
-# print_removal_effect: prints the detail "effect RANK TEXT" of the current object, for a plan.
+# print_removal_effect OBJECT 'COUNT ONLY': prints its detail "effect RANK TEXT". Only a backup job has the numbers.
 print_removal_effect() {
-    case $removal_name in
-        job/*) with_words "$removal_guest_counts" print_backup_effect ;;
+    case $1 in
+        job/*) with_words "$2" print_backup_effect ;;
         replication.cfg/*) print_effect 1 {{ m("effect.replication") }} ;;
         user/*) print_effect 3 {{ m("effect.user") }} ;;
         token/*) print_effect 3 {{ m("effect.token") }} ;;
@@ -33,9 +33,9 @@ print_backup_effect() {
     esac
 }
 
-# warn_of_lost_recipient: warns of each notification target that has no recipient without the current user.
+# warn_of_lost_recipient USER TARGETS: warns that these notification targets have no recipient without the user.
 warn_of_lost_recipient() {
-    for abandoned_target in $removal_targets; do
-        note_warning {{ m("effect.recipient", user=v("$removal_name"), target=v("${abandoned_target#*/}")) }}
+    for abandoned_target in $2; do
+        note_warning {{ m("effect.recipient", user=v("$1"), target=v("${abandoned_target#*/}")) }}
     done
 }

@@ -1,15 +1,17 @@
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
+#
+# An awk program decides on each object, from the facts that these functions print. Its result, $removals, has the
+# details of each object, followed by "object VERDICT NAME CAUSE". exclusive/verdicts.awk explains the verdicts.
 
 # shellcheck disable=SC1003,SC2016 # awk text
 awk_removals={{ awk("exclusive/model", "exclusive/undescribed", "exclusive/verdicts", "exclusive/storages", "exclusive/grants", "exclusive/effects", "exclusive/print") }}
 
-# find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
-# fails.
+# find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {
-    is_applying=''
-    if [ "$phase $call" = 'want apply' ]; then is_applying=1; fi
+    removes_now=''
+    if is_applying; then removes_now=1; fi
     if removals=$(list_removal_facts |
-        declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_harmless$awk_object_names$awk_removals"); then
+        declared=$harmless_options awk -v IsApplying="$removes_now" "$awk_harmless$awk_object_names$awk_removals"); then
         return 0
     fi
     failed {{ fault("exclusive.unreadable") }} found "$removals" help {{ m("exclusive.unreadable_do") }}
@@ -17,10 +19,10 @@ find_removals() {
     return 1
 }
 
-# list_removal_facts: prints the input of model.awk above. The last line is missing if anything cannot be read.
+# list_removal_facts: prints the input of that program. The last line is missing if anything cannot be read.
 list_removal_facts() {
     printf '%s\n' "${removal_rules:-}" "$exclusive_rules" "${deleted_objects:-}"
-    if [ -n "$plan_from" ]; then printf '%s\n' "${approved_plan:-}" | sed -n 's/^change exclusive removal /planned /p'; fi
+    if is_following_plan; then printf '%s\n' "${approved_plan:-}" | sed -n 's/^change exclusive removal /planned /p'; fi
     # While /etc/pve is not mounted, every file seems to be missing.
     pmxcfs_is_up || return 1
     for removal_source in ${removal_sources:-$exclusive_sources}; do
@@ -43,10 +45,11 @@ list_guest_references() {
         return 1
     referenced_disks=$(printf '%s\n' "$guest_texts" | parse_guest_disks) || return 1
     printf '%s\n' "$referenced_disks" | awk '
-        function print_use(name) { print "used", name, "guest/" $3 }
-        $6 ~ /^mapping=/ { print_use("mapping/" ($5 ~ /^usb/ ? "usb" : "pci") ".cfg/" substr($6, 9)) }
-        $6 ~ /^\// { print "used-path", "guest/" $3, substr($0, index($0, " /") + 1) }
-        match($6, /^[^\/:]+:/) { print_use("storage/" substr($6, 1, RLENGTH - 1)) }'
+        function print_use(name) { print "used", name, guest }
+        { guest = "guest/" $3; key = $5; source = $6 }
+        source ~ /^mapping=/ { print_use("mapping/" (key ~ /^usb/ ? "usb" : "pci") ".cfg/" substr(source, 9)) }
+        source ~ /^\// { print "used-path", guest, substr($0, index($0, " /") + 1) }
+        match(source, /^[^\/:]+:/) { print_use("storage/" substr(source, 1, RLENGTH - 1)) }'
 }
 
 # list_acme_references: prints "used OBJECT node/NAME" for the ACME plugins of all nodes.
@@ -87,49 +90,4 @@ list_removals() {
 # list_remaining_objects: prints the names of all undescribed objects, except those that Proxmox VE is removing.
 list_remaining_objects() {
     printf '%s\n' "$removals" | awk '$1 == "object" && $2 != "leaving" { print $3 }'
-}
-
-# for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
-for_each_removal() {
-    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
-    while read -r removal_field removal_text; do
-        case $removal_field in
-            option) removal_options=$removal_options-$removal_text$line_break ;;
-            with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
-            replica)
-                removal_replica={{ m("exclusive.replica_stays", guest=v("${removal_text% *}"), target=v("${removal_text#* }")) }}
-                ;;
-            backs-up) removal_guest_counts=$removal_text ;;
-            recipient) removal_targets="$removal_targets $removal_text" ;;
-            gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
-            run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
-            object)
-                with_words "$removal_text" set_current_removal
-                "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
-                ;;
-        esac
-    done <<END
-$removals
-END
-}
-
-# add_grant gains|unblocks SUBJECT PATH [ROLE...]: adds the access that a removal grants to $removal_effects.
-add_grant() {
-    grant_subject=$2 grant_path=$3
-    if [ "$1" = unblocks ]; then
-        set -- {{ m("exclusive.unblocks", subject=v("$grant_subject"), path=v("$grant_path")) }}
-    else
-        shift 3
-        set -- {{ m("exclusive.gains", subject=v("$grant_subject"), path=v("$grant_path"), roles=v("$*")) }}
-    fi
-    removal_effects="${removal_effects}grants $1$line_break"
-}
-
-# set_current_removal VERDICT NAME [CAUSE...]: sets the variables for an object's last line.
-set_current_removal() {
-    removal_verdict=$1 removal_name=$2
-    shift 2
-    removal_cause=$*
-    case $removal_options in *%*) removal_options=$(decode_escapes "$removal_options")$line_break ;; esac
 }

@@ -1,5 +1,11 @@
 # ---------------------------------------------------------------------------
 # Exclusive tables. An object that the description does not list is drift, and only "apply --plan" removes it.
+#
+# $maker is the node that removes them. find_removals sets $removals, and for_each_removal makes each object in it the
+# current one: $removal_name, with its options, the effects and the commands of its removal. $removal_verdict is:
+#   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
+#   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
+# Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
 # CHAPTER exclusive {{ digest }}
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
@@ -19,10 +25,10 @@ want_exclusive() {
         for_each_removal defer_removal
         return 0
     fi
-    if [ "$call $node" = "apply $maker" ]; then remove_planned_objects || return 0; fi
+    if [ "$call" = apply ] && [ "$node" = "$maker" ]; then remove_planned_objects || return 0; fi
     if [ -z "$removals" ]; then same {{ m("exclusive.same") }}; fi
     for_each_removal report_removal
-    if [ "$call" != verify ] && [ "$node" = "$maker" ] && [ -z "$is_planning$plan_from" ] &&
+    if [ "$call" != verify ] && [ "$node" = "$maker" ] && ! uses_plan &&
         [ -n "$(list_removals remove)$(list_removals unplanned)" ]; then
         note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}
     fi
@@ -61,6 +67,7 @@ remove_planned_objects() {
 # objects of one kind: there may be thousands of those, and no guest can start to use them.
 remove_in_batch() {
     if [ "$removal_verdict" != remove ] || [ -n "$is_batch_over" ]; then return 0; fi
+    # A name starts with its kind. Another kind waits for the next batch.
     case $removal_batch in '' | "${removal_name%%/*}"/*) ;; *) is_batch_over=1 && return 0 ;; esac
     case ${removal_name%%/*} in acl | member | token | user | group | role) ;; *) is_batch_over=1 ;; esac
     removal_batch=$removal_batch$removal_name$line_break
@@ -87,7 +94,7 @@ report_removed() {
 # describe_remove_object: describes the removal of the current object, for a plan.
 describe_remove_object() {
     printf 'removal %s\n' "$removal_name"
-    print_removal_effect
+    print_removal_effect "$removal_name" "${removal_guest_counts:-}"
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
     case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' {{ m("exclusive.plan_groups") }} ;; esac
@@ -112,7 +119,7 @@ with_words() {
     "$@"
 }
 
-# report_removal: reports the current object, which is still there.
+# report_removal: reports the current object, which is still there. apply has already made its removals.
 report_removal() {
     explain_removal
     if [ "$removal_verdict" = remove ]; then
@@ -131,7 +138,7 @@ report_removal() {
         point ok "$removal_name" {{ m("exclusive.of_other", maker=v("$maker")) }}
         others_changes=$((others_changes + 1))
     elif [ "$removal_verdict" = remove ]; then
-        warn_of_lost_recipient
+        warn_of_lost_recipient "$removal_name" "$removal_targets"
         request_removal
     elif [ "$removal_verdict" = in-use ]; then
         report_task {{ fault("exclusive.in_use", thing=v("$removal_name"), users=v("$removal_cause"), not_in_id="users") }} \
@@ -146,6 +153,7 @@ report_removal() {
 
 # explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
 explain_removal() {
+    # $1 says how the object gets removed, and $2 is the task.
     case $removal_verdict in
         in-use) set -- hand {{ m("exclusive.used_by", users=v("$removal_cause")) }} ;;
         ha-replica) set -- hand {{ m("exclusive.ha_replica", job=v("${removal_name#*/}")) }} ;;
@@ -159,4 +167,49 @@ explain_removal() {
     removal_todo="TODO by $1: $2"
     case $removal_verdict in remove | unplanned) set -- plan {{ m("exclusive.by_plan", maker=v("$maker")) }} ;; esac
     removal_help={{ m("exclusive.undescribed_do", removal=v("$2")) }}
+}
+
+# for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
+for_each_removal() {
+    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
+    while read -r removal_field removal_text; do
+        case $removal_field in
+            option) removal_options=$removal_options-$removal_text$line_break ;;
+            with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
+            replica)
+                removal_replica={{ m("exclusive.replica_stays", guest=v("${removal_text% *}"), target=v("${removal_text#* }")) }}
+                ;;
+            backs-up) removal_guest_counts=$removal_text ;;
+            recipient) removal_targets="$removal_targets $removal_text" ;;
+            gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
+            run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
+            object)
+                with_words "$removal_text" set_current_removal
+                "$1" </dev/null
+                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
+                ;;
+        esac
+    done <<END
+$removals
+END
+}
+
+# add_grant gains|unblocks SUBJECT PATH [ROLE...]: adds the access that a removal grants to $removal_effects.
+add_grant() {
+    grant_subject=$2 grant_path=$3
+    if [ "$1" = unblocks ]; then
+        set -- {{ m("exclusive.unblocks", subject=v("$grant_subject"), path=v("$grant_path")) }}
+    else
+        shift 3
+        set -- {{ m("exclusive.gains", subject=v("$grant_subject"), path=v("$grant_path"), roles=v("$*")) }}
+    fi
+    removal_effects="${removal_effects}grants $1$line_break"
+}
+
+# set_current_removal VERDICT NAME [CAUSE...]: sets the variables for an object's last line.
+set_current_removal() {
+    removal_verdict=$1 removal_name=$2
+    shift 2
+    removal_cause=$*
+    case $removal_options in *%*) removal_options=$(decode_escapes "$removal_options")$line_break ;; esac
 }

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Exclusive accounts and root keys. An undescribed one is drift, and only "apply --plan" removes it. One that the step
-# has recorded is left to its undo.
+# has recorded (has_entry) is left to its undo. An account is closed, not deleted. The functions spare_... and leave_...
+# report access that stays, because removing it could lock out the administrator or a node, or is unsafe.
 # CHAPTER undescribed-access {{ digest }}
 
 # want_exclusive_accounts [PATTERN...]: ensures that each regular account is described, excepted or closed.
@@ -14,8 +15,9 @@ want_exclusive_accounts() {
             require_nothing_left "$other_account"
         elif is_login_account "$other_account"; then
             spare_revocation "$other_account" {{ m("account.close") }}
-        elif remove_by_plan "account/$other_account" "$(print_account_access "$other_account")" "$node" \
-            close_account "$other_account"; then
+        else
+            remove_by_plan "account/$other_account" "$(print_account_access "$other_account")" "$node" \
+                close_account "$other_account" || continue
             require_nothing_left "$other_account"
         fi
     done
@@ -62,24 +64,25 @@ is_key_excepted() {
     }
 }
 
-# remove_undescribed_root_key 'KIND PATH': handles $other_key, which neither the description nor a node has, in one
-# file. The cluster's file is changed by $maker.
+# remove_undescribed_root_key 'KIND PATH': handles the key with the fingerprint $other_key in one file. KIND is "own",
+# "shared" with other users, or "cluster" for the file in /etc/pve, which only the node $maker changes.
 remove_undescribed_root_key() {
+    other_key_kind=${1%% *} other_key_file=${1#* } key_remover=$node
     track_key revoked account/root "$other_key"
-    set -- "$other_key" "${1#* }" "${1%% *}" "$node"
-    if [ "$3" = cluster ]; then
-        if defer_for_upgrade "root-key/$1"; then return 0; fi
-        set -- "$1" "$2" "$3" "$maker"
+    if [ "$other_key_kind" = cluster ]; then
+        if defer_for_upgrade "root-key/$other_key"; then return 0; fi
+        key_remover=$maker
     fi
-    if [ "$3" = shared ]; then
-        leave_shared_key root "$1" "$2"
-    elif ! can_edit_key_file root "$2"; then
-        leave_key_file "root-key/$1" root "$2"
-    elif [ "$node" = "$4" ] && is_login_key root "$1"; then
-        spare_login_key root "$1"
+    if [ "$other_key_kind" = shared ]; then
+        leave_shared_key root "$other_key" "$other_key_file"
+    elif ! can_edit_key_file root "$other_key_file"; then
+        leave_key_file "root-key/$other_key" root "$other_key_file"
+    elif [ "$node" = "$key_remover" ] && is_login_key root "$other_key"; then
+        spare_login_key root "$other_key"
     else
-        remove_by_plan "$(name_key root "$1" "$2")" "$(print_key_removals root "$1" "$2")" "$4" \
-            remove_keys_of root "$1" "$2"
+        remove_by_plan "$(name_key root "$other_key" "$other_key_file")" \
+            "$(print_key_removals root "$other_key" "$other_key_file")" "$key_remover" \
+            remove_keys_of root "$other_key" "$other_key_file"
     fi
 }
 
@@ -97,26 +100,40 @@ is_excepted() {
 # remove_by_plan NAME DIFF NODE FUNCTION...: handles an undescribed object, which the function removes on NODE. Returns
 # whether it has been removed.
 remove_by_plan() {
-    removed_name=$1 removed_lines=$2 removed_by={{ m("exclusive.by_plan", maker=v("$3")) }}
-    note_revocation "$3"
-    if [ "$call" = verify ]; then
-        note_access "${1%% *}"
-        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}
-    elif [ "$call" = check ] && [ "$node" != "$3" ]; then
+    removed_name=$1 removed_lines=$2 removing_node=$3
+    shift 3
+    note_revocation "$removing_node"
+    if ! is_own_removal "$removed_name" "$removing_node"; then
+        report_undescribed_access "$removed_name" "$removed_lines" "$removing_node"
+        return 1
+    fi
+    irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" remove_access "$removed_name" "$@"
+    if ! uses_plan; then note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}; fi
+    is_changing
+}
+
+# is_own_removal NAME NODE: returns whether the removal is a change of this run. check lists it; apply needs a plan.
+is_own_removal() {
+    if [ "$call" = verify ] || [ "$node" != "$2" ]; then return 1; fi
+    if [ "$call" = check ]; then return 0; fi
+    is_following_plan && printf '%s\n' "$approved_plan" 2>/dev/null | grep -q -x -F -e "change $step removal $1"
+}
+
+# report_undescribed_access NAME DIFF NODE: reports an object that stays until NODE applies a plan with its removal.
+report_undescribed_access() {
+    if [ "$call" = check ]; then
         point ok "$1" {{ m("exclusive.of_other", maker=v("$3")) }}
         others_changes=$((others_changes + 1))
-    elif [ "$call" = check ] || { [ "$node" = "$3" ] && [ -n "$plan_from" ] &&
-        printf '%s\n' "$approved_plan" 2>/dev/null | grep -q -x -F -e "change $step removal $1"; }; then
-        shift 3
-        irreversible differs "$removed_name" {{ m("exclusive.remove") }} "$removed_lines" remove_access "$removed_name" "$@"
-        if [ -z "$is_planning$plan_from" ]; then note "also: "{{ m("exclusive.needs_plan", again=v("$again")) }}; fi
-        if is_changing; then return 0; fi
+        return 0
+    fi
+    removed_by={{ m("exclusive.by_plan", maker=v("$3")) }}
+    note_access "${1%% *}"
+    if [ "$call" = verify ]; then
+        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}
     else
-        note_access "${1%% *}"
         point 'not ok' "$1" "TODO by plan: "{{ m("exclusive.remove") }}
         detail diff "$2" help {{ m("exclusive.undescribed_do", removal=v("$removed_by")) }}
     fi
-    return 1
 }
 
 # describe_remove_access NAME FUNCTION...: describes the removal, for a plan.

@@ -1,4 +1,12 @@
-# --- State-changing functions of a batch
+# --- A batch: a helper process loads the Perl modules of pveum, pvesm or pvesh once, and forks for each command
+#
+# It listens on $batch_sockets.PROGRAM. A client sends "PID WORD... end PID", separated by NUL, and gets the line
+# "started" and then the wait status. $batch_calls has PROGRAM after its first call, and PROGRAM.again after the second.
+
+# begin_batch: makes in_utf8, which runs all Proxmox VE commands, use run_in_batch.
+begin_batch() {
+    batch_runner='run_in_batch' batch_sockets=/run/pvegen/batch.$$.$step batch_calls=''
+}
 
 # run_in_batch COMMAND...: does the work of in_utf8 in a batch. The second call of a program starts its helper.
 run_in_batch() {
@@ -124,5 +132,6 @@ send_to_batch_helper() {
 
 # end_batch_helpers: ends the helpers by removing their sockets, and removes those that a killed run has left.
 end_batch_helpers() {
+    batch_runner=''
     rm -f "${batch_sockets%/*}"/batch.*
 }

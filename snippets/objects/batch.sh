@@ -5,10 +5,9 @@
 
 # in_batch STEP-FUNCTION: runs the step, and lets helper processes run its Proxmox VE commands. They end with the step.
 in_batch() {
-    if [ "$phase $call" = 'want apply' ] && is_batch_supported; then
-        batch_runner='run_in_batch' batch_sockets=/run/pvegen/batch.$$.$step batch_calls=''
+    if is_applying && is_batch_supported; then
+        begin_batch
         "$1"
-        batch_runner=''
         end_batch_helpers
     else
         "$1"

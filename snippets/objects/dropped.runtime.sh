@@ -1,5 +1,9 @@
 # --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
 # so only the nodes know them: the first node has its last script, and the cluster has a record
+#
+# objects/dropped.awk compares those with $described_objects, and prints lines "VERDICT NAME". This file uses:
+#   deleted   it was applied, and is no longer described      access   such an object still gives access
+#   stays     any other dropped object that remains           takeover, found   it existed before it was described
 
 # shellcheck disable=SC2016 # awk text
 awk_object_names={{ awk("shared/object_names") }}
@@ -22,7 +26,8 @@ has_described_objects() {
     [ -n "${described_objects+set}" ]
 }
 
-# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts of the awk program above.
+# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts. The objects of that step, or of all, count as
+# applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
     recorded_objects=''
@@ -34,7 +39,7 @@ judge_dropped_objects() {
         printf '= %s\n%s\n' described "$described_objects" last "$last_objects" recorded "$recorded_objects" |
             awk '$1 == "=" { source = $2; next } { print source, $0 }'
         if [ "${1:-}" = access ]; then printf '%s\n' "${described:-}" | tr ' ' '\n' | sed -n 's|^sync/|handled &|p'; fi
-        if [ "${phase:-} $call" = 'want apply' ] && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
+        if is_applying && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
         read_realm_user_record | sed 's/^/applied /'
         if [ -n "$planned_changes${approved_plan:-}" ]; then
             printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
@@ -79,6 +84,16 @@ find_dropped_objects() {
     if [ -z "${is_other_build:-}" ]; then dropped_verdicts=$(judge_dropped_objects); fi
     if [ -z "$dropped_verdicts" ]; then return 0; fi
     dropped_objects=$(printf '%s\n' "$dropped_verdicts" | sed -n '/^access /p; /^stays /p')
+}
+
+# list_dropped_objects: prints those verdicts.
+list_dropped_objects() {
+    printf '%s\n' "${dropped_objects:-}"
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    if [ -n "${dropped_objects:-}" ]; then list_dropped_objects | sed -n 's/^access //p'; fi
 }
 
 # explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.

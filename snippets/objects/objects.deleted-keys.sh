@@ -1,5 +1,8 @@
 # --- Deleted keys. The cluster's record has a line "key OBJECT OPTION" for each resettable option that has been
 # applied, and since 0.10.0 a line "value OBJECT OPTION CHECKSUM"
+#
+# $thing is the current object, and each WORD one of its described options, KEY=VALUE. A recorded option that is no
+# longer described is unset if $undoes_deletions is set (format 3), unless someone has given it another value since.
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums={{ awk("objects/key_checksums") }}
@@ -81,6 +84,7 @@ warn_of_foreign_value() {
 # print_key_checksums KEYS: prints each line "OBJECT OPTION" with the checksum of its present value. It reads each file
 # only once.
 print_key_checksums() {
+    # Reduce each object to its file or its kind. Groups, pools and tokens are in the users' file.
     key_sources=$(printf '%s\n' "$1" | awk 'NF == 2 {
         if (!sub(/[.]cfg\/.*/, ".cfg")) sub(/[\/ ].*/, "")
         sub(/^(group|pool|token)$/, "user")
@@ -96,7 +100,5 @@ print_key_checksums() {
 note_applied_keys() {
     if [ "$call" != apply ] || [ -z "$makes" ]; then return 0; fi
     case $step in site-*) return 0 ;; esac
-    applied_keys=${applied_keys:-}$thing$line_break$object_keys
-    # The runtime must not name a function of a chapter.
-    if [ -n "$object_keys" ]; then checksum_printer=print_key_checksums; fi
+    add_applied_keys "$thing" "$object_keys" print_key_checksums
 }

@@ -141,8 +141,8 @@ END
 # prepare_thing_report: sets the variables that decide what the output and a plan show of the change of $thing.
 prepare_thing_report() {
     changed_object=$thing
-    if [ -n "$is_planning" ] && is_cluster_state_unknown; then has_unknown_values=yes; fi
-    if [ -n "$is_planning" ] || [ -n "$plan_from" ]; then thing_details=$(print_thing_details); fi
+    if is_making_plan && is_cluster_state_unknown; then has_unknown_values=yes; fi
+    if uses_plan; then thing_details=$(print_thing_details); fi
     # A line "hidden --OPTION VALUE" has a value that must not be shown.
     case $thing_differs in
         *'hidden '*) hidden_options=$(printf '%s\n' "$thing_differs" | sed -n 's/^hidden //p') ;;
@@ -174,7 +174,8 @@ print_thing_details() {
     fi
 }
 
-# value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set.
+# value_of OBJECT KEY: sets $value to the value of the option. Fails if it is not set. Each object has the key "type",
+# so that key tests whether it exists.
 value_of() {
     value=$(cluster_values "$1" "$2")
     [ -n "$value" ]
@@ -209,7 +210,7 @@ want_job() {
 # tell_others KIND...: makes verify list up to twenty objects of these kinds that are not described. The step
 # "exclusive" reports those of its own kinds, and the deleted ones.
 tell_others() {
-    [ "$phase $call" = 'want verify' ] || return 0
+    is_verifying || return 0
     in_its_cluster '' || return 0
     others=$({
         # The list of described objects may be too long for a command-line argument.

@@ -1,4 +1,5 @@
-# --- State-changing functions of secrets
+# --- State-changing functions of the "secret" command. $secret is its object, such as token/anna@pve!ci, $password the
+# value that was entered, and $token_file the value of --token-file.
 
 # give_secret COMMAND...: runs the command with $password as its input. Fails unless Proxmox VE then has a secret for
 # $secret.
@@ -39,7 +40,7 @@ keep_secret() {
 
 # need_place_for_token: stops unless the token's value can be written to a terminal, a pipe or a new file.
 need_place_for_token() {
-    secret_do=$(as_typed sh "$again" secret "$token")
+    secret_do=$(as_typed sh "$again" secret "$secret")
     if [ -z "$token_file" ] && ! { true >/dev/tty; } 2>/dev/null; then
         stop {{ m("secret.no_terminal") }} {{ m("secret.no_terminal_do", command=v("$secret_do")) }}
     fi
@@ -53,7 +54,7 @@ need_place_for_token() {
 # show_token COMMAND...: runs the command that creates a token, and shows or saves the token in the form that API
 # clients send.
 show_token() {
-    in_utf8 "$@" --output-format json | sed -n "s/.*\"value\" *: *\"\([^\"]*\)\".*/${token#*/}=\1/p" |
+    in_utf8 "$@" --output-format json | sed -n "s/.*\"value\" *: *\"\([^\"]*\)\".*/${secret#*/}=\1/p" |
         if [ -p "$token_file" ]; then
             grep . >"$token_file"
         elif [ -n "$token_file" ]; then

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Passwords, Ceph keys and API tokens. The "secret" command is an apply for one object. It passes the secret to Proxmox
 # VE on standard input, because all users of a node can read command lines.
+# $secret is that object, such as user/anna@pve. It is empty in all other runs, which only report missing secrets.
 # CHAPTER secrets {{ digest }}
 
 # wait_for_secret OBJECT [ADVICE]: reports a missing secret, and the command that sets it.
@@ -28,6 +29,7 @@ wait_for_password() {
 # has_secret OBJECT: returns whether Proxmox VE has a secret for the object. Its value cannot be checked.
 has_secret() {
     secret_of=${1#*/}
+    # The arguments become a pattern, and the files in which grep looks for it.
     if [ "$1" = "user/$secret_of" ]; then
         # A non-ASCII character is stored there as one byte.
         set -- "^$(printf '%s' "${secret_of%@pve}" | sed 's/%C[23]%../[^ -~]/g'):" shadow.cfg
@@ -91,11 +93,15 @@ want_token() {
         fi
         stop_without_quorum
         need_place_for_token
-        thing_by=show_token
+        thing_by=show_token # want_thing runs its command through this function
     fi
     want_thing "$@"
     token_by=${thing_by:-} thing_by=''
-    if [ "$phase-${secret:-}" != "want-$token" ] || ! value_of "$token" type; then return 0; fi
+    if [ "$phase" = want ] && [ "${secret:-}" = "$token" ] && value_of "$token" type; then report_token_delivery; fi
+}
+
+# report_token_delivery: reports where the value of $token is. $token_by is empty if the token existed before this run.
+report_token_delivery() {
     if is_token_delivered; then
         announce {{ m("secret.issued", file=v("${token_file:-/dev/tty}")) }}
     else
@@ -110,6 +116,7 @@ is_token_delivered() {
     if [ -p "$token_file" ]; then
         [ -n "$token_by" ] && [ "$run_status" = 0 ]
     else
-        [ "$token_by$token_file" = show_token ] || grep -q -s -F -e "${token#*/}=" "$token_file"
+        if [ -n "$token_by" ] && [ -z "$token_file" ]; then return 0; fi
+        grep -q -s -F -e "${token#*/}=" "$token_file"
     fi
 }

@@ -2,8 +2,8 @@
 # Webhooks with several secrets. The "secret" command takes only one value, so these are set in the web interface.
 # CHAPTER webhook-secrets {{ digest }}
 
-# want_webhook_with_secrets "NAME..." OBJECT CREATE CHANGE WORD...: like want_thing, but reports the missing secrets. An
-# existing webhook is not changed before it has them all.
+# want_webhook_with_secrets "NAME..." OBJECT CREATE CHANGE WORD...: ensures that the webhook exists, and reports its
+# missing secrets. An existing one is not changed before it has them all. See want_thing.
 want_webhook_with_secrets() {
     webhook_secrets=$1 unset_secrets=''
     shift

@@ -1,3 +1,5 @@
+# APT's proxy, and its failed downloads. PROXY is the described one, or empty. DIRECTORY is /etc/apt, or a copy of it.
+
 # select_apt_proxy PROXY DIRECTORY: prints the described proxy, or else the datacenter's present one, unless APT's
 # configuration in DIRECTORY has its own. The result may have a password, so never make it an argument of a program.
 select_apt_proxy() {
@@ -44,6 +46,7 @@ list_site_apt_files() {
 # does not come from the description. DIRECTORY is /etc/apt, or a copy of it.
 locate_undescribed_apt_proxy() {
     configured_proxy=$(read_site_apt_proxy "$2")
+    # The branches print the files to search.
     if [ -n "$configured_proxy" ]; then
         [ "$configured_proxy" != DIRECT ] || return 0
         list_site_apt_files "$2"

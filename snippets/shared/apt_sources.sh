@@ -1,3 +1,5 @@
+# APT's source files. An entry is one line "TYPE URI SUITE COMPONENT...", or in the deb822 format a paragraph (stanza).
+
 # read_apt_sources NAME [FILE]: prints one record for each enabled entry of an APT source file, or of the standard
 # input. A NAME that ends in ".sources" selects the deb822 format. The fields are separated by tabs: the entry's first
 # and last line number, its types, URIs, suites and components (ParseLine and ParseStanza in APT's sourcelist.cc).
@@ -110,12 +112,14 @@ classify_apt_sources() {
         }
         function get_rank(release) {
             if (release ~ /^[Ss]isyphus$/) return 1000
-            return release ~ /^p[0-9]+$/ ? substr(release, 2) + 0 : release in Rank ? Rank[release] : 0
+            if (release ~ /^p[0-9]+$/) return substr(release, 2) + 0
+            return release in Rank ? Rank[release] : 0
         }
         function get_age(release) {
             if (release == "" || current == "") return ""
             if (release == current) return "same"
-            return !get_rank(release) ? "" : get_rank(release) < get_rank(current) ? "older" : "newer"
+            if (!get_rank(release)) return ""
+            return get_rank(release) < get_rank(current) ? "older" : "newer"
         }
         # Returns what follows the name in a suite of Debian, "-" for nothing, and "" for an entry that is not Debian.
         function get_debian_part(suite, components,    stem) {
@@ -146,6 +150,7 @@ classify_apt_sources() {
             if (current ~ /^[a-z]+$/ && !(current in Rank)) Rank[current] = total + 1
         }
         {
+            # The fields are PATH FIRST-LINE LAST-LINE TYPES URIS SUITES COMPONENTS.
             uri_count = split($5, uris, " ")
             suite_count = split($6, suites, " ")
             for (i = 1; i <= uri_count; i++) for (j = 1; j <= suite_count; j++) {

@@ -63,6 +63,7 @@ list_osd_map() {
         $0 == "silent" { exit 1 }
         $1 == "flags" { print "flags", (NF > 1 ? $2 : "-") }
         $1 == "require_osd_release" { print "release", $2 }
+        # As in "osd.0 up in weight 1 ... exists,up UUID".
         $1 ~ /^osd[.][0-9]+$/ {
             for (i = 4; i < NF && $i !~ /(^|,)exists(,|$)/; i++) continue
             print "osd", substr($1, 5), $2, $3, ($i ~ /(^|,)new(,|$)/ ? "new" : "started"), (i < NF ? $NF : "-")
@@ -73,6 +74,7 @@ list_osd_map() {
             $0 = substr($0, RSTART + 2)
             split("", setting)
             for (i = 2; i < NF; i++) if (!($i in setting)) setting[$i] = $(i + 1)
+            # The settings are pairs "KEY VALUE". Those after stripe_width are printed only if they are set.
             options = ""
             for (i = 2; i < NF && $i != "stripe_width"; i++)
                 if ($i ~ /^(max_bytes|max_objects|tier_of)$/) options = options "," $i

@@ -59,12 +59,13 @@ list_forbidden_nodes() {
                 while (number > 0) add_rules_of(companions[number--])
             }
         }
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $3 == "resources" { gsub(/[a-z]+:/, "", $4); guests[$2, $1] = $4 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        $3 == "affinity" { affinity[$2, $1] = $4 }
+        { name = $1; type = $2; key = $3; value = $4 }
+        type ~ /^(vm|ct)$/ && name == id && key == "group" { applies["group", value] = 1 }
+        key == "resources" { gsub(/[a-z]+:/, "", value); guests[type, name] = value }
+        key == "nodes" { nodes[type, name] = value }
+        key == "restricted" || key == "strict" { strict[type, name] = value }
+        key == "disable" { disabled[type, name] = value }
+        key == "affinity" { affinity[type, name] = value }
         END {
             add_rules_of(id)
             count = split(candidates, names, " ")

@@ -2,7 +2,7 @@
 # expression in JSON (Proxmox.panel.NotificationMatchExpressionEditPanel).
 
 # convert_matcher_expression <JSON: prints the equivalent options as "KEY VALUE". It fails if there are none, as for
-# nested groups.
+# nested groups. awk gets lines such as "/not/any-of/0/match/type severity", in which 0 numbers the rule.
 convert_matcher_expression() {
     flatten_json | awk '
         function format_rule(rule,    type, field) {

@@ -1,3 +1,6 @@
+# A medium carries APT repositories to air-gapped nodes. It has a folder for each Debian release, with the marker
+# pvegen-medium, the source file update.list, and a subfolder for each repository.
+
 # is_pvegen_medium DIRECTORY: returns whether "pvegen medium" has completed a release in it.
 is_pvegen_medium() {
     [ -n "$(list_medium_releases "$1")" ]

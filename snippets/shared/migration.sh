@@ -28,9 +28,12 @@ list_migration_obstacles() {
         done
         print_guest_lines "$1"
     } | awk -v node="$2" "$awk_properties"'
+        # The lines are "storage ID TYPE SHARED ENABLED NODES", "replication JOB VMID TARGET",
+        # "pci|usb|directory MAPPING TYPE KEY VALUE", and then the configuration of the guest.
         $1 == "storage" {
             type[$2] = $3
-            if (!$5 || $6 != "-" && !index("," $6 ",", "," node ",")) absent[$2] = 1; else if ($4) shared[$2] = 1
+            is_on_node = ($6 == "-" || index("," $6 ",", "," node ","))
+            if (!$5 || !is_on_node) absent[$2] = 1; else if ($4) shared[$2] = 1
         }
         $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
         $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
@@ -54,7 +57,8 @@ drop_lifted_obstacles() {
     done
 }
 
-# awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest. Key is its name, $0 its value, and
+# Section its snapshot, or "-" for the current configuration.
 # shellcheck disable=SC2016 # awk text
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }

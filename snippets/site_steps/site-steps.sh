@@ -4,7 +4,7 @@
 
 # name_site_script PATH SHA-256: makes a plan name the script that this step consists of.
 name_site_script() {
-    if [ "$phase $is_planning" = 'want yes' ]; then note "also: "{{ m("site.script", path=v("$1"), checksum=v("$2")) }}; fi
+    if [ "$phase" = want ] && is_making_plan; then note "also: "{{ m("site.script", path=v("$1"), checksum=v("$2")) }}; fi
 }
 
 # want_state WHAT TEST COMMAND...: runs the command in apply, unless the read-only function TEST succeeds. Afterwards
@@ -13,7 +13,7 @@ want_state() {
     if [ "$#" -lt 3 ] || ! command -v "$2" >/dev/null; then stop {{ m("site.no_test", what=v("${1:-}")) }} {{ m("site.no_test_do") }}; fi
     # The command may install a unit, which [[service]] must not refuse as missing.
     if [ "${early_site_step:-}" = "$step" ] && ! works "$2"; then provide command "$1"; fi
-    if [ "$phase" = need ] && [ "$call" != verify ] && ! works "$2"; then provide site-change "$1"; fi
+    if is_testing_changes && ! works "$2"; then provide site-change "$1"; fi
     if [ "$phase" != want ]; then return 0; fi
     state_what=$1 state_test=$2
     shift 2

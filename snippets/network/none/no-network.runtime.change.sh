@@ -36,9 +36,9 @@ switch_part() {
     wrong_call {{ m("call.unknown", word=v("$call")) }}
 }
 
-# roll_back_network PATHS: fails if an earlier script has changed the network, and names the script that can revert it.
+# roll_back_network PATHS [UNITS]: fails if an earlier script has changed the network, and names the one to revert it.
 roll_back_network() {
-    if [ -z "$1$roll_units" ]; then return 0; fi
+    if [ -z "$1${2:-}" ]; then return 0; fi
     failed {{ fault("no_network.rollback") }} help "$(advise_network_script rollback)"
     return 1
 }

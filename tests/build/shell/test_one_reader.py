@@ -36,7 +36,7 @@ SOURCES = {
                 firewall/firewall.traffic.sh objects/dropped.runtime.sh objects/dropped.awk jobs/backup-results.sh""",
             "names objects by their file, for cluster_values": """acme/acme-credentials.sh
                 acme/acme-domains.sh acme/acme.sh objects/cluster.sh guests/references.sh
-                objects/objects.present-values.sh collections/prerequisites.sh
+                objects/objects.comparison.sh objects/objects.present-values.sh collections/prerequisites.sh
                 secrets/secret-command.sh exclusive/exclusive.listing.sh exclusive/deleted-objects.sh
                 collections/ha.sh objects/other_objects.awk exclusive/verdicts.awk
                 exclusive/exclusive.effects.sh objects/objects.deleted-keys.sh""",
