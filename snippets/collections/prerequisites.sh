@@ -29,7 +29,8 @@ prerequisite_exists() {
 want_after() {
     after_missing=''
     for prerequisite in $1; do
-        if [ "$phase" = want ] && ! prerequisite_exists "$prerequisite"; then after_missing="$after_missing $prerequisite"; fi
+        if [ "$phase" != want ] || prerequisite_exists "$prerequisite"; then continue; fi
+        after_missing="$after_missing $prerequisite"
     done
     shift
     # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to

@@ -114,19 +114,19 @@ undo_path() {
     if is_written_by_other_step "$undone_path" "$step" || is_login_banner "$undone_path"; then
         release_path "$undone_path"
     elif is_restored "$undone_path" ||
-        { is_real_directory "$undone_path" && is_created_directory "$undone_path"; }; then
+        { is_directory_itself "$undone_path" && is_created_directory "$undone_path"; }; then
         if is_changing; then finish_restoring "$undone_path" "$undone_service"; fi
     elif undo_packaged_file "$undone_path"; then
         return 0 # it belongs to a package, and has been handled
-    elif is_real_directory "$undone_path" || { [ -z "$overwrite" ] && ! is_ours "$undone_path"; }; then
+    elif is_directory_itself "$undone_path" || { [ -z "$overwrite" ] && ! is_ours "$undone_path"; }; then
         report_edited_path "$undone_path" "$undone_service"
     else
         request_original "$undone_path" "$undone_service"
     fi
 }
 
-# is_real_directory PATH: returns whether it is a directory, and no link to one.
-is_real_directory() {
+# is_directory_itself PATH: returns whether it is a directory, and no link to one.
+is_directory_itself() {
     [ -d "$1" ] && [ ! -L "$1" ]
 }
 
@@ -146,7 +146,7 @@ request_original() {
 # is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
 is_restored() {
     # A directory in first/ is no original. It only holds those of the paths below it.
-    if ! is_there "$1" && is_real_directory "$state_dir/first$1"; then return 0; fi
+    if ! is_there "$1" && is_directory_itself "$state_dir/first$1"; then return 0; fi
     is_first "$1" &&
         [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
 }
