@@ -1,11 +1,14 @@
-"""Builds a folder of node scripts for each description: plans, renders, lints and writes them."""
+"""Builds a folder of node scripts for each description: plans, renders, lints and writes them.
+
+A `View` is a checked description with its derived values. `site` and `snippets` are the user's folder of custom script
+templates. For code review, each script is also written in parts: see output/parts.py and output/collapsed.py.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import shlex
 import sys
-from collections import deque
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -33,7 +36,8 @@ from pvegen.shell.snippets import list_snippet_files
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets, get_builtin_targets
 
-_format, _make_error = partial(catalogue.format_message, "build"), partial(catalogue.make_user_error, "build")
+_format = partial(catalogue.format_message, "build")
+_make_error = partial(catalogue.make_user_error, "build")
 # How many ShellCheck findings are traced back to the description. Each takes a few seconds.
 _MAX_TRACED_FINDINGS = 3
 
@@ -65,28 +69,29 @@ def build_clusters(
     """
     if snippets is not None:
         _validate_snippets_folder(snippets)
+    targets = targets or get_builtin_targets()
+
+    # Rendering is lazy, so that ShellCheck runs meanwhile. `folders` is complete once `scripts` is exhausted.
     folders: list[Folder] = []
-    scripts = _render_clusters(views, snippets, targets or get_builtin_targets(), folders, parts_only=parts_only)
+    scripts = _render_clusters(views, snippets, targets, folders, parts_only=parts_only)
     if lint:
-        _lint_scripts(views, scripts, snippets, targets or get_builtin_targets())
+        _lint_scripts(views, scripts, snippets, targets)
     else:
-        deque(scripts, maxlen=0)
+        for _ in scripts:
+            pass
+
     for folder in folders:
         _warn_of_dropped_snippets(place / folder.name, _list_custom_snippets(snippets))
     if check:
         return _report_stale_files(place, folders, stream, diff=diff)
+
     if brief:
         output.write_folders(place, folders)
-        _report_wrongly_tracked_files(place, folders)
-        return 0
-    dropped = [list_dropped_since_build(place, view, targets or get_builtin_targets()) for view in views]
-    output.write_folders(place, folders)
-    for view, entries, folder in zip(views, dropped, folders, strict=True):
-        _print_build_summary(place / folder.name, view, stream)
-        if entries:
-            from pvegen.comparison.dropped_report import format_dropped_objects_as_text
-
-            print("", format_dropped_objects_as_text(entries), sep="\n", file=stream)
+    else:
+        dropped_by_cluster = [list_dropped_since_build(place, view, targets) for view in views]
+        output.write_folders(place, folders)
+        for view, dropped, folder in zip(views, dropped_by_cluster, folders, strict=True):
+            _print_build_summary(place / folder.name, view, dropped, stream)
     _report_wrongly_tracked_files(place, folders)
     return 0
 
@@ -97,12 +102,16 @@ def list_dropped_since_build(place: Path, view: View, targets: Targets) -> list[
         previous = open_built_folder(place / view.description.cluster.name).manifest
     except UserError:
         return []
-    if previous.digest == manifest.hash_description(view) or not (old := load_recorded_description(previous, targets)):
+    if previous.digest == manifest.hash_description(view):
         return []
+    old_view = load_recorded_description(previous, targets)
+    if not old_view:
+        return []
+
     from pvegen.comparison.deleted_keys import list_deleted_keys
     from pvegen.comparison.leftovers import list_dropped_entries
 
-    return [*list_dropped_entries(old, view, targets), *list_deleted_keys(old, view)]
+    return [*list_dropped_entries(old_view, view, targets), *list_deleted_keys(old_view, view)]
 
 
 def _validate_snippets_folder(snippets: Path) -> None:
@@ -111,8 +120,9 @@ def _validate_snippets_folder(snippets: Path) -> None:
         raise _make_error("no_snippets", path=snippets)
     from pvegen.shell.site import find_unused_snippets
 
-    if found := "\n".join(f"  {fault}" for fault in find_unused_snippets(snippets)):
-        raise _make_error("unused", path=snippets, files=VerbatimText(found))
+    if faults := find_unused_snippets(snippets):
+        listing = "\n".join(f"  {fault}" for fault in faults)
+        raise _make_error("unused", path=snippets, files=VerbatimText(listing))
 
 
 def _list_custom_snippets(site: Path | None) -> list[str]:
@@ -156,12 +166,16 @@ def _render_cluster(
     rendered = [renderer.render_script(script) for script in scripts]
     files = {f"{script.node}.sh": script.text.encode() for script in rendered}
     digests = _compute_checksums(files)
+
     texts = render_runbook(view, target, scripts, rendered, digests, renderer)
     texts |= _render_helper_scripts(view, targets, renderer)
-    runbook = {name: text.encode() for name, text in texts.items()}
-    digests |= _compute_checksums(runbook)
-    files |= runbook | {MANIFEST: manifest.render_manifest(view, digests, list(runbook), snippets).encode()}
-    return Folder(view.description.cluster.name, files | {SUMS: manifest.format_sha256sums(digests)}), rendered
+    other_files = {name: text.encode() for name, text in texts.items()}
+    files |= other_files
+    digests |= _compute_checksums(other_files)
+
+    files[MANIFEST] = manifest.render_manifest(view, digests, list(other_files), snippets).encode()
+    files[SUMS] = manifest.format_sha256sums(digests)
+    return Folder(view.description.cluster.name, files), rendered
 
 
 def _render_helper_scripts(view: View, targets: Targets, renderer: Renderer) -> dict[str, str]:
@@ -184,12 +198,14 @@ def _list_customized_files(folder: Folder, view: View, targets: Targets) -> list
     renderer, target = Renderer(), targets.load(view.description.cluster.target)
     scripts = [renderer.render_script(script) for script in plan_node_scripts(view, target)]
     helpers = _render_helper_scripts(view, targets, renderer)
-    builtin = {*parts.split_scripts_into_part_files(scripts).values(), *(text.encode() for text in helpers.values())}
+
+    builtin_contents = set(parts.split_scripts_into_part_files(scripts).values())
+    builtin_contents |= {text.encode() for text in helpers.values()}
     # A custom step can call a chapter that no built-in step of these scripts needs.
-    builtin |= {chapter.text.encode() for script in scripts for chapter in script.runtime.chapters}
-    return [
-        name for name in (*collapsed.list_shared_parts(folder.files), *helpers) if folder.files[name] not in builtin
-    ]
+    builtin_contents |= {chapter.text.encode() for script in scripts for chapter in script.runtime.chapters}
+
+    shared_files = [*collapsed.list_shared_parts(folder.files), *helpers]
+    return [name for name in shared_files if folder.files[name] not in builtin_contents]
 
 
 def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_only: bool) -> Folder:
@@ -198,12 +214,13 @@ def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_o
     if view.description.cluster.commit_scripts is False and not parts_only:
         hidden = {name: folder.files[name] for name in collapsed.list_hidden_files(folder.files, nodes, customized)}
         git_files = {parts.GITATTRIBUTES: collapsed.SHOW_EVERYTHING, parts.GITIGNORE: uncommitted.render_record(hidden)}
-        return Folder(folder.name, folder.files | git_files, (*hidden, parts.GITIGNORE))
+        return Folder(folder.name, folder.files | git_files, ignored=(*hidden, parts.GITIGNORE))
+
     files = folder.files | {parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized)}
     if not parts_only:
         return Folder(folder.name, files)
     files[parts.GITIGNORE] = collapsed.render_gitignore(nodes)
-    return Folder(folder.name, files, tuple(collapsed.list_repeating_files(nodes)))
+    return Folder(folder.name, files, ignored=tuple(collapsed.list_repeating_files(nodes)))
 
 
 def _compute_checksums(files: dict[str, bytes]) -> dict[str, str]:
@@ -221,16 +238,19 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
         raise UserError(str(error)) from error
     if not findings:
         return
+
     # A syntax error in a step's script also causes findings in the lines around it.
-    if own := [one for one in findings if layout.get_stem(one.snippet) == site_steps.SNIPPET]:
-        raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(map(str, own)))))
+    step_findings = [str(finding) for finding in findings if layout.get_stem(finding.snippet) == site_steps.SNIPPET]
+    if step_findings:
+        raise _make_error("step_findings", findings=VerbatimText("\n".join(dict.fromkeys(step_findings))))
+
     from pvegen.comparison.trace import format_settings_behind_lint_finding
 
-    listed = "\n".join(
-        f"{one}{format_settings_behind_lint_finding(views, one.node, one.line, site, targets)}"
-        for one in findings[:_MAX_TRACED_FINDINGS]
-    )
-    listed += "".join(f"\n{one}" for one in findings[_MAX_TRACED_FINDINGS:])
+    lines = [str(finding) for finding in findings]
+    for index, finding in enumerate(findings[:_MAX_TRACED_FINDINGS]):
+        lines[index] += format_settings_behind_lint_finding(views, finding.node, finding.line, site, targets)
+    listed = "\n".join(lines)
+
     if site is not None and any((site / finding.snippet).exists() for finding in findings):
         raise _make_error("findings", findings=VerbatimText(listed))
     raise InternalError(f"ShellCheck found errors in the built scripts:\n{listed}")
@@ -245,27 +265,31 @@ def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | Non
     with output.lock_for_reading(place):
         output.reject_files_not_from_build(place, folders)
         stale_files = list(staleness.find_stale_files(place, folders))
-        others = ownership.find_other_cluster_folders(place, folders)
-        edited = [path for other in others for path in ownership.find_edited_files(Path(other))]
+        other_clusters = ownership.find_other_cluster_folders(place, folders)
+        edited = [path for other in other_clusters for path in ownership.find_edited_files(Path(other))]
+
     differences = [stale for stale in stale_files if not stale.is_local]
     for stale in differences:
         lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
         print(*lines, sep="\n", file=stream, flush=True)
     for path in edited:
         print(_format("edited", path=path), file=stream, flush=True)
-    is_complete = len(folders) > 1
-    if others:
-        print(_format("left" if is_complete else "others", folders=", ".join(others)), file=sys.stderr)
+    has_all_descriptions = len(folders) > 1
+    if other_clusters:
+        print(_format("left" if has_all_descriptions else "others", folders=", ".join(other_clusters)), file=sys.stderr)
     if any(map(_is_left_from_parts_only, differences)):
         print(_format("built_parts_only"), file=sys.stderr)
-    if differences or (others and is_complete):
+
+    if differences or (other_clusters and has_all_descriptions):
         print(_format("stale" if diff else "stale_named", path=place), file=sys.stderr)
         return EXIT_CHANGES
     if edited:
         print(_format("edited_do"), file=sys.stderr)
         return EXIT_CHANGES
-    if _report_wrongly_tracked_files(place, folders):
+    has_wrongly_tracked_files = _report_wrongly_tracked_files(place, folders)
+    if has_wrongly_tracked_files:
         return EXIT_CHANGES
+
     needs_build = any(stale.path.name != parts.GITIGNORE for stale in stale_files)
     print(_format("current_in_git" if needs_build else "current", path=place), file=stream)
     return 0
@@ -291,10 +315,18 @@ def _report_wrongly_tracked_files(place: Path, folders: list[Folder]) -> bool:
 
 def _classify_stale_file(stale: Difference) -> str:
     """Returns the key of the message that says whether a stale file is missing, obsolete or different."""
-    return "missing" if stale.old is None else "left_over" if stale.new is None else "differs"
+    if stale.old is None:
+        return "missing"
+    if stale.new is None:
+        return "left_over"
+    return "differs"
 
 
-def _print_build_summary(place: Path, view: View, stream: TextIO | None) -> None:
-    """Prints what was built for a cluster, and the next step."""
+def _print_build_summary(place: Path, view: View, dropped: list[DroppedObject], stream: TextIO | None) -> None:
+    """Prints what was built for a cluster, the next step, and the objects that its description no longer has."""
     print(_format("made" if len(view.nodes) > 1 else "made_local", path=place, count=len(view.nodes)), file=stream)
     print(_format("next", runbook=place / "RUNBOOK.md"), file=stream)
+    if dropped:
+        from pvegen.comparison.dropped_report import format_dropped_objects_as_text
+
+        print("", format_dropped_objects_as_text(dropped), sep="\n", file=stream)

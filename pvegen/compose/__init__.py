@@ -6,8 +6,10 @@ dicts), so that it can be shown, compared and tested.
 
 from __future__ import annotations
 
+from typing import Any
+
 from pvegen.compose import membership, network
-from pvegen.compose import node as own
+from pvegen.compose import node as host
 from pvegen.compose.membership import joins_through_api, needs_ssh_trust
 from pvegen.compose.table_steps import collect_secret_names, plan_stage, plan_stage_with_site_steps
 from pvegen.describe.derivation.views import NodeView, View
@@ -29,44 +31,58 @@ def plan_node_script_by_index(view: View, target: Target, number: int) -> Script
 
 
 def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
-    description = view.description
-    steps = [own.plan_host_checks(view, target, node), own.plan_time_sync(view, target, node)]
+    steps = _plan_steps(view, target, node)
+    return Script(node.name, steps, _plan_script_values(view, target, node, steps))
+
+
+def _plan_steps(view: View, target: Target, node: NodeView) -> list[Step]:
+    """Return a node's steps in order. A stage is a position at which tables such as [[storage]] add their steps."""
+    steps = [host.plan_host_checks(view, target, node), host.plan_time_sync(view, target, node)]
     steps += network.plan_network_steps(view, target, node)
-    steps.append(own.plan_host_names(view, target, node))
+    steps.append(host.plan_host_names(view, target, node))
     steps += plan_stage("apt", view, target, node)
     steps += plan_stage("packages", view, target, node)
+
     if view.is_cluster:
         steps.append(membership.plan_ssh_config_step(target))
     # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
     # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
-    if view.is_cluster or target.pve["corosync"] == 2 or description.ssh.root_login != "keep":
+    if view.is_cluster or target.pve["corosync"] == 2 or view.description.ssh.root_login != "keep":
         steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
     if target.rrdcached["sysconfig"]:
         steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
     if target.corosync["stub"]:
         steps.append(Step("stub", "stub", {}))
-    steps.append(Step("services", "services", own.plan_systemd_services_step(view, target, node)))
+    steps.append(Step("services", "services", host.plan_systemd_services_step(view, target, node)))
+
     if view.is_cluster:
         # This follows the services step, because root's authorized_keys may be a link into /etc/pve.
         if needs_ssh_trust(view):
             steps.append(membership.plan_ssh_trust(view, target, node))
-        steps.append(
-            membership.plan_cluster_creation(view, target, node)
-            if node.creates
-            else membership.plan_cluster_join(view, target, node)
-        )
+        if node.creates:
+            steps.append(membership.plan_cluster_creation(view, target, node))
+        else:
+            steps.append(membership.plan_cluster_join(view, target, node))
+
     # The join replaces /etc/pve, and the manager step expects that pveproxy has loaded its certificate.
     steps += plan_stage("joined", view, target, node)
-    steps.append(own.plan_pve_manager_step(view, target, node))
+    steps.append(host.plan_pve_manager_step(view, target, node))
     steps += plan_stage_with_site_steps("host", view, target, node)
     steps += plan_stage_with_site_steps("cluster", view, target, node)
-    steps.append(own.plan_health_step(view, target, node))
+    steps.append(host.plan_health_step(view, target, node))
+
     # A step that is planned again moves to the later position.
     last_steps = plan_stage("last", view, target, node)
-    steps = [step for step in steps if all(step.name != later.name for later in last_steps)] + last_steps
+    last_names = {step.name for step in last_steps}
+    return [step for step in steps if step.name not in last_names] + last_steps
+
+
+def _plan_script_values(view: View, target: Target, node: NodeView, steps: list[Step]) -> dict[str, Any]:
+    """Return the template values of snippets/script.sh. Every step can read them too."""
+    description = view.description
     limits = description.limits
     secrets = collect_secret_names(view, node)
-    values = {
+    return {
         "node": node.name,
         "node_address": node.host,
         "cluster": description.cluster.name,
@@ -104,11 +120,11 @@ def _plan_node_script(view: View, target: Target, node: NodeView) -> Script:
         "units": " ".join(dict.fromkeys(_list_systemd_units(target))),
         "limits": {name: getattr(limits, name) for name in limits.KEYS},
     }
-    return Script(node.name, steps, values)
 
 
 def _list_systemd_units(target: Target) -> list[str]:
     """Return all systemd units whose state a node's setup script inspects."""
-    services = target.services
-    found = [*target.network["rivals"], *target.time["services"], *target.network["boot_units"], target.ssh["unit"]]
-    return found + [unit for part in ("before", "cluster", "boot", "after", "onboot") for unit in services[part]]
+    units = [*target.network["rivals"], *target.time["services"], *target.network["boot_units"], target.ssh["unit"]]
+    for group in ("before", "cluster", "boot", "after", "onboot"):
+        units += target.services[group]
+    return units

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
@@ -19,8 +20,8 @@ def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
     """Return {file name: template values} for the disaster recovery script and the QDevice host's setup script."""
     if not has_recovery_script(view):
         return {}
-    cluster, device = view.description.cluster.name, view.description.qdevice.address
-    found: dict[str, dict[str, Any]] = {
+    cluster, qdevice_address = view.description.cluster.name, view.description.qdevice.address
+    scripts: dict[str, dict[str, Any]] = {
         DEAD_CLUSTER: {
             "cluster": cluster,
             "nodes": _format_node_addresses(view, _format_comma_separated_addresses),
@@ -28,21 +29,21 @@ def plan_auxiliary_scripts(view: View) -> dict[str, dict[str, Any]]:
             "has_scheduled_copies": _has_scheduled_copies(view),
         }
     }
-    if view.is_cluster and device is not None:
-        found[QDEVICE_HOST] = {
+    if view.is_cluster and qdevice_address is not None:
+        scripts[QDEVICE_HOST] = {
             "cluster": cluster,
-            "address": device,
+            "address": qdevice_address,
             "nodes": _format_node_addresses(view, _get_host_address),
         }
-    return found
+    return scripts
 
 
 def _has_scheduled_copies(view: View) -> bool:
     return view.description.copies.storage is not None
 
 
-def _format_node_addresses(view: View, address: Any) -> str:
-    return " ".join(f"{node.name}={address(node)}" for node in view.nodes)
+def _format_node_addresses(view: View, format_address: Callable[[NodeView], str]) -> str:
+    return " ".join(f"{node.name}={format_address(node)}" for node in view.nodes)
 
 
 def _get_host_address(node: NodeView) -> str:

@@ -19,22 +19,28 @@ def list_described_object_lines(view: View) -> list[str]:
     There are no commands, because only [exclusive] brings any into a script.
     """
     lines = [*_list_object_lines(view), *_list_membership_lines(view.description)]
-    for list_lines in filter(None, (load_declaration(table).list_objects for table in view.tables)):
-        lines += list_lines(view)
+    for table in view.tables:
+        if list_objects := load_declaration(table).list_objects:
+            lines += list_objects(view)
     lines += (f"except {escape_non_ascii(pattern)}" for pattern in view.description.exclusive.exceptions)
     return sorted(set(lines))
 
 
 def _list_object_lines(view: View) -> Iterator[str]:
-    for one in (one for one in list_cluster_objects(view) if not one.is_built_in):
-        yield one.name
-        if one.kind.name == "acl":
-            # The roles of a holder on a path are a list.
-            yield f"all {one.name.rpartition(':')[0]}:"
+    for cluster_object in list_cluster_objects(view):
+        if cluster_object.is_built_in:
+            continue
+        yield cluster_object.name
+        if cluster_object.kind.name == "acl":
+            # The name ends with ":ROLE". The roles of a user, group or token on a path are a complete list.
+            name_without_role = cluster_object.name.rpartition(":")[0]
+            yield f"all {name_without_role}:"
 
 
 def _list_membership_lines(description: Description) -> Iterator[str]:
-    for user in (user for user in description.user if user.groups is not None):
+    for user in description.user:
+        if user.groups is None:
+            continue
         prefix = f"user/{escape_non_ascii(user.name)}/group/"
         yield f"all {prefix}"
-        yield from (prefix + group for group in user.groups or ())
+        yield from (prefix + group for group in user.groups)

@@ -39,7 +39,7 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
 
 
 def _format_node(node: NodeView) -> str:
-    """Return the node's line for list_described_nodes."""
+    """Return the node's line for the shell function list_described_nodes. An unknown field is "-"."""
     address = node.main.address.ip if node.main.address else node.host
     identity = (node.name, node.fqdn, address, node.host or address, node.node.mac, node.node.machine_id)
     prefix = node.main.address.network.prefixlen if node.main.address else None

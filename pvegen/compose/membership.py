@@ -30,21 +30,24 @@ def plan_ssh_config_step(target: Target) -> Step:
 
 
 def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
-    others = [n for n in view.nodes if n is not node]
-    user_keys = [f"{n.node.ssh_user_key}\n" for n in others if n.node.ssh_user_key]
-    host_keys = [
-        f"{','.join(filter(None, [n.name, n.fqdn, n.host]))} {' '.join(key.split()[:2])}\n"
-        for n in others
-        for key in n.node.ssh_host_keys
-    ]
+    others = [other for other in view.nodes if other is not node]
+    user_keys = [f"{other.node.ssh_user_key}\n" for other in others if other.node.ssh_user_key]
+    host_keys = [_format_known_hosts_line(other, key) for other in others for key in other.node.ssh_host_keys]
+    lacking_keys = [other.name for other in others if not (other.node.ssh_user_key and other.node.ssh_host_keys)]
     values = {
         "trust": view.description.ssh.trust,
         "joins": bool(node.member),  # when it creates a cluster, pvecm generates root's key itself
         "user_keys": "".join(user_keys),
         "host_keys": "".join(host_keys),
-        "missing": " ".join(n.name for n in others if not (n.node.ssh_user_key and n.node.ssh_host_keys)),
+        "missing": " ".join(lacking_keys),
     }
     return Step("trust", "trust", values)
+
+
+def _format_known_hosts_line(node: NodeView, key: str) -> str:
+    names = ",".join(filter(None, [node.name, node.fqdn, node.host]))
+    key_without_comment = " ".join(key.split()[:2])
+    return f"{names} {key_without_comment}\n"
 
 
 def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bool) -> list[str]:
@@ -55,6 +58,7 @@ def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bo
         options += ["--nodeid", str(node.node.nodeid)]
     if node.node.votes is not None:
         options += ["--votes", str(node.node.votes)]
+
     links = [(link.number, link.address, link.priority) for link in node.links]
     if not links and syntax["link_always"] and node.host_address is not None:
         links = [(0, node.host_address, None)]
@@ -64,6 +68,7 @@ def _build_pvecm_options(view: View, target: Target, node: NodeView, creates: bo
         options += [syntax["link"].format(number), f"{address}{suffix}"]
         if creates and syntax["network"] and number in networks:
             options += [syntax["network"].format(number), str(networks[number].network.network_address)]
+
     if creates and view.description.cluster.token_coefficient is not None:
         options += ["--token-coefficient", str(view.description.cluster.token_coefficient)]
     return options
@@ -76,13 +81,12 @@ def _get_min_version_for_links(target: Target, node: NodeView) -> str:
 
 
 def plan_cluster_creation(view: View, target: Target, node: NodeView) -> Step:
+    coefficient = view.description.cluster.token_coefficient
     values = {
         "cluster": view.description.cluster.name,
         "options": _build_pvecm_options(view, target, node, creates=True),
-        "coefficient_from": target.corosync["token_coefficient_from"]
-        if view.description.cluster.token_coefficient is not None
-        else "",
-        "coefficient": view.description.cluster.token_coefficient,
+        "coefficient_from": "" if coefficient is None else target.corosync["token_coefficient_from"],
+        "coefficient": coefficient,
         **_plan_common_membership_values(view, target, node),
     }
     return Step("create", "create", values)
@@ -101,7 +105,7 @@ def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
         "options": options + _build_pvecm_options(view, target, node, creates=False),
         "rsync_from": target.pvecm["rsync_from"],
         "link_numbers": " ".join(str(link.number) for link in node.links) or "0",
-        "storages": " ".join(one.id for one in view.description.storage if one.id in INSTALLER_STORAGES),
+        "storages": " ".join(storage.id for storage in view.description.storage if storage.id in INSTALLER_STORAGES),
         **_plan_common_membership_values(view, target, node),
     }
     return Step("join", "join", values)

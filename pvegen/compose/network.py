@@ -1,4 +1,8 @@
-"""Plans the steps that configure a node's network."""
+"""Plans the steps that configure a node's network.
+
+The main interface has the node's address. Its kind is EXISTING if the description leaves it unmanaged.
+An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it keeps the address that it has on the node.
+"""
 
 from __future__ import annotations
 
@@ -23,13 +27,12 @@ def list_underlying_nics(node: NodeView, name: str) -> list[str]:
 
 def replace_step_macs_with_nic_placeholders(node: NodeView, step: Step) -> Step:
     """Replace the NICs' MAC addresses in a script step with placeholders, which become NIC names on the node."""
-    known = network.list_nic_macs(node)
-    macs = [{"digits": mac.replace(":", ""), "address": mac} for mac in known]
+    macs = network.list_nic_macs(node)
+    values = network.replace_macs_with_nic_names(step.values, macs)
+    values["macs"] = [{"digits": mac.replace(":", ""), "address": mac} for mac in macs]
     # The step's title keeps the name from the description.
-    titles = {"carrier": node.main.name}
-    return Step(
-        step.name, step.snippet, {**network.replace_macs_with_nic_names(step.values, known), "macs": macs, **titles}
-    )
+    values["carrier"] = node.main.name
+    return Step(step.name, step.snippet, values)
 
 
 def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]:
@@ -63,7 +66,8 @@ def plan_existing_address_check(target: Target, node: NodeView) -> Step:
     description key that sets it.
     """
     main = node.main
-    keyed = [(main.address, "address"), (main.address6, "address6"), *((one, "addresses") for one in main.addresses)]
+    keyed = [(main.address, "address"), (main.address6, "address6")]
+    keyed += [(address, "addresses") for address in main.addresses]
     addresses = [[str(address), key] for address, key in keyed if address]
     # The step that configures interfaces enables the network service itself.
     units = [] if node.managed_interfaces else [*target.network["boot_units"], *target.network["rivals"]]
@@ -77,99 +81,144 @@ def list_main_nics(node: NodeView) -> list[str]:
 
 def plan_network(view: View, target: Target, node: NodeView) -> Step:
     """Return the script step that configures all described interfaces with the OS's network manager."""
-    main = node.main
-    manager = target.network["manager"]
+    managed = replace(node, interfaces=node.managed_interfaces)
+    values = _plan_interface_values(target, managed) | _plan_main_interface_values(view, node, managed)
+
     # The templates differ only in their title: the node's address is on a bridge, on another interface, or not managed.
-    kind = {"bridge": "bridge", EXISTING: "additional"}.get(main.kind, "address")
-    main_nics = list_main_nics(node)
-    node = replace(node, interfaces=node.managed_interfaces)
-    bridges = [i for i in node.interfaces if i.kind == "bridge"]
-    uppers = " ".join(i.name for i in node.interfaces if i.kind in ("bridge", "bond"))
+    title_kind = {"bridge": "bridge", EXISTING: "additional"}.get(node.main.kind, "address")
+    if target.network["manager"] == "etcnet":
+        return Step("bridge", f"{title_kind}_etcnet", values | _plan_etcnet_values(view, target, managed))
+    return Step("bridge", f"{title_kind}_ifupdown2", values | _plan_ifupdown_values(view, target, managed))
+
+
+def _plan_interface_values(target: Target, node: NodeView) -> dict[str, Any]:
+    return {
+        "beside_kept": any(interface.keep and interface.all_addresses for interface in node.interfaces),
+        "nics": _list_physical_nics(node),
+        "uppers": " ".join(_list_names(node, "bridge", "bond")),
+        "made": _list_names(node, "bond", "vlan"),
+        "has_bonds": bool(_list_names(node, "bond")),
+        "boot_units": target.network["boot_units"],
+        "bridges": " ".join(_list_names(node, "bridge")),
+        "state": "".join(f"{command}\n" for command in network.list_expected_ip_commands(node)),
+        "commands": network.list_routing_commands(node),
+        "interface_names": " ".join(interface.name for interface in reversed(node.interfaces)),
+    }
+
+
+def _plan_main_interface_values(view: View, node: NodeView, managed: NodeView) -> dict[str, Any]:
+    """`managed` is the same node with only the interfaces that its script configures."""
+    main, description = node.main, view.description
+    gateways = filter(None, [main.gateway, main.gateway6])
     values: dict[str, Any] = {
         "bridge": main.name,
         "port": main.lowers[0] if main.lowers else "",
         "keep": main.keep,
-        "beside_kept": any(i.keep and i.all_addresses for i in node.interfaces),
         "address": str(main.address) if main.address else "",
-        # An interface that keeps its address need not be a NIC: it may be an Open vSwitch port, for example.
-        "nics": [i.name for i in node.interfaces if i.kind == "nic" and not i.keep],
-        "uppers": uppers,
-        "made": [i.name for i in node.interfaces if i.kind in ("bond", "vlan")],
-        "has_bonds": any(i.kind == "bond" for i in node.interfaces),
-        "boot_units": target.network["boot_units"],
-        "bridges": " ".join(i.name for i in bridges),
-        "state": "".join(f"{command}\n" for command in network.list_expected_ip_commands(node)),
-        "commands": network.list_routing_commands(node),
-        "gateways": [
-            {"address": g, "on": main.name if g.is_link_local else ""} for g in (main.gateway, main.gateway6) if g
-        ],
-        "interface_names": " ".join(i.name for i in reversed(node.interfaces)),
-        "own_nics": " ".join(dict.fromkeys(main_nics)),
-        "existing_addresses": [str(address.ip) for address in main.all_addresses] if main.kind == EXISTING else [],
-        "configured": _list_configured_interfaces(node) if main.kind == EXISTING else [],
-        "peers": " ".join(n.host for n in view.nodes if n.index != node.index and n.host),
-        "nameservers": [] if main.kind == EXISTING else list(view.description.network.nameservers),
+        "gateways": [{"address": gateway, "on": main.name if gateway.is_link_local else ""} for gateway in gateways],
+        "own_nics": " ".join(dict.fromkeys(list_main_nics(node))),
+        "peers": " ".join(peer.host for peer in view.nodes if peer.index != node.index and peer.host),
+        "existing_addresses": [],
+        "configured": [],
+        "nameservers": [],
     }
-    if main.kind == EXISTING and (parents := _list_vlan_parents(node)):
-        values["vlan_parents"] = parents
-    if values["nameservers"]:
-        values |= {"search": " ".join(view.description.network.search), "domain": view.description.cluster.domain}
-    if manager == "etcnet":
-        domain = view.description.cluster.domain
-        values["brctl"] = bool(target.network["bridge_command"])
-        values["bridge_options"] = target.network["bridge_options"] == "options"
-        values["restart"] = target.network["restart_unit"]
+
+    if main.kind == EXISTING:
+        values["existing_addresses"] = [str(address.ip) for address in main.all_addresses]
+        values["configured"] = _list_configured_interfaces(managed)
+        if parents := _list_vlan_parents(managed):
+            values["vlan_parents"] = parents
+    elif description.network.nameservers:
+        values["nameservers"] = list(description.network.nameservers)
+        values["search"] = " ".join(description.network.search)
+        values["domain"] = description.cluster.domain
+    return values
+
+
+def _plan_etcnet_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    description = view.description
+    file_lines = network.render_etcnet_lines(node, description.network, description.cluster.domain, target.network)
+    masters = [(nic, _find_topmost_master(node, nic)) for nic in _list_physical_nics(node)]
+
+    hooks = []
+    for bridge in _select_interfaces(node, "bridge"):
+        if lines := network.render_masquerade_hook(node, bridge):
+            hooks.append({"path": f"/etc/net/ifaces/{bridge.name}/ifup-post", "text": "\n".join(lines) + "\n"})
+
+    return {
+        "brctl": bool(target.network["bridge_command"]),
+        "bridge_options": target.network["bridge_options"] == "options",
+        "restart": target.network["restart_unit"],
         # udev assigns a MAC address to each bridge from systemd 242 on, which was released in that month.
-        values["bridges_have_macs"] = target.pve["released"] >= date(2019, 4, 1)
-        file_lines = network.render_etcnet_lines(node, view.description.network, domain, target.network)
-        values["file_calls"] = network.group_etcnet_lines(file_lines)
-        values["files"] = "".join(f"{line}\n" for line in file_lines)  # for sites' copies of released snippets
-        values["ports"] = [[nic, upper] for nic in values["nics"] if (upper := _find_topmost_master(node, nic)) != nic]
-        values["hooks"] = [
-            {"path": f"/etc/net/ifaces/{i.name}/ifup-post", "text": "\n".join(lines) + "\n"}
-            for i in bridges
-            if (lines := network.render_masquerade_hook(node, i))
-        ]
-        return Step("bridge", f"{kind}_etcnet", values)
-    values["described"] = "\n".join(network.render_interfaces_file(view, node, whole=False)) + "\n"
-    # The preconditions of classic ifupdown are checked only on targets that may lack ifupdown2.
-    values["may_be_classic"] = target.may_be_classic
-    values["has_ipv6"] = any(address.version == 6 for i in node.interfaces for address in i.all_addresses)
-    values["kinds"] = sorted({kind for i in node.interfaces for kind in _list_required_ifupdown_features(i)})
-    values["ifup"], values["addons"] = target.network["ifup"], target.network["addons"]
-    values["several_aware"] = sum(bridge.vlan_aware for bridge in bridges) > 1
-    return Step("bridge", f"{kind}_ifupdown2", values)
+        "bridges_have_macs": target.pve["released"] >= date(2019, 4, 1),
+        "file_calls": network.group_etcnet_lines(file_lines),
+        "files": "".join(f"{line}\n" for line in file_lines),  # for sites' copies of released snippets
+        "ports": [[nic, master] for nic, master in masters if master != nic],
+        "hooks": hooks,
+    }
+
+
+def _plan_ifupdown_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:
+    features = {feature for interface in node.interfaces for feature in _list_required_ifupdown_features(interface)}
+    return {
+        "described": "\n".join(network.render_interfaces_file(view, node, whole=False)) + "\n",
+        # The preconditions of classic ifupdown are checked only on targets that may lack ifupdown2.
+        "may_be_classic": target.may_be_classic,
+        "has_ipv6": any(address.version == 6 for interface in node.interfaces for address in interface.all_addresses),
+        "kinds": sorted(features),
+        "ifup": target.network["ifup"],
+        "addons": target.network["addons"],
+        "several_aware": sum(bridge.vlan_aware for bridge in _select_interfaces(node, "bridge")) > 1,
+    }
+
+
+def _select_interfaces(node: NodeView, *kinds: str) -> list[Interface]:
+    return [interface for interface in node.interfaces if interface.kind in kinds]
+
+
+def _list_names(node: NodeView, *kinds: str) -> list[str]:
+    return [interface.name for interface in _select_interfaces(node, *kinds)]
+
+
+def _list_physical_nics(node: NodeView) -> list[str]:
+    # An interface that keeps its address need not be a NIC: it may be an Open vSwitch port, for example.
+    return [nic.name for nic in _select_interfaces(node, "nic") if not nic.keep]
 
 
 def _find_topmost_master(node: NodeView, name: str) -> str:
     """Return the bridge or bond that an interface finally belongs to, or its own name if it is no port."""
-    masters = [one.name for one in node.interfaces if one.kind in ("bridge", "bond") and name in one.lowers]
-    return _find_topmost_master(node, masters[0]) if masters else name
+    for master in _select_interfaces(node, "bridge", "bond"):
+        if name in master.lowers:
+            return _find_topmost_master(node, master.name)
+    return name
 
 
 def _list_configured_interfaces(node: NodeView) -> list[str]:
-    """Return the interfaces whose IP addresses the script may change: all except NICs that are only a VLAN's parent."""
-    enslaved = {lower for one in node.interfaces if one.kind != "vlan" for lower in one.lowers}
-    parents = {lower for one in node.interfaces for lower in one.lowers} - enslaved
-    return [one.name for one in node.interfaces if one.kind != "nic" or one.all_addresses or one.name not in parents]
+    """Return the interfaces whose IP addresses the script may change."""
+    return [interface.name for interface in node.interfaces if not _is_only_vlan_parent(node, interface)]
+
+
+def _is_only_vlan_parent(node: NodeView, interface: Interface) -> bool:
+    if interface.kind != "nic" or interface.all_addresses:
+        return False
+    upper_kinds = {upper.kind for upper in node.interfaces if interface.name in upper.lowers}
+    return upper_kinds == {"vlan"}
 
 
 def _list_vlan_parents(node: NodeView) -> list[dict[str, Any]]:
-    """Return the NICs that are only a VLAN's parent. Each of their VLANs has its ID and its first address, if any."""
-    configured = _list_configured_interfaces(node)
-    return [
-        {
-            "name": nic.name,
-            "mtu": str(nic.mtu or ""),
-            "vlans": [
-                [str(vlan.vlan_id), *(str(address.ip) for address in vlan.all_addresses[:1])]
-                for vlan in node.interfaces
-                if nic.name in vlan.lowers
-            ],
-        }
-        for nic in node.interfaces
-        if nic.name not in configured
-    ]
+    """Return the NICs that are only a VLAN's parent, each with its VLANs."""
+    parents = []
+    for nic in node.interfaces:
+        if _is_only_vlan_parent(node, nic):
+            vlans = [_list_id_and_first_address(vlan) for vlan in node.interfaces if nic.name in vlan.lowers]
+            parents.append({"name": nic.name, "mtu": str(nic.mtu or ""), "vlans": vlans})
+    return parents
+
+
+def _list_id_and_first_address(vlan: Interface) -> list[str]:
+    if not vlan.all_addresses:
+        return [str(vlan.vlan_id)]
+    return [str(vlan.vlan_id), str(vlan.all_addresses[0].ip)]
 
 
 def _list_required_ifupdown_features(interface: Interface) -> list[str]:
@@ -182,8 +231,8 @@ def _list_required_ifupdown_features(interface: Interface) -> list[str]:
     if interface.kind == "vlan":
         if interface.name == f"{interface.lowers[0]}.{interface.vlan_id}":
             return []
-        made = (f"vlan{interface.vlan_id}", f"vlan{interface.vlan_id:04}")
-        return ["vlan" if interface.name in made else "named"]
+        supported_names = (f"vlan{interface.vlan_id}", f"vlan{interface.vlan_id:04}")
+        return ["vlan" if interface.name in supported_names else "named"]
     aware = ["aware"] if interface.vlan_aware else []
     return [interface.kind, *aware] if interface.kind in ("bridge", "bond") else []
 

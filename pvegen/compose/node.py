@@ -106,8 +106,8 @@ def _format_chrony_files(view: View, node: NodeView) -> str:
 
 
 def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
-    known = [n for n in view.nodes if n.host]
-    lines = {n.name: f"{n.host} {n.fqdn} {n.name}\n" for n in known}
+    with_address = [member for member in view.nodes if member.host]
+    lines = {member.name: f"{member.host} {member.fqdn} {member.name}\n" for member in with_address}
     values = {
         "own": node.name,
         "own_address": node.host or "",
@@ -118,11 +118,13 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
         "text": "".join(lines.values()),
         # The tab distinguishes these lines from those of nodes, for new_hosts and for the import.
         "extra": "".join(line.replace(" ", "\t", 1) + "\n" for line in view.description.network.extra_hosts),
-        "further": " ".join(f"{n.name}={address}" for n in known for address in n.sibling_addresses),
+        "further": " ".join(
+            f"{member.name}={address}" for member in with_address for address in member.sibling_addresses
+        ),
         "own_line": lines.get(node.name, ""),
         "other_lines": "".join(line for name, line in lines.items() if name != node.name),
-        "names": " ".join(f"{n.name} {n.fqdn}" for n in known),
-        "unknown": [{"name": n.name, "fqdn": n.fqdn} for n in view.nodes if not n.host],
+        "names": " ".join(f"{member.name} {member.fqdn}" for member in with_address),
+        "unknown": [{"name": member.name, "fqdn": member.fqdn} for member in view.nodes if not member.host],
     }
     return Step("names", "names", values)
 

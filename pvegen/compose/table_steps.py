@@ -1,4 +1,7 @@
-"""Collects the steps and the secrets that the tables add to a node's script."""
+"""Collects the steps and the secrets that the description's tables, such as [[storage]], add to a node's script.
+
+A stage is a fixed position among the built-in steps. Each planner of a table returns steps for one stage.
+"""
 
 from __future__ import annotations
 
@@ -23,12 +26,22 @@ def plan_stage_with_site_steps(stage: Stage, view: View, target: Target, node: N
     """Return a node's steps of one stage, with each [[step]] before or after the table that it names."""
     steps: list[Step] = []
     for table in TABLES:
-        name = next(iter(table.KEYS), "")
-        before, after = plan_site_steps(view, node, f"before {name}"), plan_site_steps(view, node, f"after {name}")
-        is_used = table in view.tables
-        if (is_used or before or after) and (planners := _list_planners(stage, table)):
-            own = [step for planner in planners if is_used for step in planner.plan(view, target, node)]
-            steps += [*before, *own, *after]
+        table_name = next(iter(table.KEYS), "")
+        before = plan_site_steps(view, node, f"before {table_name}")
+        after = plan_site_steps(view, node, f"after {table_name}")
+        is_described = table in view.tables
+        # Listing the planners imports the table's code, which is slow.
+        if not (is_described or before or after):
+            continue
+        planners = _list_planners(stage, table)
+        if not planners:
+            continue
+
+        steps += before
+        if is_described:
+            for planner in planners:
+                steps += planner.plan(view, target, node)
+        steps += after
     return steps
 
 

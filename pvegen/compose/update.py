@@ -40,21 +40,21 @@ def plan_update_script(view: View, targets: Targets) -> dict[str, dict[str, Any]
     if not has_update_script(view, target):
         return {}
     older = load_previous_target(target, targets)
-    first, last = int(target.pve["series"][0]), int(target.pve["series"][-1])
+    oldest_major, newest_major = int(target.pve["series"][0]), int(target.pve["series"][-1])
     values = {
         "cluster": view.description.cluster.name,
         "is_cluster": view.is_cluster,
         "first_node": view.nodes[0].name,
         "roles": " ".join(role.name for role in view.description.role),
-        "series": str(first),
-        "newest": str(last),
+        "series": str(oldest_major),
+        "newest": str(newest_major),
         "proxy": view.description.datacenter.http_proxy or "",
         "suite": target.packages["suite"],
         "older": older.packages["suite"],
         "debian": target.release["pattern"].partition(".")[0],
         "by_rpm": target.release["package_manager"] == "rpm",
-        "leaves_etcnet": older.network["manager"] == "etcnet" != target.network["manager"],
-        "checker": f"pve{first - 1}to{first}",
+        "leaves_etcnet": older.network["manager"] == "etcnet" and target.network["manager"] != "etcnet",
+        "checker": f"pve{oldest_major - 1}to{oldest_major}",
         # The oldest Ceph release of this target is also the newest of the previous target.
         "ceph": (target.packages["ceph"] or [""])[0],
         "kernel_pins": _list_kernel_pins(view),

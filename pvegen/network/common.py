@@ -38,12 +38,12 @@ def list_nic_macs(node: NodeView) -> list[str]:
     return [interface.name for interface in node.interfaces if interface.kind == "nic" and ":" in interface.name]
 
 
-def replace_macs_with_nic_names(value: Any, known: list[str]) -> Any:
+def replace_macs_with_nic_names(value: Any, macs: list[str]) -> Any:
     """Replace these MAC addresses anywhere in a nested value with placeholders, which become NIC names on the node."""
     if isinstance(value, str):
-        for mac in known:
+        for mac in macs:
             value = re.sub(f"(?<![0-9a-f:]){mac}(?![0-9a-f:])", quote.make_nic_placeholder(mac), value)
         return value
     if isinstance(value, dict):
-        return {name: replace_macs_with_nic_names(item, known) for name, item in value.items()}
-    return [replace_macs_with_nic_names(item, known) for item in value] if isinstance(value, (list, tuple)) else value
+        return {name: replace_macs_with_nic_names(item, macs) for name, item in value.items()}
+    return [replace_macs_with_nic_names(item, macs) for item in value] if isinstance(value, (list, tuple)) else value

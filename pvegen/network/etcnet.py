@@ -1,4 +1,8 @@
-"""Renders a node's network as configuration files for etcnet, the ALT Linux network manager."""
+"""Renders a node's network as configuration files for etcnet, the ALT Linux network manager.
+
+An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it keeps the address that it has on the node.
+`stated` has the keys that the description sets explicitly. `facts` describes the target's version of etcnet.
+"""
 
 from __future__ import annotations
 
@@ -18,24 +22,25 @@ BOND_MODES = {
     "balance-rr": 0, "active-backup": 1, "balance-xor": 2, "broadcast": 3, "802.3ad": 4, "balance-tlb": 5,
     "balance-alb": 6,
 }  # fmt: skip
-# The shell function for each separator of `render_etcnet_lines`. A default precedes the line that modifies it.
+
+# Each line is rendered as FILE, a separator, and TEXT. The separator says when the node writes the text into the file.
+_ALWAYS = ":"
+_IF_NEW = "?"  # a default, only for a new file
+_IF_UNSET = "+"  # a default that is also added to an existing file
+_IF_NEW_OR_DIFFERENT = "~"  # etcnet's own default, only for a new file or to replace another value
+# The shell function for each separator. A default precedes the line that modifies it.
 _LINE_FUNCTIONS = {
-    "?": "network_lines_if_new",
-    "~": "network_lines_if_new_or_different",
-    ":": "network_lines",
-    "+": "network_lines_if_unset",
+    _IF_NEW: "network_lines_if_new",
+    _IF_NEW_OR_DIFFERENT: "network_lines_if_new_or_different",
+    _ALWAYS: "network_lines",
+    _IF_UNSET: "network_lines_if_unset",
 }
 
 
 def render_etcnet_lines(node: NodeView, network: Network, domain: str, facts: sections.Network) -> list[str]:
     """Return a node's network configuration for etcnet (ALT Linux) as lines for the files in /etc/net/ifaces.
 
-    Upper interfaces come first. The separator in each entry says when the line is written:
-
-    - FILE:LINE is always written.
-    - FILE?LINE is a default, written only into a new file.
-    - FILE+LINE is a default that is also added to an existing file.
-    - FILE~LINE is etcnet's own default, written only into a new file or to replace another value.
+    An example is "vmbr0/options:TYPE=bri". Upper interfaces come first.
     """
     return [
         f"{interface.name}/{line}"
@@ -51,9 +56,11 @@ def group_etcnet_lines(lines: list[str]) -> list[dict[str, str]]:
     """
     files: dict[str, dict[str, str]] = {}
     for line in lines:
-        file, separator, text = re.split(r"([:?+~])", line.partition("/")[2], maxsplit=1)
-        texts = files.setdefault(f"/etc/net/ifaces/{line.partition('/')[0]}/{file}", {})
-        texts[separator] = f"{texts.get(separator, '')}{text}\n"
+        interface_name, _, file_line = line.partition("/")
+        file, separator, text = re.split(r"([:?+~])", file_line, maxsplit=1)
+        texts = files.setdefault(f"/etc/net/ifaces/{interface_name}/{file}", {})
+        texts[separator] = texts.get(separator, "") + text + "\n"
+
     return [
         {"function": function, "path": path, "text": texts[separator]}
         for path, texts in files.items()
@@ -77,9 +84,8 @@ def render_masquerade_hook(node: NodeView, interface: Interface) -> list[str]:
         f"# Guests on {interface.name} reach the world under the node's own address.",
         "PATH=/usr/sbin:/sbin:/usr/bin:/bin",
     ]
-    for table, how, rule in rules:
-        chain, _, match = rule.partition(" ")
-        lines += [f"iptables -t {table} -C {rule} 2>/dev/null ||", f"    iptables -t {table} {how} {chain} {match}"]
+    for table, action, rule in rules:
+        lines += [f"iptables -t {table} -C {rule} 2>/dev/null ||", f"    iptables -t {table} {action} {rule}"]
     return lines
 
 
@@ -103,7 +109,10 @@ def _render_interface_files(
     for version in (4, 6):
         lines += [f"ipv{version}route:{line}" for line in format_route_lines(interface, version)]
     if interface.own and network.nameservers:
-        lines.append("resolv.conf" + (f":search {' '.join(network.search)}" if network.search else f"?search {domain}"))
+        if network.search:
+            lines.append(f"resolv.conf:search {' '.join(network.search)}")
+        else:
+            lines.append(f"resolv.conf?search {domain}")
         lines += [f"resolv.conf:nameserver {server}" for server in network.nameservers]
     return lines + [f"options{line}" for line in format_options_lines(interface, facts)]
 
@@ -133,54 +142,75 @@ def format_route_lines(interface: Interface, version: int) -> list[str]:
     Linux 4.16 on.
     """
     gateway = interface.gateway if version == 4 else interface.gateway6
-    ways = [way for way in interface.ways if way.to.version == version]
-    outside = [way.via for way in ways if way.onlink]
+    routes = [route for route in interface.ways if route.to.version == version]
+    outside_routers = [route.via for route in routes if route.onlink]
     lines = []
     if gateway and not (interface.keep and version == 4):
         lines.append(f"default via {gateway}")
         if interface.has_only_single_host_networks(version) and not gateway.is_link_local:
-            outside.insert(0, gateway)
-    for way in ways:
-        line = f"{way.to} via {way.via}" if way.via else str(way.to)
-        lines.append(line + (f" metric {way.metric}" if way.metric else ""))
-    return [*map(str, dict.fromkeys(outside)), *lines]
+            outside_routers.insert(0, gateway)
+    for route in routes:
+        line = f"{route.to} via {route.via}" if route.via else str(route.to)
+        lines.append(line + (f" metric {route.metric}" if route.metric else ""))
+    return [*map(str, dict.fromkeys(outside_routers)), *lines]
 
 
 def format_options_lines(interface: Interface, facts: sections.Network) -> list[str]:
     """Return the lines of an interface's `options` file for etcnet (ALT Linux).
 
-    Each line has a marker that says when it is written; see `render_etcnet_lines`.
+    Each line starts with its separator.
     """
-    versions = {one.version for one in [*interface.all_addresses, *(way.to for way in interface.ways)]}
-    lines = [":BOOTPROTO=keep" if interface.keep else "~BOOTPROTO=static", "?CONFIG_WIRELESS=no"]
-    lines.append(f"{'~' if interface.keep or 4 in versions else '?'}CONFIG_IPV4=yes")
-    if interface.gateway6 or 6 in versions:
-        lines.append(":CONFIG_IPV6=yes")
-    if interface.lowers or interface.kind == "bridge":
-        lines.append(f"{':' if interface.lowers else '~'}HOST='{' '.join(interface.lowers)}'")
-    kind = {"nic": "eth", "bond": "bond", "vlan": "vlan", "bridge": "bri"}[interface.kind]
-    # etcnet derives the type from a name like this (name2type in its functions).
-    mark = "~" if re.fullmatch(f"{kind}[0-9].*", interface.name) else ":"
-    # An interface that keeps its address may be of any type.
-    lines += ["~ONBOOT=yes", f"{'?' if interface.keep and kind == 'eth' else mark}TYPE={kind}"]
+    ip_versions = {address.version for address in interface.all_addresses}
+    ip_versions |= {route.to.version for route in interface.ways}
+    uses_ipv4 = interface.keep or 4 in ip_versions
+    lines = [
+        (_ALWAYS, "BOOTPROTO=keep") if interface.keep else (_IF_NEW_OR_DIFFERENT, "BOOTPROTO=static"),
+        (_IF_NEW, "CONFIG_WIRELESS=no"),
+        (_IF_NEW_OR_DIFFERENT if uses_ipv4 else _IF_NEW, "CONFIG_IPV4=yes"),
+    ]
+    if interface.gateway6 or 6 in ip_versions:
+        lines.append((_ALWAYS, "CONFIG_IPV6=yes"))
+
+    if interface.lowers:
+        lines.append((_ALWAYS, f"HOST='{' '.join(interface.lowers)}'"))
+    elif interface.kind == "bridge":
+        lines.append((_IF_NEW_OR_DIFFERENT, "HOST=''"))
+    lines.append((_IF_NEW_OR_DIFFERENT, "ONBOOT=yes"))
+    lines.append(_format_type_option(interface))
+
     if interface.kind == "bond":
         lines += _format_bond_options(interface)
     if interface.kind == "vlan":
-        lines.append(f":VID={interface.vlan_id}")
+        lines.append((_ALWAYS, f"VID={interface.vlan_id}"))
     if interface.kind == "bridge" and facts["bridge_options"] == "options":
         # An existing bridge without ports is left unchanged: nothing waits for a port to forward.
-        lines.append(f"{'+' if interface.lowers else '?'}BRIDGE_OPTIONS='stp_state 0 forward_delay 0'")
-    return lines
+        lines.append((_IF_UNSET if interface.lowers else _IF_NEW, "BRIDGE_OPTIONS='stp_state 0 forward_delay 0'"))
+    return [separator + text for separator, text in lines]
 
 
-def _format_bond_options(interface: Interface) -> list[str]:
+def _format_type_option(interface: Interface) -> tuple[str, str]:
+    etcnet_type = {"nic": "eth", "bond": "bond", "vlan": "vlan", "bridge": "bri"}[interface.kind]
+    text = f"TYPE={etcnet_type}"
+    # An interface that keeps its address may be of any type.
+    if interface.keep and interface.kind == "nic":
+        return _IF_NEW, text
+    # etcnet derives the type from a name like this (name2type in its functions).
+    if re.fullmatch(f"{etcnet_type}[0-9].*", interface.name):
+        return _IF_NEW_OR_DIFFERENT, text
+    return _ALWAYS, text
+
+
+def _format_bond_options(interface: Interface) -> list[tuple[str, str]]:
     """Return a bond's mode and options for etcnet, whose setup-bond sets a primary NIC only if the mode is a name."""
     policy, primary = interface.bond_hash, interface.bond_primary
+    mode = interface.bond_mode if primary else BOND_MODES[interface.bond_mode]
+    lines = [(_ALWAYS if "mode" in interface.stated else _IF_NEW, f"BONDMODE={mode}")]
+
+    # Options that the description does not specify are written only for a new bond.
     options = {"miimon": interface.bond_miimon, "xmit_hash_policy": policy, "primary": primary}
     words = {key: f"{key}={value}" for key, value in options.items() if value}
-    # Options that the description does not specify are written only for a new bond.
     stated = [word for key, word in words.items() if key == "primary" or key.removeprefix("xmit_") in interface.stated]
-    mode = interface.bond_mode if primary else BOND_MODES[interface.bond_mode]
-    mark = ":" if "mode" in interface.stated else "?"
-    lines = [f"{mark}BONDMODE={mode}", f"?BONDOPTIONS='{' '.join(words.values())}'"]
-    return [*lines, f":BONDOPTIONS='{' '.join(stated)}'"] if stated else lines
+    lines.append((_IF_NEW, f"BONDOPTIONS='{' '.join(words.values())}'"))
+    if stated:
+        lines.append((_ALWAYS, f"BONDOPTIONS='{' '.join(stated)}'"))
+    return lines

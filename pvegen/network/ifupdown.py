@@ -1,13 +1,14 @@
 """Renders a node's network as stanzas for ifupdown2, classic ifupdown and the Proxmox VE web interface.
 
 The format is that of interfaces(5). snippets/network/README.md explains how a script merges them into the node's file.
+An interface's lowers are its ports, or the parent of a VLAN. `stated` has the keys that the description sets.
 """
 
 from __future__ import annotations
 
 from ipaddress import ip_interface
 
-from pvegen.describe.derivation.interface_view import Interface
+from pvegen.describe.derivation.interface_view import Interface, InterfaceRoute
 from pvegen.describe.derivation.views import NodeView, View, list_forwarding_sysctls
 from pvegen.network.common import format_resolv_conf, list_masquerade_rules
 
@@ -60,12 +61,18 @@ def convert_to_legacy_syntax(line: str) -> list[str]:
 
 def _render_stanza(view: View, node: NodeView, interface: Interface, is_lower: bool) -> list[str]:
     """Return the stanzas of one interface. `is_lower` says whether it is a port or the parent of a VLAN."""
-    method = "keep" if interface.keep else "static" if interface.address else "manual"
+    if interface.keep:
+        method = "keep"
+    elif interface.address:
+        method = "static"
+    else:
+        method = "manual"
+
     # Like Proxmox VE, omit `auto` for a NIC without an address: its bridge, bond or VLAN brings it up. An MTU needs
     # `auto`, because it is applied only with the stanza, and classic ifupdown does not pass it down from a VLAN.
-    bare = is_lower and interface.kind == "nic" and method == "manual" and not interface.mtu
-    commands = _list_post_up_commands(node, interface)
-    lines = [] if bare else [f"auto {interface.name}"]
+    is_started_by_upper = is_lower and interface.kind == "nic" and method == "manual" and not interface.mtu
+    post_up_by_ip_version = _list_post_up_commands(node, interface)
+    lines = [] if is_started_by_upper else [f"auto {interface.name}"]
     lines.append(f"iface {interface.name} inet {method}")
     if interface.address and not interface.keep:
         lines.append(f"\taddress {interface.address}")
@@ -76,12 +83,13 @@ def _render_stanza(view: View, node: NodeView, interface: Interface, is_lower: b
         lines.append(f"\tmtu {interface.mtu}")
     if interface.own:
         lines += _format_dns_options(view)
-    lines += commands[4]
+    lines += post_up_by_ip_version[4]
+
     if interface.address6:
         lines += ["", f"iface {interface.name} inet6 static", f"\taddress {interface.address6}"]
         if interface.gateway6:
             lines.append(f"\tgateway {interface.gateway6}")
-    return lines + commands[6]
+    return lines + post_up_by_ip_version[6]
 
 
 def _list_post_up_commands(node: NodeView, interface: Interface) -> dict[int, list[str]]:
@@ -91,23 +99,35 @@ def _list_post_up_commands(node: NodeView, interface: Interface) -> dict[int, li
     `post-up` lines (__read_etc_network_interfaces in PVE/Network/Interfaces.pm).
     """
     name = interface.name
-    found: dict[int, list[str]] = {4: [], 6: []}
+    lines: dict[int, list[str]] = {4: [], 6: []}
+
+    def add_command(ip_version: int, command: str) -> None:
+        lines[ip_version].append(f"\tpost-up {command}")
+
     for address in interface.addresses:
-        found[address.version].append(f"post-up ip address replace {address} dev {name}")
-    for way in interface.ways:
-        words = [f"via {way.via}"] if way.via else []
-        words += [f"dev {name}", *(["onlink"] if way.onlink else []), *([f"metric {way.metric}"] if way.metric else [])]
-        ip = "ip" if way.to.version == 4 else "ip -6"
-        found[way.to.version].append(f"post-up {ip} route replace {way.to} {' '.join(words)}")
+        add_command(address.version, f"ip address replace {address} dev {name}")
+    for route in interface.ways:
+        add_command(route.to.version, _format_route_command(name, route))
     for path in list_forwarding_sysctls(node, interface):
-        found[6 if "ipv6" in path else 4].append(f"post-up echo 1 >/proc/sys/{path}")
-    for table, how, rule in list_masquerade_rules(node, interface):
-        chain, _, match = rule.partition(" ")
-        test = f"iptables -t {table} -C {rule} 2>/dev/null"
-        found[4].append(f"post-up {test} || iptables -t {table} {how} {chain} {match}")
-    if not interface.address6:
-        found = {4: found[4] + found[6], 6: []}
-    return {version: [f"\t{command}" for command in commands] for version, commands in found.items()}
+        add_command(6 if "ipv6" in path else 4, f"echo 1 >/proc/sys/{path}")
+    for table, action, rule in list_masquerade_rules(node, interface):
+        add_command(4, f"iptables -t {table} -C {rule} 2>/dev/null || iptables -t {table} {action} {rule}")
+
+    if not interface.address6:  # there is no inet6 stanza
+        return {4: lines[4] + lines[6], 6: []}
+    return lines
+
+
+def _format_route_command(interface_name: str, route: InterfaceRoute) -> str:
+    words = ["ip" if route.to.version == 4 else "ip -6", f"route replace {route.to}"]
+    if route.via:
+        words.append(f"via {route.via}")
+    words.append(f"dev {interface_name}")
+    if route.onlink:
+        words.append("onlink")
+    if route.metric:
+        words.append(f"metric {route.metric}")
+    return " ".join(words)
 
 
 def _format_dns_options(view: View) -> list[str]:
@@ -115,10 +135,11 @@ def _format_dns_options(view: View) -> list[str]:
     lines = format_resolv_conf(view)
     if not lines:
         return []
-    servers = [line.split(" ", 1)[1] for line in lines[1:]]
+    search_line, *server_lines = lines
+    servers = [line.removeprefix("nameserver ") for line in server_lines]
     return [
         "\tdns-nameservers " + " ".join(servers),
-        f"\tdns-{lines[0]}{_get_default_line_marker(view.description.network.search)}",
+        f"\tdns-{search_line}{_get_default_line_marker(view.description.network.search)}",
     ]
 
 
@@ -134,21 +155,25 @@ def _list_bridge_bond_or_vlan_options(interface: Interface) -> list[str]:
         ports = " ".join(interface.lowers)
         lines = [f"bridge-ports {ports or 'none'}", f"bridge-stp off{IF_NEW}", f"bridge-fd 0{IF_NEW}"]
         if interface.vlan_aware:
-            return [
-                *lines,
-                "bridge-vlan-aware yes",
-                f"bridge-vids {interface.vlans}{_get_default_line_marker('vlans' in stated)}",
-            ]
-        return [*lines, "bridge-vlan-aware no"] if "vlan_aware" in stated else lines
+            lines.append("bridge-vlan-aware yes")
+            lines.append(f"bridge-vids {interface.vlans}{_get_default_line_marker('vlans' in stated)}")
+        elif "vlan_aware" in stated:
+            lines.append("bridge-vlan-aware no")
+        return lines
+
     if interface.kind == "bond":
         lines = [
             "bond-slaves " + " ".join(interface.lowers),
             f"bond-miimon {interface.bond_miimon}{_get_default_line_marker('miimon' in stated)}",
             f"bond-mode {interface.bond_mode}{_get_default_line_marker('mode' in stated)}",
         ]
-        lines += [f"bond-primary {interface.bond_primary}"] if interface.bond_primary else []
-        policy = f"bond-xmit-hash-policy {interface.bond_hash}{_get_default_line_marker('hash_policy' in stated)}"
-        return [*lines, policy] if interface.bond_hash else lines
+        if interface.bond_primary:
+            lines.append(f"bond-primary {interface.bond_primary}")
+        if interface.bond_hash:
+            marker = _get_default_line_marker("hash_policy" in stated)
+            lines.append(f"bond-xmit-hash-policy {interface.bond_hash}{marker}")
+        return lines
+
     if interface.kind == "vlan":
         return [f"vlan-raw-device {interface.lowers[0]}{IF_NEW}", f"vlan-id {interface.vlan_id}{IF_NEW}"]
     return []

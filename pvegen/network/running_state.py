@@ -11,8 +11,13 @@ from pvegen.network.common import list_masquerade_rules
 
 def list_expected_ip_commands(node: NodeView) -> list[str]:
     """Return the `ip` commands that describe the node's links, addresses and routes, with lower interfaces first."""
-    above = {lower: upper for upper in node.interfaces if upper.kind in ("bridge", "bond") for lower in upper.lowers}
-    return [f"ip {words}" for one in node.interfaces for words in _list_interface_ip_commands(one, above.get(one.name))]
+    masters = [interface for interface in node.interfaces if interface.kind in ("bridge", "bond")]
+    master_by_port = {port: master for master in masters for port in master.lowers}
+    commands = []
+    for interface in node.interfaces:
+        for arguments in _list_interface_ip_commands(interface, master_by_port.get(interface.name)):
+            commands.append(f"ip {arguments}")
+    return commands
 
 
 def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -> Iterator[str]:
@@ -33,20 +38,21 @@ def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -
     for gateway in (interface.gateway, interface.gateway6):
         if gateway and not interface.keep:
             yield f"-{gateway.version} route add default via {gateway} dev {name}"
-    yield from (_format_route_command(name, way) for way in interface.ways)
+    yield from (_format_route_command(name, route) for route in interface.ways)
 
 
-def _format_route_command(name: str, way: InterfaceRoute) -> str:
+def _format_route_command(name: str, route: InterfaceRoute) -> str:
     """Return the arguments of `ip` for a static route. A host route has no prefix length, as in the output of `ip`."""
-    to = way.to.network_address if way.to.prefixlen == way.to.max_prefixlen else way.to
-    via, metric = f" via {way.via}" if way.via else "", f" metric {way.metric}" if way.metric else ""
-    return f"-{way.to.version} route add {to}{via} dev {name}{metric}"
+    destination = route.to.network_address if route.to.prefixlen == route.to.max_prefixlen else route.to
+    via = f" via {route.via}" if route.via else ""
+    metric = f" metric {route.metric}" if route.metric else ""
+    return f"-{route.to.version} route add {destination}{via} dev {name}{metric}"
 
 
 def list_routing_commands(node: NodeView) -> list[list[str]]:
     """Return the sysctl and iptables commands, without duplicates, that make the node route for its guests."""
     bridges = [interface for interface in node.interfaces if interface.kind == "bridge"]
-    paths = dict.fromkeys(path for one in bridges for path in list_forwarding_sysctls(node, one))
-    rules = dict.fromkeys(rule for one in bridges for rule in list_masquerade_rules(node, one))
+    paths = dict.fromkeys(path for bridge in bridges for path in list_forwarding_sysctls(node, bridge))
+    rules = dict.fromkeys(rule for bridge in bridges for rule in list_masquerade_rules(node, bridge))
     settings = [["sysctl", "-w", f"{path}=1"] for path in paths]
-    return settings + [["iptables", "-t", table, how, *rule.split()] for table, how, rule in rules]
+    return settings + [["iptables", "-t", table, action, *rule.split()] for table, action, rule in rules]

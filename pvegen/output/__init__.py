@@ -52,19 +52,19 @@ def lock_for_reading(output: Path) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def _translate_os_errors(text: str, output: Path) -> Iterator[None]:
-    """Turns an OSError into a UserError with the catalogue message named `text`."""
+def _translate_os_errors(message_key: str, output: Path) -> Iterator[None]:
+    """Turns an OSError into a UserError with the catalogue message named `message_key`."""
     try:
         yield
     except OSError as error:
-        path = output if text == "unwritable" else error.filename or output
-        raise catalogue.make_user_error("build", text, path=path, why=error) from error
+        path = output if message_key == "unwritable" else error.filename or output
+        raise catalogue.make_user_error("build", message_key, path=path, why=error) from error
 
 
 def reject_files_not_from_build(output: Path, folders: list[Folder]) -> None:
     """Raises UserError if the output folder contains files that no build created."""
-    if found := find_files_not_from_build(output, folders):
-        files = "\n".join(f"  {catalogue.escape_unprintable(one)}" for one in found)
+    if foreign_files := find_files_not_from_build(output, folders):
+        files = "\n".join(f"  {catalogue.escape_unprintable(path)}" for path in foreign_files)
         raise catalogue.make_user_error("build", "stray", files=VerbatimText(files))
 
 
@@ -91,8 +91,9 @@ def _clean_up_killed_builds(output: Path) -> None:
     for entry in output.iterdir():
         if not entry.name.startswith(lock.PREFIX) or entry.is_symlink() or not entry.is_dir():
             continue
-        aside = entry / "old"
-        for old in aside.iterdir() if aside.is_dir() else ():
+        moved_away = entry / "old"
+        old_folders = moved_away.iterdir() if moved_away.is_dir() else ()
+        for old in old_folders:
             if not (output / old.name).exists():
                 os.rename(old, output / old.name)
         shutil.rmtree(entry, ignore_errors=True)
@@ -101,16 +102,16 @@ def _clean_up_killed_builds(output: Path) -> None:
 def _replace_folders(output: Path, folders: list[Folder]) -> None:
     """Writes all folders to a staging folder, then swaps them into place. An error restores all old folders."""
     staging = Path(tempfile.mkdtemp(prefix=lock.PREFIX, dir=output))
-    done: list[tuple[Path, Path]] = []
+    replaced: list[tuple[Path, Path]] = []
     try:
         for folder in folders:
             _write_folder(staging / "new" / folder.name, folder)
         (staging / "old").mkdir()
         for folder in folders:
             target = output / folder.name
-            done.append((target, _move_into_place(staging, target)))
+            replaced.append((target, _move_into_place(staging, target)))
     except BaseException:
-        for target, old in reversed(done):
+        for target, old in reversed(replaced):
             _restore_old_folder(target, old, staging)
         raise
     finally:
@@ -132,7 +133,8 @@ def _move_into_place(staging: Path, target: Path) -> Path:
     if not target.exists():
         os.rename(new, target)
         return old
-    if _swap_atomically(new, target):
+    is_swapped = _swap_atomically(new, target)
+    if is_swapped:
         return new
     os.rename(target, old)
     try:
@@ -150,7 +152,7 @@ def _restore_old_folder(target: Path, old: Path, staging: Path) -> None:
         os.rename(old, target)
 
 
-def _swap_atomically(one: Path, other: Path) -> bool:
+def _swap_atomically(first: Path, second: Path) -> bool:
     """Swaps two folders in one step. Returns False if the system does not support that."""
     import ctypes
 
@@ -158,4 +160,4 @@ def _swap_atomically(one: Path, other: Path) -> bool:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
     except (AttributeError, OSError, TypeError):  # Windows raises TypeError
         return False
-    return bool(rename(_AT_FDCWD, os.fsencode(one), _AT_FDCWD, os.fsencode(other), _RENAME_EXCHANGE) == 0)
+    return bool(rename(_AT_FDCWD, os.fsencode(first), _AT_FDCWD, os.fsencode(second), _RENAME_EXCHANGE) == 0)

@@ -3,6 +3,8 @@
 pvegen's own code is trusted like a package, so it is collapsed. `parts/VERSION` stands for it, like a lock file.
 Each node's own parts stay visible, and so does any other code that contains text of the site's snippets.
 With `commit_scripts = false`, only the visible files are committed, and nothing is collapsed.
+
+A collapsed file is marked as generated, so that GitHub and GitLab fold its diff. parts.py splits scripts into parts.
 """
 
 from __future__ import annotations
@@ -11,6 +13,7 @@ import hashlib
 import re
 from collections.abc import Collection, Iterable, Mapping
 
+from pvegen.compat.output.gitattributes import list_earlier_rule_sets, upgrade_first_rule
 from pvegen.output.parts import GIT_FILE_HEADER, GITATTRIBUTES, PARTS
 from pvegen.support.textfile import normalize_text_bytes
 
@@ -21,15 +24,14 @@ _OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
 _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
 _SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
 
-_START_BEFORE_0_12 = GIT_FILE_HEADER + f"* diff {_SHOW}\n".encode()
-
 SHOW_EVERYTHING = GIT_FILE_HEADER + f"* -text diff {_SHOW}\n".encode()
 """The .gitattributes file for `commit_scripts = false`. A pull request then also shows a file from `git add -f`."""
 
 
 def commits_only_visible_files(files: Mapping[str, bytes]) -> bool:
     """Returns whether the files of a cluster's folder were built for `commit_scripts = false`."""
-    return normalize_text_bytes(files.get(GITATTRIBUTES, b"")) in (SHOW_EVERYTHING, _START_BEFORE_0_12)
+    content = normalize_text_bytes(files.get(GITATTRIBUTES, b""))
+    return upgrade_first_rule(content, GIT_FILE_HEADER) == SHOW_EVERYTHING
 
 
 def list_hidden_files(files: Collection[str], nodes: Iterable[str], customized: Collection[str]) -> list[str]:
@@ -68,14 +70,14 @@ def render_gitattributes(nodes: Iterable[str], customized: Iterable[str] = ()) -
 def is_built_gitattributes(content: bytes, nodes: Iterable[str]) -> bool:
     """Returns whether a build for these nodes can have written a .gitattributes file."""
     nodes = list(nodes)
-    content = content.replace(_START_BEFORE_0_12, SHOW_EVERYTHING, 1)
+    content = upgrade_first_rule(content, GIT_FILE_HEADER)
     # Up to version 0.6.0, nothing else was collapsed.
     if content == _render_rules_for_repeating_files(nodes):
         return True
+
+    # The rules that show customized files follow the fixed ones.
     current = render_gitattributes(nodes)
-    before_0_10 = current.replace(_render_rules(["all_nodes.sh"], _COLLAPSE), b"")
-    before_0_8 = before_0_10.replace(_render_rules(["install_pve.sh"], _COLLAPSE), b"")
-    starts = (current, before_0_10, before_0_8)
+    starts = [current, *list_earlier_rule_sets(current)]
     return any(content.startswith(start) and _SHOW_RULES.fullmatch(content, len(start)) for start in starts)
 
 

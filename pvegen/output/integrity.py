@@ -2,6 +2,7 @@
 
 Reviewers do not see collapsed files, so each of them must follow from the visible ones: the manifest,
 the nodes' own parts, and the checksum of the shared parts.
+A script is the concatenation of the parts that `parts/<node>.list` names.
 """
 
 from __future__ import annotations
@@ -22,8 +23,9 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
         manifest = parse_manifest(files.get(MANIFEST, b"").decode())
     except ValueError:
         return [MANIFEST]
-    digests, nodes = manifest.digests, {script.file: script.node for script in manifest.scripts}
-    lists = {f"{parts.PARTS}/{node}.list": script for script, node in nodes.items()}
+    digests = manifest.digests
+    nodes = {script.file: script.node for script in manifest.scripts}
+    scripts_by_part_list = {f"{parts.PARTS}/{script.node}.list": script for script in manifest.scripts}
     # Builds before 0.4.0 have no parts, and collapse nothing.
     has_parts = any(name == parts.GITATTRIBUTES or parts.is_script_part_file(name) for name in files)
 
@@ -32,8 +34,13 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
             return False
         if name in digests:
             return hashlib.sha256(content).hexdigest() == digests[name]
-        if name in lists and lists[name] not in files:
-            return is_consistent(lists[name], parts.assemble_script(files, nodes[lists[name]]) or b"")
+
+        script = scripts_by_part_list.get(name)
+        if script and script.file not in files:
+            # The script is kept out of git, so its parts must add up to its recorded checksum.
+            assembled = parts.assemble_script(files, script.node)
+            return assembled is not None and hashlib.sha256(assembled).hexdigest() == digests[script.file]
+
         if name == collapsed.VERSION:
             return content == collapsed.render_version_file(manifest.version, files)
         if name == parts.GITATTRIBUTES:

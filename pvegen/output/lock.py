@@ -33,7 +33,7 @@ def lock_folder(folder: Path) -> Iterator[None]:
 
     A missing folder is created, with its parents, and removed again if it stays empty.
     """
-    created_folders = [one for one in (folder, *folder.parents) if not one.exists()]
+    created_folders = [path for path in (folder, *folder.parents) if not path.exists()]
     deadline = time.monotonic() + LIMIT
     while (cleanup := _try_lock(folder, created_folders)) is None:
         if time.monotonic() > deadline:

@@ -124,21 +124,17 @@ def hash_description(view: View, *, ignore_line_order: bool = False) -> str:
 
 
 def _protect_order(entries: dict[str, Any]) -> Any:
-    """Returns a map in a form whose order survives sorting. Only a map whose order is a setting can be unsorted."""
+    """Returns a map in a form whose order survives the sorting of JSON keys.
+
+    A description's maps are already sorted, unless their order is a setting.
+    """
     return entries if list(entries) == sorted(entries) else list(entries.items())
 
 
 def convert_to_plain_data(value: Any, convert_map: Callable[[dict[str, Any]], Any] = dict) -> Any:
     """Converts description tables to plain dicts and lists, and drops unset keys and empty tables."""
     if hasattr(value, "KEYS"):
-        # An empty list is a setting, unless it is what an omitted key means.
-        found = {
-            name: convert_to_plain_data(item, convert_map)
-            for name, item in vars(value).items()
-            if item is not None and (item != () or value.KEYS[name].default is None)
-        }
-        # An empty [sysctl] or [values] is a host table.
-        return {name: item for name, item in found.items() if item != {} or getattr(value, name) == {}}
+        return _convert_table(value, convert_map)
     if isinstance(value, SourceFile):
         return value.to_record()
     if isinstance(value, Mapping):
@@ -148,42 +144,60 @@ def convert_to_plain_data(value: Any, convert_map: Callable[[dict[str, Any]], An
     return value if isinstance(value, (int, bool)) else str(value)
 
 
+def _convert_table(table: Any, convert_map: Callable[[dict[str, Any]], Any]) -> dict[str, Any]:
+    plain_table = {}
+    for name, value in vars(table).items():
+        if value is None:
+            continue
+        # An empty list is a setting, unless it is what an omitted key means.
+        if value == () and table.KEYS[name].default is not None:
+            continue
+        plain_value = convert_to_plain_data(value, convert_map)
+        # An empty map, such as [sysctl] or [values], is kept: it counts as a host table.
+        if plain_value != {} or value == {}:
+            plain_table[name] = plain_value
+    return plain_table
+
+
 def parse_manifest(text: str) -> Manifest:
     """Parses and validates manifest.toml. Raises ValueError with the reason if it is invalid."""
     try:
         data = tomllib.loads(text)
         if data["format"] != _FORMAT:
             raise ValueError(f"format {data['format']}, expected {_FORMAT}")
-        scripts = [
-            Script(
-                _validate_name(one["file"]), _validate_name(one["node"]), str(one["sha256"]), str(one.get("joins", ""))
-            )
-            for one in data["script"]
-        ]
-        runbook = {_validate_name(one["file"]): str(one["sha256"]) for one in data.get("runbook", [])}
+
+        scripts = [_parse_script_entry(entry) for entry in data["script"]]
+        runbook = {_validate_name(entry["file"]): str(entry["sha256"]) for entry in data.get("runbook", [])}
         order = [_validate_name(file) for file in data["order"]]
+
         files = {script.file for script in scripts}
         if sorted(order) != sorted(files) or len(files) < len(scripts) or not runbook.keys() <= set(RUNBOOKS):
             raise ValueError("its file lists are inconsistent")
         if any(script.file != f"{script.node}.sh" for script in scripts):
             raise ValueError("a script is not named after its node")
+
         stated = data.get("stated")
         return Manifest(
-            _validate_name(data["cluster"]),
-            str(data.get("pvegen", "?")),
-            str(data.get("join", "ssh")),
-            str(data.get("trust", "")),
-            str(data.get("description", {}).get("sha256", "")),
-            order,
-            scripts,
-            runbook,
-            stated if isinstance(stated, dict) else None,
-            tuple(map(str, data.get("snippets", []))),
+            cluster=_validate_name(data["cluster"]),
+            version=str(data.get("pvegen", "?")),
+            join=str(data.get("join", "ssh")),
+            trust=str(data.get("trust", "")),
+            digest=str(data.get("description", {}).get("sha256", "")),
+            order=order,
+            scripts=scripts,
+            runbook=runbook,
+            stated=stated if isinstance(stated, dict) else None,
+            snippets=tuple(map(str, data.get("snippets", []))),
         )
     except KeyError as error:
         raise ValueError(f"it lacks {error.args[0]}") from error
     except (AttributeError, TypeError, RecursionError) as error:
         raise ValueError(str(error)) from error
+
+
+def _parse_script_entry(entry: dict[str, Any]) -> Script:
+    file, node = _validate_name(entry["file"]), _validate_name(entry["node"])
+    return Script(file, node, str(entry["sha256"]), str(entry.get("joins", "")))
 
 
 def _validate_name(value: object) -> str:
@@ -197,7 +211,7 @@ def list_built_files(text: str) -> set[str]:
     """Returns the files that a manifest lists, plus itself and SHA256SUMS. An invalid manifest lists none."""
     try:
         data = tomllib.loads(text)
-        return {MANIFEST, SUMS, *(str(one["file"]) for one in [*data["script"], *data.get("runbook", [])])}
+        return {MANIFEST, SUMS, *(str(entry["file"]) for entry in [*data["script"], *data.get("runbook", [])])}
     except (ValueError, KeyError, TypeError, RecursionError):
         return set()
 

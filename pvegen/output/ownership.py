@@ -1,4 +1,8 @@
-"""Determines where the files in the output folder come from: a build, git, or the user."""
+"""Determines where the files in the output folder come from: a build, git, or the user.
+
+A build replaces whole folders, so it must recognize every file that it would delete. `output` has one folder for each
+cluster, called `place` here. Local files are built files that are kept out of git (see uncommitted.py).
+"""
 
 from __future__ import annotations
 
@@ -17,21 +21,21 @@ def find_files_not_from_build(output: Path, folders: list[Folder]) -> list[str]:
     """
     if not output.is_dir():
         return []
-    found = []
+    foreign = []
     built = {folder.name: folder for folder in folders}
-    lower = {name.lower() for name in built}
+    lowercase_names = {name.lower() for name in built}
     for entry in sorted(output.iterdir()):
         if entry.name.startswith(lock.PREFIX):
             continue
         if entry.is_symlink() or not entry.is_dir():
-            found.append(str(entry))
+            foreign.append(str(entry))
         elif entry.name in built:
-            found += _find_unexpected_files_in_cluster_folder(entry, built[entry.name])
+            foreign += _find_unexpected_files_in_cluster_folder(entry, built[entry.name])
         elif is_abandoned_folder(entry):
             continue
-        elif entry.name.lower() in lower or not _is_built_folder(entry):
-            found.append(f"{entry}/")
-    return found
+        elif entry.name.lower() in lowercase_names or not _is_built_folder(entry):
+            foreign.append(f"{entry}/")
+    return foreign
 
 
 def _is_built_folder(place: Path) -> bool:
@@ -88,27 +92,29 @@ def find_edited_files(place: Path) -> list[Path]:
 def _find_unexpected_files_in_cluster_folder(place: Path, folder: Folder) -> list[str]:
     """Returns the paths in a cluster's folder that belong neither to the previous build nor to this one."""
     paths = list_folder_entries(place)
-    known = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION}
-    if paths.keys() - known:
-        known |= _list_files_in_previous_manifest(place) | uncommitted.list_local_files(place)
-        known |= _filter_built_parts(place, set(filter(parts.is_script_part_file, paths)), known)
+    expected = {*folder.files, parts.GITATTRIBUTES, collapsed.VERSION}
+    if paths.keys() - expected:
+        expected |= _list_files_in_previous_manifest(place) | uncommitted.list_local_files(place)
+        expected |= _filter_built_parts(place, set(filter(parts.is_script_part_file, paths)), expected)
         if _is_generated_git_file(place / parts.GITIGNORE) or uncommitted.has_record(place):
-            known.add(parts.GITIGNORE)
-    return [str(path) for name, path in paths.items() if name not in known or path.is_symlink() or not path.is_file()]
+            expected.add(parts.GITIGNORE)
+    return [
+        str(path) for name, path in paths.items() if name not in expected or path.is_symlink() or not path.is_file()
+    ]
 
 
 def _filter_built_parts(place: Path, part_files: set[str], built_files: set[str]) -> set[str]:
     """Returns the parts that belong to a built script, or are in git. Their names alone prove nothing."""
-    found = uncommitted.list_tracked_files(place) or set()
+    accounted_for = uncommitted.list_tracked_files(place) or set()
     for script in built_files:
         node = script.removesuffix(".sh")
         # A copy of the committed files may have these two without the list.
-        found |= {f"{parts.PARTS}/title-{node}.sh", f"{parts.PARTS}/node-{node}.sh"}
+        accounted_for |= {f"{parts.PARTS}/title-{node}.sh", f"{parts.PARTS}/node-{node}.sh"}
         part_list = f"{parts.PARTS}/{node}.list"
         if part_list in part_files and (place / part_list).is_file():
             names = (place / part_list).read_text("utf-8", errors="replace").split()
-            found |= {part_list, *(f"{parts.PARTS}/{name}" for name in names)}
-    return part_files & found
+            accounted_for |= {part_list, *(f"{parts.PARTS}/{name}" for name in names)}
+    return part_files & accounted_for
 
 
 def _is_generated_git_file(path: Path) -> bool:

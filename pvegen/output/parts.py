@@ -43,12 +43,15 @@ def _split_script_into_sections(script: RenderedScript) -> Iterator[tuple[str, s
     from pvegen.shell.runtime import END
 
     title, start, own_part = script.split_head()
-    yield from ((f"title-{script.node}", title), ("runtime-start", start), (f"node-{script.node}", own_part))
+    yield f"title-{script.node}", title
+    yield "runtime-start", start
+    yield f"node-{script.node}", own_part
     yield from ((f"chapter-{chapter.name}", chapter.text) for chapter in script.chapters)
     # One part per source file: nodes with and without a managed network share most of them.
     for piece in script.runtime.pieces:
         section = "change" if is_changing(piece.name) else "inspect"
-        yield f"runtime-{section}-{piece.name.partition('.')[0].replace('/', '-')}", piece.text
+        source_name = piece.name.partition(".")[0].replace("/", "-")
+        yield f"runtime-{section}-{source_name}", piece.text
     yield "runtime-last-line", END
 
 
@@ -58,9 +61,10 @@ def _store_script_section(texts: dict[str, str], stem: str, text: str) -> str:
     If the name is taken by a different text, it gets a numeric suffix.
     """
     name, number = f"{stem}.sh", 1
-    while texts.setdefault(name, text) != text:
+    while name in texts and texts[name] != text:
         number += 1
         name = f"{stem}.{number}.sh"
+    texts[name] = text
     return name
 
 

@@ -28,10 +28,10 @@ class Difference(NamedTuple):
         import difflib
 
         path = catalogue.escape_unprintable(str(self.path))
-        names = ("/dev/null" if self.old is None else path, "/dev/null" if self.new is None else f"{path} (built now)")
-        return difflib.unified_diff(
-            _split_lines_for_diff(self.old), _split_lines_for_diff(self.new), *names, lineterm=""
-        )
+        old_name = "/dev/null" if self.old is None else path
+        new_name = "/dev/null" if self.new is None else f"{path} (built now)"
+        old_lines, new_lines = _split_lines_for_diff(self.old), _split_lines_for_diff(self.new)
+        return difflib.unified_diff(old_lines, new_lines, old_name, new_name, lineterm="")
 
 
 def find_stale_files(output: Path, folders: list[Folder]) -> Iterator[Difference]:
@@ -58,4 +58,10 @@ def _split_lines_for_diff(content: bytes | None) -> list[str]:
         lines.pop()
     else:
         lines[-1] += "\\ (no line break)"
-    return ["".join(c if c.isprintable() or c == "\t" else ascii(c)[1:-1] for c in line) for line in lines]
+    return ["".join(map(_escape_control_character, line)) for line in lines]
+
+
+def _escape_control_character(character: str) -> str:
+    if character.isprintable() or character == "\t":
+        return character
+    return ascii(character).strip("'")

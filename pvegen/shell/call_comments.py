@@ -8,17 +8,18 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
 
 from pvegen.shell import quote
 
 _WIDTH = 120
 # The typical width of a call's arguments.
-_ARGUMENTS = 28
+_ARGUMENTS_WIDTH = 28
 # A parameter in a synopsis.
 _PARAMETER = re.compile(r"\b[A-Z][A-Z-]+\b")
 # A function call at the start of a line in a step.
-_CALL = re.compile(r"( {4,})([a-z_][a-z0-9_]*)(?= |$|\ue003)")
+_CALL = re.compile(r"(?P<indent> {4,})(?P<function>[a-z_][a-z0-9_]*)(?= |$|\ue003)")
 # A source mark (see `source_marks`).
 _MARK = re.compile("\ue003.*?\ue004")
 _HEREDOC = re.compile(r"<<'?(\w+)'?")
@@ -26,12 +27,23 @@ _HEREDOC = re.compile(r"<<'?(\w+)'?")
 _PAIRED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|(?<!\S)#.*""")
 
 
+class _Line(NamedTuple):
+    """A line of a step. A continuation is inside a here-document or quotes, or follows a backslash."""
+
+    text: str
+    without_marks: str
+    is_continuation: bool
+    ends_in_quotes: bool
+
+
 def parse_function_comment(name: str, function: str) -> tuple[str, str]:
     """Returns the synopsis and the first sentence from the comment "NAME ARGUMENTS: text" above a shell function."""
     above = f"\n{function}".partition(f"\n{name}() {{")[0].split("\n")
     comment = " ".join(line.lstrip("# ") for line in above).strip()
-    call, _, summary = comment.partition(": ") if comment.startswith(name) else (name, "", comment)
-    return call, summary.partition(". ")[0].rstrip(".")
+    synopsis, text = name, comment
+    if comment.startswith(name):
+        synopsis, _, text = comment.partition(": ")
+    return synopsis, text.partition(". ")[0].rstrip(".")
 
 
 def summarize_functions(functions: Mapping[str, str]) -> dict[str, str]:
@@ -43,40 +55,54 @@ def summarize_functions(functions: Mapping[str, str]) -> dict[str, str]:
     return summaries
 
 
-def add_comments_to_first_function_calls(step: str, find_summary: Callable[[str], str], known: set[str]) -> str:
+def add_comments_to_first_function_calls(step: str, find_summary: Callable[[str], str], explained: set[str]) -> str:
     """Adds an explanatory comment to the first call of each library function in a step's shell code.
 
     - `find_summary`: returns the comment for a function name, or "".
-    - `known`: the functions that already have a comment. This set is updated.
+    - `explained`: the functions whose first call has been seen. This set is updated.
     """
-    lines: list[str] = []
-    heredoc_end, is_continuation, open_quote = "", False, ""
-    for line in step.split("\n"):
-        bare = _MARK.sub("", line)
-        is_continuation = bool(heredoc_end or open_quote) or is_continuation
-        open_quote = "" if heredoc_end else _find_unclosed_quote(open_quote + bare)
-        found = _CALL.match(line)
-        if found and not is_continuation and found[2] not in known and find_summary(found[2]):
-            known.add(found[2])
-            if not _has_own_comment(bare, lines[-1] if lines else ""):
-                call, _, summary = find_summary(found[2]).partition(": ")
-                if not open_quote and _can_be_appended(found[0], quote.remove_internal_markers(bare), call, summary):
-                    line += f" # {summary}"
-                else:
-                    lines += _wrap_comment(find_summary(found[2]), found[1])
-        lines.append(line)
-        is_continuation = bare.endswith("\\")
+    output: list[str] = []
+    for line in _scan_lines(step):
+        call = _CALL.match(line.text)
+        if not call or line.is_continuation or call["function"] in explained:
+            output.append(line.text)
+            continue
+
+        explained.add(call["function"])
+        summary = find_summary(call["function"])
+        previous_line = output[-1] if output else ""
+        if not summary or _has_own_comment(line.without_marks, previous_line):
+            output.append(line.text)
+            continue
+
+        synopsis, _, sentence = summary.partition(": ")
+        if _can_be_appended(call[0], line, synopsis, sentence):
+            output.append(f"{line.text} # {sentence}")
+        else:
+            output += [*_wrap_comment(summary, call["indent"]), line.text]
+    return "\n".join(output)
+
+
+def _scan_lines(step: str) -> Iterator[_Line]:
+    heredoc_end = open_quote = ""
+    is_continuation = False
+    for text in step.split("\n"):
+        without_marks = _MARK.sub("", text)
+        open_quote = "" if heredoc_end else _find_unclosed_quote(open_quote + without_marks)
+        yield _Line(text, without_marks, is_continuation, ends_in_quotes=bool(open_quote))
+
         if heredoc_end:
-            heredoc_end = "" if quote.remove_internal_markers(bare) == heredoc_end else heredoc_end
-        elif begun := _HEREDOC.search(bare):
-            heredoc_end = begun[1]
-    return "\n".join(lines)
+            if quote.remove_internal_markers(without_marks) == heredoc_end:
+                heredoc_end = ""
+        elif heredoc := _HEREDOC.search(without_marks):
+            heredoc_end = heredoc[1]
+        is_continuation = bool(heredoc_end or open_quote) or without_marks.endswith("\\")
 
 
 def _find_unclosed_quote(line: str) -> str:
     """Returns the quote character that a line opens without closing it, or ""."""
-    left = re.search("[\"']", _PAIRED.sub("", line))
-    return left[0] if left else ""
+    unpaired = re.search("[\"']", _PAIRED.sub("", line))
+    return unpaired[0] if unpaired else ""
 
 
 def _has_own_comment(line: str, previous_line: str) -> bool:
@@ -85,14 +111,20 @@ def _has_own_comment(line: str, previous_line: str) -> bool:
     return is_below_comment or any(token.startswith("#") for token in _PAIRED.findall(line))
 
 
-def _can_be_appended(word: str, line: str, call: str, summary: str) -> bool:
-    """Returns whether a summary fits at the end of a line, and is clear without the synopsis `call`.
+def _can_be_appended(indented_name: str, line: _Line, synopsis: str, sentence: str) -> bool:
+    """Returns whether a sentence fits at the end of a call, and is clear without the function's synopsis.
 
     The choice assumes typical arguments, so that nodes with longer names or addresses get the same layout.
     """
-    has_room = line == word or len(word + summary) < _WIDTH - _ARGUMENTS
-    fits = len(line + summary) + 3 <= _WIDTH and not re.search(r"#|\\$", line)
-    return has_room and fits and set(_PARAMETER.findall(call)).isdisjoint(_PARAMETER.findall(summary))
+    code = quote.remove_internal_markers(line.without_marks)
+    if line.ends_in_quotes or "#" in code or code.endswith("\\"):
+        return False
+    if len(f"{code} # {sentence}") > _WIDTH:
+        return False
+    has_arguments = code != indented_name
+    if has_arguments and len(indented_name + sentence) + _ARGUMENTS_WIDTH >= _WIDTH:
+        return False
+    return set(_PARAMETER.findall(synopsis)).isdisjoint(_PARAMETER.findall(sentence))
 
 
 def _wrap_comment(text: str, indent: str) -> list[str]:

@@ -50,33 +50,42 @@ def _strip_literals(code: str) -> Iterator[str]:
 
     A command substitution within an expansion is yielded too, and so is a here-document.
     """
-    opened, position = ["("], 0
-    while token := _TOKENS[opened[-1]].search(code, position):
-        if opened[-1] != "${":
+    # The stack of unclosed brackets and quotes. Top-level code is scanned like that of a subshell.
+    openings = ["("]
+    position = 0
+    while token := _TOKENS[openings[-1]].search(code, position):
+        innermost, text = openings[-1], token[0]
+        if innermost != "${":
             yield code[position : token.start()]
-        if token[0] == _CLOSINGS[opened[-1]]:
+
+        if text == _CLOSINGS[innermost]:
             # The parenthesis of a "case" pattern closes nothing.
-            opened = opened[:-1] or opened
-        elif token[0] in _CLOSINGS:
-            opened.append(token[0])
-        yield token[0] if token.lastgroup or token[0] in "()" else "'"
+            if len(openings) > 1:
+                openings.pop()
+        elif text in _CLOSINGS:
+            openings.append(text)
+
+        # An apostrophe replaces a skipped token, so that the words around it stay apart.
+        is_kept = token.lastgroup in ("trap", "document") or text in ("(", ")")
+        yield text if is_kept else "'"
         position = token.end()
     yield code[position:]
 
 
-def find_reachable_functions(own: str, calls: dict[str, frozenset[str]]) -> set[str]:
+def find_reachable_functions(code: str, calls: dict[str, frozenset[str]]) -> set[str]:
     """Returns the shell functions that a piece of shell code may call, directly or indirectly."""
-    waiting, found = find_possible_calls(own) & calls.keys(), set[str]()
+    reachable: set[str] = set()
+    waiting = find_possible_calls(code) & calls.keys()
     while waiting:
         name = waiting.pop()
-        found.add(name)
-        waiting |= calls[name] - found
-    return found
+        reachable.add(name)
+        waiting |= calls[name] - reachable
+    return reachable
 
 
-def find_possible_calls(own: str) -> set[str]:
+def find_possible_calls(node_code: str) -> set[str]:
     """Returns the words in a node's own part that may name a function."""
-    return _find_names(_NO_NAME.sub("", own))
+    return _find_names(_NO_NAME.sub("", node_code))
 
 
 def find_mentioned_names(text: str) -> set[str]:
@@ -108,12 +117,20 @@ def split_functions(text: str) -> list[tuple[str, str]]:
     lines: list[str] = []
     name, is_quoted = "", False
     for line in text.splitlines(keepends=True):
-        started = _FUNCTION.match(line.rstrip("\n"))
-        if started and not name:
-            name = started.group(1)
         lines.append(line)
-        is_quoted = not name and (line.endswith("='\n") or (is_quoted and line != "'\n"))
-        if (name and line.startswith("}")) or (not name and not is_quoted and line == "\n"):
+        if name:
+            ends_part = line.startswith("}")
+        elif definition := _FUNCTION.match(line):
+            name = definition[1]
+            is_quoted = ends_part = False
+        else:
+            if line.endswith("='\n"):
+                is_quoted = True
+            elif line == "'\n":
+                is_quoted = False
+            ends_part = line == "\n" and not is_quoted
+
+        if ends_part:
             parts.append((name, "".join(lines)))
             lines, name = [], ""
     parts.append((name, "".join(lines)))

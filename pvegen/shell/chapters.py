@@ -2,6 +2,9 @@
 
 Compiling templates is most of a first build, so a chapter is rendered only when it is needed. The names of its
 functions are read from the template's source. A chapter must therefore define the same functions in every script.
+
+The runtime is the code that every script has. A reader is a function or awk fragment of snippets/shared, the library.
+A piece is one rendered file.
 """
 
 from __future__ import annotations

@@ -1,4 +1,13 @@
-"""Finds the built-in snippets by their file names. snippets/README.md explains the naming rules."""
+"""Finds the built-in snippets by their file names. snippets/README.md explains the naming rules.
+
+The kinds of shell files are:
+
+- script: the main template of a script, or a part of a standalone script such as update.sh.
+- step, fragment: the template of a step, and text that templates include.
+- runtime: code that every node script has. host: its optional part, which undoes and guards host tables.
+- chapter, library: modules, and single functions, that a script has only if it calls them.
+- program: a file that a script installs on the node.
+"""
 
 from __future__ import annotations
 
@@ -41,9 +50,11 @@ def compute_fingerprint() -> bytes:
 
     Like git, it relies on the files' sizes and times, because reading them all would take a tenth of a small build.
     """
-    entries = [entry for folder in (find_snippets_folder(), _PACKAGE) for entry in _scan_files(folder).items()]
-    statuses = ((path, entry.stat()) for path, entry in entries)
-    lines = [f"{path} {status.st_size} {status.st_mtime_ns} {status.st_ctime_ns}" for path, status in statuses]
+    lines = []
+    for folder in (find_snippets_folder(), _PACKAGE):
+        for path, entry in _scan_files(folder).items():
+            status = entry.stat()
+            lines.append(f"{path} {status.st_size} {status.st_mtime_ns} {status.st_ctime_ns}")
     return hashlib.sha256("\n".join(lines).encode()).digest()
 
 
@@ -52,15 +63,15 @@ def _scan_files(folder: str) -> dict[str, os.DirEntry[str]]:
     return dict(sorted(_walk_folder(folder, "")))
 
 
-def _walk_folder(root: str, place: str) -> Iterator[tuple[str, os.DirEntry[str]]]:
-    for entry in os.scandir(os.path.join(root, place)):
+def _walk_folder(root: str, prefix: str) -> Iterator[tuple[str, os.DirEntry[str]]]:
+    for entry in os.scandir(os.path.join(root, prefix)):
         # An editor's lock file and bytecode are no sources. An installed package's snippets are scanned separately.
         if entry.name.startswith(".") or entry.name in ("__pycache__", "snippets"):
             continue
         if entry.is_dir():
-            yield from _walk_folder(root, f"{place}{entry.name}/")
+            yield from _walk_folder(root, f"{prefix}{entry.name}/")
         else:
-            yield place + entry.name, entry
+            yield prefix + entry.name, entry
 
 
 @cache

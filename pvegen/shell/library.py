@@ -1,6 +1,7 @@
 """Links the functions of snippets/shared into the scripts that call them. snippets/shared/README.md describes them.
 
 The files are plain shell code, not templates, so that scripts which are not rendered by Jinja can link them too.
+An awk fragment is a shell variable awk_NAME that holds awk code.
 """
 
 from __future__ import annotations
@@ -51,20 +52,26 @@ def _load_index() -> _Index:
 
 
 def _build_index() -> _Index:
-    sources = {file: read_builtin_file(file) for file in layout.list_shell_files("library")}
-    found = dict(one for file, source in sources.items() for one in _split_definitions(file, source.decode()))
-    return {
-        name: ((one.file, one.line, one.text), frozenset(find_mentioned_names(one.text) & found.keys()) - {name})
-        for name, one in found.items()
-    }
+    definitions: dict[str, Definition] = {}
+    for file in layout.list_shell_files("library"):
+        definitions.update(_split_definitions(file, read_builtin_file(file).decode()))
+
+    index: _Index = {}
+    for name, (file, line, text) in definitions.items():
+        used = find_mentioned_names(text) & definitions.keys()
+        index[name] = ((file, line, text), frozenset(used - {name}))
+    return index
 
 
 def _split_definitions(file: str, source: str) -> Iterator[tuple[str, Definition]]:
-    for function, text in split_functions(source):
-        fragment = _AWK_FRAGMENT.search(text)
-        if name := function or (fragment[1] if fragment else ""):
-            line = source.count("\n", 0, source.index(text)) + 1
-            yield name, Definition(file, line, text.rstrip("\n") + "\n")
+    for name, text in split_functions(source):
+        if not name:
+            fragment = _AWK_FRAGMENT.search(text)
+            if fragment is None:
+                continue
+            name = fragment[1]
+        line = source.count("\n", 0, source.index(text)) + 1
+        yield name, Definition(file, line, text.rstrip("\n") + "\n")
 
 
 def find_library_names(code: str) -> frozenset[str]:
@@ -74,15 +81,15 @@ def find_library_names(code: str) -> frozenset[str]:
 
 def select_definitions(code: str) -> dict[str, Definition]:
     """Returns the shared definitions that shell code needs, directly or indirectly, and does not contain."""
-    own = set(_DEFINED_NAME.findall(f"\n{code}"))
-    graph = {name: used - own for name, used in build_library_graph().items() if name not in own}
+    defined = set(_DEFINED_NAME.findall(f"\n{code}"))
+    graph = {name: used - defined for name, used in build_library_graph().items() if name not in defined}
     needed = find_reachable_functions(" ".join(find_library_names(code)), graph)
-    return {name: one for name, one in load_definitions().items() if name in needed}
+    return {name: definition for name, definition in load_definitions().items() if name in needed}
 
 
 def link_library(code: str) -> str:
     """Returns the text of the shared definitions that shell code needs, each followed by an empty line."""
-    return "".join(f"{one.text}\n" for one in select_definitions(code).values())
+    return "".join(f"{definition.text}\n" for definition in select_definitions(code).values())
 
 
 def insert_library(script: str, before: str) -> str:
@@ -90,17 +97,28 @@ def insert_library(script: str, before: str) -> str:
 
     If there is no such line, as in a custom snippet, they follow the comments at the top.
     """
-    if not (linked := link_library(script)):
+    linked = link_library(script)
+    if not linked:
         return script
-    position = script.rfind(f"\n{before}") + 1 or len(re.split(r"(?m)^(?!#)", script, maxsplit=1)[0])
+
+    line_break = script.rfind(f"\n{before}")
+    if line_break >= 0:
+        position = line_break + 1
+    else:
+        top_comments = re.split(r"(?m)^(?!#)", script, maxsplit=1)[0]
+        position = len(top_comments)
     return f"{script[:position]}# --- Readers that all scripts of pvegen share\n\n{linked}{script[position:]}"
 
 
 def find_source_line(file: str, lines: Sequence[str], index: int) -> int:
     """Returns the line number in a library file of `lines[index]`, a line of a script, or 0 if it is not from there."""
-    for one in load_definitions().values():
-        own = one.text.splitlines() if one.file == file else []
-        for offset, text in enumerate(own):
-            if text == lines[index] and list(lines[index - offset : index - offset + len(own)]) == own:
-                return one.line + offset
+    for definition in load_definitions().values():
+        if definition.file != file:
+            continue
+        source_lines = definition.text.splitlines()
+        for offset, text in enumerate(source_lines):
+            # One line can be in many functions, so the whole definition must match.
+            start = index - offset
+            if text == lines[index] and list(lines[start : start + len(source_lines)]) == source_lines:
+                return definition.line + offset
     return 0

@@ -14,6 +14,7 @@ from pvegen.shell.runtime import END
 
 _NAME = "[a-z_][a-z0-9_]*"
 _READ = re.compile(rf"\$\{{?#?({_NAME})")
+# NAME=, for NAME in, read NAME..., and ${NAME:=. Each form has a group of its own.
 _ASSIGNED = re.compile(rf"(?<![\w.-])({_NAME})=|\bfor ({_NAME}) in|\bread (?:-r )?((?:{_NAME} ?)+)|\$\{{({_NAME}):?=")
 _FUNCTION = re.compile(rf"^({_NAME})\(\)", re.MULTILINE)
 
@@ -26,10 +27,13 @@ def build_lint_input(script: RenderedScript) -> str:
         assigned |= module_assigned
         read |= module_read
         words |= module_words
+
     # Variables defined above the steps may be read only by chapters that this script does not include.
-    above = script.head.partition("\nstep_")[0]
-    read |= scan_identifiers(above)[0]
+    above_steps = script.head.partition("\nstep_")[0]
+    assigned_above_steps, _, _ = scan_identifiers(above_steps)
+    read |= assigned_above_steps
     called = sorted(words & set(_FUNCTION.findall(script.head)))
+
     # Other variables cannot cause a finding in the node's part, and would take most of ShellCheck's time.
     mentioned = set(re.findall(_NAME, script.head))
     return script.head + build_stub_function(assigned & mentioned, read & mentioned, called) + END
@@ -38,7 +42,9 @@ def build_lint_input(script: RenderedScript) -> str:
 @cache
 def scan_identifiers(text: str) -> tuple[set[str], set[str], set[str]]:
     """Returns the variables that shell code assigns, the variables that it reads, and all its identifiers."""
-    assigned = {name for found in _ASSIGNED.findall(text) for group in found for name in group.split()}
+    assigned: set[str] = set()
+    for groups in _ASSIGNED.findall(text):
+        assigned.update(" ".join(groups).split())
     return assigned, set(_READ.findall(text)), set(re.findall(_NAME, text))
 
 

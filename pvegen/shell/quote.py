@@ -165,14 +165,14 @@ def quote_message(template: str, values: dict[str, object]) -> Sh:
             parts.append(("variable" if isinstance(value, Expansion) else "data", str(value)))
     for _, text in parts:
         _reject_unprintable(text)
+
     if not any(kind == "variable" or _NIC in text for kind, text in parts):
         return Sh("'" + "".join(_escape_for_single_quotes(kind, text) for kind, text in parts) + "'")
     following = [text for _, text in parts[1:]] + [""]
-    return Sh(
-        '"'
-        + "".join(_escape_for_double_quotes(*part, after) for part, after in zip(parts, following, strict=True))
-        + '"'
-    )
+    escaped = [
+        _escape_for_double_quotes(kind, text, after) for (kind, text), after in zip(parts, following, strict=True)
+    ]
+    return Sh('"' + "".join(escaped) + '"')
 
 
 def _split_template(template: str) -> list[tuple[str, str | None]]:
@@ -182,7 +182,7 @@ def _split_template(template: str) -> list[tuple[str, str | None]]:
 
 def format_comment(text: str, width: int = _WIDTH) -> Sh:
     """Formats text as shell comment lines, wrapped at `width` characters. Existing line breaks are kept."""
-    text = _NIC_PLACEHOLDER.sub(lambda found: ":".join(re.findall("..", found[1])), text)
+    text = _NIC_PLACEHOLDER.sub(lambda placeholder: ":".join(re.findall("..", placeholder[1])), text)
     _reject_unprintable(text.replace("\n", ""))
     lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
     if lines[-1] == "":
@@ -192,15 +192,17 @@ def format_comment(text: str, width: int = _WIDTH) -> Sh:
 
 def _wrap_paragraph(paragraph: str, width: int) -> list[str]:
     """Wraps a paragraph at `width` characters. Continuation lines of a list are indented to its last column."""
-    found = _LISTING.match(paragraph)
-    indent = " " * min(len(found[0]) if found else 0, width // 2)
+    first_column = _LISTING.match(paragraph)
+    indent = " " * min(len(first_column[0]) if first_column else 0, width // 2)
     lines = []
     while len(paragraph) > width:
-        at = paragraph.rfind(" ", len(indent) + 1, width + 1)
-        if at < 0 and (at := paragraph.find(" ", width)) < 0:
+        space = paragraph.rfind(" ", len(indent) + 1, width + 1)
+        if space < 0:
+            space = paragraph.find(" ", width)
+        if space < 0:
             break
-        lines.append(paragraph[:at].rstrip())
-        paragraph = indent + paragraph[at:].lstrip(" ")
+        lines.append(paragraph[:space].rstrip())
+        paragraph = indent + paragraph[space:].lstrip(" ")
     return [*lines, paragraph.rstrip()]
 
 
@@ -238,14 +240,16 @@ def _escape_for_double_quotes(kind: str, text: str, after: str) -> str:
         return _escape_shell_specials(text)
     if kind == "data":
         return _OPEN + _expand_nic_placeholders(_escape_shell_specials(text)) + _CLOSE
-    done, last = "", 0
-    for found in _VARIABLE.finditer(text):
-        done += _escape_shell_specials(text[last : found.start()]) + found.group()
-        last = found.end()
-    if text and last == len(text) and re.match("[A-Za-z0-9_]", after):
-        name = re.search(r"\$([a-z_][a-z0-9_]*)$", done)
-        done = f"{done[: name.start()]}${{{name[1]}}}" if name else done
-    return done + _escape_shell_specials(text[last:])
+
+    escaped, position = "", 0
+    for variable in _VARIABLE.finditer(text):
+        escaped += _escape_shell_specials(text[position : variable.start()]) + variable.group()
+        position = variable.end()
+
+    ends_with_variable = bool(text) and position == len(text)
+    if ends_with_variable and re.match("[A-Za-z0-9_]", after):
+        escaped = re.sub(r"\$([a-z_][a-z0-9_]*)$", r"${\1}", escaped)
+    return escaped + _escape_shell_specials(text[position:])
 
 
 def _escape_shell_specials(text: str) -> str:
@@ -259,18 +263,18 @@ def _reject_unprintable(text: str) -> None:
     """
     text = _NIC_PLACEHOLDER.sub("", text)
     if not text.isprintable():
-        found = next(character for character in text if not character.isprintable())
-        raise ValueError(f"character {found!r} in {text!r}")
+        unprintable = next(character for character in text if not character.isprintable())
+        raise ValueError(f"character {unprintable!r} in {text!r}")
 
 
 def wrap_words_into_rows(words: Iterable[str], width: int = 90) -> list[list[str]]:
     """Splits words into rows that each fit into a line of the given width."""
-    found: list[list[str]] = []
+    rows: list[list[str]] = []
     for word in words:
-        if not found or len(" ".join([*found[-1], word])) > width:
-            found.append([])
-        found[-1].append(word)
-    return found
+        if not rows or len(" ".join([*rows[-1], word])) > width:
+            rows.append([])
+        rows[-1].append(word)
+    return rows
 
 
 def remove_internal_markers(marked: str) -> str:

@@ -1,6 +1,9 @@
 """Renders node scripts: the templates (snippets) of each node's steps, followed by the shared shell library.
 
 Snippets are Jinja templates. Every value that they print is quoted automatically (see `quote`).
+
+The shared code is the runtime, which every script has, and the chapters that the script calls (see `runtime`).
+`site` is the user's folder of custom snippets. A site step is a [[step]] of the description.
 """
 
 from __future__ import annotations
@@ -9,7 +12,7 @@ import hashlib
 import os
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 import jinja2
 
@@ -22,9 +25,9 @@ from pvegen.pve.harmless import format_harmless_options, load_declaration
 from pvegen.pve.options import list_options_that_keep_volumes
 from pvegen.pve.units import NEEDED_UNITS
 from pvegen.script import NO_NETWORK, Script, Step, site_steps
-from pvegen.shell import awk, layout, programs, quote, site_code, steps
+from pvegen.shell import awk, layout, programs, quote, site_code, steps, usage
 from pvegen.shell.call_comments import add_comments_to_first_function_calls
-from pvegen.shell.call_graph import find_reachable_functions
+from pvegen.shell.call_graph import find_possible_calls
 from pvegen.shell.chapters import Chapter
 from pvegen.shell.library import insert_library
 from pvegen.shell.pieces import NO_DIGEST, Piece
@@ -46,9 +49,9 @@ SYNTAX: dict[str, Any] = {
 }
 
 # The default timeouts, which the runtime defines itself.
-_LIMITS = {name: known.default for name, known in Limits.KEYS.items()}
+_DEFAULT_LIMITS = {name: key.default for name, key in Limits.KEYS.items()}
 # The end of script.sh. The shared code replaces the placeholder.
-_REST = f"@runtime@\n{END}"
+_SCRIPT_END = f"@runtime@\n{END}"
 # The help lists its commands indented. It is followed by the self-check.
 _FIRST_HELP_LINE, _SELF_CHECK_END = "\n#   ", "\nset -u\n\n"
 _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
@@ -56,25 +59,24 @@ _DIGEST = re.compile(r"\b[0-9a-f]{64}$", re.MULTILINE)
 _STEP = re.compile(r"^step_(\w+)\s*\(\)", re.MULTILINE)
 # A comment or a quoted text, in which a function name is only a word.
 _QUOTED = re.compile(r"""(?<!\S)#.*|'[^']*'|"[^"$]*\"""")
-# Optional actions: name -> (the script value that enables it, the chapter function that implements it).
-_CALLS = {
-    "keys": ("has_trust", "call_keys"), "fingerprint": ("fingerprints", "call_fingerprint"),
-    "admit": ("admits", "call_admit"), "close": ("admits", "call_close"), "secret": ("secrets", "call_secret"),
-    "watch": ("watches", "call_watch"), "copy": ("has_copies", "call_copy"),
-}  # fmt: skip
 # The chapter functions that the runtime itself calls, by network manager.
-_OF_MANAGER = {"etcnet": ["want_absent"]}
-# Optional options: name in message keys -> (the script values that enable it, its chapter function).
-_OPTIONS = {
-    "new": (("creates_cluster",), ""),
-    "fingerprint": (("by_api",), "option_fingerprint"),
-    "password_fd": (("by_api", "has_accounts", "has_object_secrets", "has_subscription"), "option_password_fd"),
-    "token_file": (("has_object_secrets",), "option_token_file"),
-    "cert_file": (("has_custom_certificate",), "option_cert_file"),
-    "key_file": (("has_custom_certificate",), "option_key_file"),
-    "data_file": (("has_acme_plugins", "has_storage_keys", "has_file_secrets"), "option_data_file"),
-    "secret": (("secrets",), "option_secret"),
-}
+_CALLED_BY_RUNTIME = {"etcnet": ["want_absent"]}
+
+
+class _RenderedStep(TypedDict):
+    """A step as snippets/script.sh reads it. `text` is its shell function, and `title_word` its quoted title."""
+
+    name: str
+    of_cluster: bool
+    is_batched: bool
+    undoes_files: bool
+    undoes_units: bool
+    function: str
+    snippet: str
+    text: quote.Sh
+    title: quote.Data
+    title_word: quote.Sh
+    why: quote.Data
 
 
 class RenderedScript(NamedTuple):
@@ -114,12 +116,12 @@ class RenderedScript(NamedTuple):
 
     def find_snippet_for_line(self, line: int) -> str:
         """Returns the name of the snippet that produced a line of the script."""
-        found = "script.sh"
-        for first, snippet in self.origins:
-            if first > line:
+        origin = "script.sh"
+        for first_line, snippet in self.origins:
+            if first_line > line:
                 break
-            found = snippet
-        return found
+            origin = snippet
+        return origin
 
 
 class Renderer:
@@ -137,8 +139,8 @@ class Renderer:
         self._language = language
         self.messages = Messages(self._site, language)
         self._environment = self._make_environment(_quote_template_value, self._site, marked=marked)
-        self._files = self._make_environment(_validate_config_value, self._site)
-        self._shared = self._make_environment(_quote_template_value, None, marked=marked)
+        self._config_environment = self._make_environment(_validate_config_value, self._site)
+        self._shared_environment = self._make_environment(_quote_template_value, None, marked=marked)
         self._runtimes = RuntimeBuilder(self.messages, self._render_shared_file)
 
     def _make_snippet_error(self, name: str, line: int, why: str) -> SnippetError:
@@ -187,47 +189,46 @@ class Renderer:
 
     def render_script(self, script: Script) -> RenderedScript:
         """Renders the script of one node. Raises SnippetError."""
-        own, parts = self._render_node_specific_code(script)
-        head = own.removesuffix(_REST)
-        runtime = self.get_runtime(script.values["manager"])
-        called = [_OPTIONS[name][1] for name in _list_extra_options(script)]
-        called += [_CALLS[name][1] for name in _list_extra_actions(script)]
-        called += _OF_MANAGER.get(script.values["manager"], [])
-        bare = quote.strip_data(head)
+        marked_text, rendered_steps = self._render_node_specific_code(script)
+        marked_head = marked_text.removesuffix(_SCRIPT_END)
+        code_without_data = quote.strip_data(marked_head)
+
+        full_runtime = self.get_runtime(script.values["manager"])
         if self._site and script.values["manager"] == NO_NETWORK:
-            self._reject_network_calls(parts, runtime)
+            self._reject_network_calls(rendered_steps, full_runtime)
         added_steps = [step for step in script.steps if step.snippet == site_steps.SNIPPET]
         for step in added_steps:
-            site_code.reject_unknown_functions(step.values["script"], step.values["code"], runtime.functions)
-        callers = "\n".join([bare, *called])
-        # A custom snippet, or a key such as zfs_arc_max, may rely on the host code too.
-        if not script.values["has_host_code"] and not runtime.calls_host_code(callers):
-            runtime = self.get_runtime(script.values["manager"], has_host_code=False)
-        chapters = runtime.select_required_shell_modules(callers)
-        ours = insert_script_digest(
-            quote.remove_internal_markers(head), "".join([*(chapter.text for chapter in chapters), runtime.text, END])
-        )
-        pieces = [*(piece for chapter in chapters for piece in chapter.pieces), *runtime.pieces]
-        shared = _find_shared_file_line_numbers(head.count("\n") + 1, pieces)
-        return RenderedScript(
-            script.node,
-            ours,
-            bare,
-            chapters,
-            runtime,
-            [(1, "script.sh"), *_find_step_line_numbers(head, parts), *shared],
-            tuple(site_code.locate_site_scripts(ours, added_steps)),
-        )
+            site_code.reject_unknown_functions(step.values["script"], step.values["code"], full_runtime.functions)
 
-    def _reject_network_calls(self, parts: list[dict[str, Any]], runtime: Runtime) -> None:
+        chapters, runtime = self._select_shared_code(script, code_without_data)
+        shared_text = "".join([*(chapter.text for chapter in chapters), runtime.text, END])
+        head = insert_script_digest(quote.remove_internal_markers(marked_head), shared_text)
+
+        pieces = [piece for chapter in chapters for piece in chapter.pieces] + runtime.pieces
+        origins = [(1, "script.sh"), *_find_step_line_numbers(marked_head, rendered_steps)]
+        origins += _find_shared_file_line_numbers(marked_head.count("\n") + 1, pieces)
+        site_scripts = tuple(site_code.locate_site_scripts(head, added_steps))
+        return RenderedScript(script.node, head, code_without_data, chapters, runtime, origins, site_scripts)
+
+    def _select_shared_code(self, script: Script, node_code: str) -> tuple[list[Chapter], Runtime]:
+        """Returns the chapters that a script needs, and the smallest runtime that serves it."""
+        manager = script.values["manager"]
+        calling_code = "\n".join([node_code, *usage.list_handlers(script), *_CALLED_BY_RUNTIME.get(manager, [])])
+        # A custom snippet, or a key such as zfs_arc_max, may rely on the host code too.
+        has_host_code = script.values["has_host_code"] or self.get_runtime(manager).calls_host_code(calling_code)
+        runtime = self.get_runtime(manager, has_host_code=bool(has_host_code))
+        return runtime.select_required_shell_modules(calling_code), runtime
+
+    def _reject_network_calls(self, rendered_steps: list[_RenderedStep], runtime: Runtime) -> None:
         """Raises SnippetError if a custom step calls a network function in a script built without network code."""
-        missing = self.get_runtime("ifupdown2").functions - runtime.functions
-        for part in parts:
-            code = _QUOTED.sub("", quote.strip_data(part["text"]))
-            own = set(re.findall(r"^(\w+) ?\(\)", code, re.MULTILINE))
-            if called := find_reachable_functions(code, dict.fromkeys(missing - own, frozenset())):
-                why = f"calls {min(called)}, which only the scripts of nodes with described interfaces contain"
-                raise self._make_snippet_error(part["snippet"], 0, why)
+        network_functions = self.get_runtime("ifupdown2").functions - runtime.functions
+        for step in rendered_steps:
+            code = _QUOTED.sub("", quote.strip_data(step["text"]))
+            defined = set(re.findall(r"^(\w+) ?\(\)", code, re.MULTILINE))
+            missing = find_possible_calls(code) & (network_functions - defined)
+            if missing:
+                why = f"calls {min(missing)}, which only the scripts of nodes with described interfaces contain"
+                raise self._make_snippet_error(step["snippet"], 0, why)
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
         """Renders a standalone helper script, such as update.sh. Raises SnippetError."""
@@ -236,9 +237,9 @@ class Renderer:
 
     def render_node_lines(self, script: Script) -> list[str]:
         """Renders the node-specific lines of a script, with zeros in place of the checksum. Raises SnippetError."""
-        return quote.remove_internal_markers(self._render_node_specific_code(script)[0].removesuffix(_REST)).split(
-            "\n"
-        )[:-1]
+        marked_text, _ = self._render_node_specific_code(script)
+        head = quote.remove_internal_markers(marked_text.removesuffix(_SCRIPT_END))
+        return head.split("\n")[:-1]
 
     def get_runtime(self, manager: str, *, has_host_code: bool = True) -> Runtime:
         """Returns the shared shell library (runtime) for nodes with this network manager, such as ifupdown2."""
@@ -247,31 +248,38 @@ class Renderer:
     def _render_shared_file(self, name: str, variant: Variant, digest: str = NO_DIGEST) -> str:
         """Renders one template file of the shared shell library or of an optional shell module."""
         values: dict[str, Any] = {"version": __version__, "digest": digest, **variant._asdict()}
-        values["limits"] = _LIMITS
+        values["limits"] = _DEFAULT_LIMITS
         values["undo_steps"] = " ".join(list_undo_steps())
         values["needed_units"] = [quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, 88)]
-        return quote.remove_internal_markers(self._shared.get_template(name).render(values))
+        return quote.remove_internal_markers(self._shared_environment.get_template(name).render(values))
 
-    def _render_node_specific_code(self, script: Script) -> tuple[str, list[dict[str, Any]]]:
+    def _render_node_specific_code(self, script: Script) -> tuple[str, list[_RenderedStep]]:
         """Renders the node-specific code of a script, and returns (text, rendered steps).
 
-        The text has a placeholder where the shared shell code will be inserted.
+        The text still has the markers of `quote`, and a placeholder where the shared shell code will be inserted.
         """
         values = quote.mark_as_data(script.values)
-        parts = [self._render_step(step, values) for step in script.steps]
-        find_summary, known = self.get_runtime(script.values["manager"]).find_summary, set[str]()
-        for step, part in zip(script.steps, parts, strict=True):
+        rendered_steps = [self._render_step(step, values) for step in script.steps]
+
+        find_summary = self.get_runtime(script.values["manager"]).find_summary
+        explained: set[str] = set()
+        for step, rendered in zip(script.steps, rendered_steps, strict=True):
             if step.snippet != site_steps.SNIPPET:
-                part["text"] = quote.Sh(add_comments_to_first_function_calls(part["text"], find_summary, known))
+                rendered["text"] = quote.Sh(
+                    add_comments_to_first_function_calls(rendered["text"], find_summary, explained)
+                )
+
         values |= {
             "version": quote.Data(__version__),
-            "steps": parts,
+            "steps": rendered_steps,
             "step_names": " ".join(step.name for step in script.steps),
             "usage_text": self._render_usage(script),
             "digest": quote.Data(NO_DIGEST),
-            "stated_limits": {name: limit for name, limit in values["limits"].items() if limit != _LIMITS[name]},
+            "stated_limits": {
+                name: limit for name, limit in values["limits"].items() if limit != _DEFAULT_LIMITS[name]
+            },
         }
-        return self._render_snippet("script.sh", values), parts
+        return self._render_snippet("script.sh", values), rendered_steps
 
     def render_with_source_positions(self, script: Script, snippet: str = "script.sh") -> list[SourceLine]:
         """Renders a script's node-specific part or one shared file, and returns each line with its source position.
@@ -280,42 +288,41 @@ class Renderer:
         """
         from pvegen.shell.source_marks import parse_lines_with_source_positions
 
-        marked = Renderer(self._site, self._language, marked=True)
+        marking_renderer = Renderer(self._site, self._language, marked=True)
         if snippet == "script.sh":
-            made, _ = marked._render_node_specific_code(script)
+            text, _ = marking_renderer._render_node_specific_code(script)
         else:
             rendered = self.render_script(script)
             runtime = rendered.runtime
             variant = Variant(script.values["manager"], bool(runtime.host_functions))
             pieces = [*runtime.pieces, *(piece for chapter in rendered.chapters for piece in chapter.pieces)]
-            digest = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
-            digested = digest[0] if digest else NO_DIGEST
-            made = marked._render_shared_file(snippet, variant, digested)
-        lines = parse_lines_with_source_positions(quote.remove_internal_markers(made))
+            digest_match = _DIGEST.search(next(piece.text for piece in pieces if piece.name == snippet))
+            digest = digest_match[0] if digest_match else NO_DIGEST
+            text = marking_renderer._render_shared_file(snippet, variant, digest)
+        lines = parse_lines_with_source_positions(quote.remove_internal_markers(text))
         return [line._replace(snippet=locate_snippet(self._site, line.snippet)) for line in lines]
 
     def describe_step(self, script: Script, name: str) -> tuple[str, str]:
         """Returns the title of a step and the explanation of its purpose. Raises SnippetError."""
         step = next(step for step in script.steps if step.name == name)
         why = f"step.{step.snippet}.why"
-        return self.format_step_title(script, step), self.messages.format_plain_message(
-            why, **self._look_up_placeholder_values(why, step.values, script.values)
-        )
+        why_values = self._look_up_placeholder_values(why, step.values, script.values)
+        return self.format_step_title(script, step), self.messages.format_plain_message(why, **why_values)
 
-    def _render_step(self, step: Step, common: dict[str, Any]) -> dict[str, Any]:
+    def _render_step(self, step: Step, common: dict[str, Any]) -> _RenderedStep:
         """Renders one step's shell function, title and explanation, for insertion into the main template script.sh."""
         values = common | quote.mark_as_data(step.values)
         if step.name == "time":
-            configs = values["config_of"]
-            lines = {unit: self._render_config_file(f"files/{unit}.conf", values) for unit, _ in configs}
-            text = "".join(f"{unit} {path} {line}\n" for unit, path in configs for line in lines[unit].splitlines())
-            values["server_text"] = quote.Data(text if values["servers"] else "")
-        name, function = f"steps/{step.snippet}.sh", step.name.replace("-", "_")
+            values["server_text"] = self._render_time_server_lines(values)
+
+        name = f"steps/{step.snippet}.sh"
+        function = step.name.replace("-", "_")
         text = self._render_snippet(name, values)
         if function not in _STEP.findall(text):
             raise self._make_snippet_error(name, 0, f"does not define step_{function}()")
+
         title, why = f"step.{step.snippet}.title", f"step.{step.snippet}.why"
-        named = self._look_up_placeholder_values(title, values)
+        title_values = self._look_up_placeholder_values(title, values)
         metadata = steps.get_step_metadata(step.name)
         return {
             "name": step.name,
@@ -326,22 +333,30 @@ class Renderer:
             "function": function,
             "snippet": locate_snippet(self._site, name),
             "text": quote.Sh(text),
-            "title": self.messages.format_plain_message(title, **named),
-            "title_word": self.messages.format_shell_quoted_message(title, **named),
+            "title": self.messages.format_plain_message(title, **title_values),
+            "title_word": self.messages.format_shell_quoted_message(title, **title_values),
             "why": self.messages.format_plain_message(why, **self._look_up_placeholder_values(why, values)),
         }
+
+    def _render_time_server_lines(self, values: dict[str, Any]) -> quote.Data:
+        """Returns "UNIT PATH LINE" for each configuration line of each time service, or "" without time servers."""
+        lines = []
+        for unit, path in values["config_of"]:
+            config = self._render_config_file(f"files/{unit}.conf", values)
+            lines += [f"{unit} {path} {line}\n" for line in config.splitlines()]
+        return quote.Data("".join(lines) if values["servers"] else "")
 
     def _look_up_placeholder_values(self, message: str, *tables: dict[str, Any]) -> dict[str, Any]:
         """Looks up a value for each placeholder of a message, in the first of the given dicts that contains it.
 
         Values other than strings and integers are left out.
         """
-        found = {}
+        values = {}
         for name in self.messages.list_fields(message):
             value = next((table[name] for table in tables if name in table), None)
             if isinstance(value, (str, int)):
-                found[name] = value
-        return found
+                values[name] = value
+        return values
 
     def _render_usage(self, script: Script) -> str:
         """Returns a script's usage text, which lists its actions and options."""
@@ -355,33 +370,14 @@ class Renderer:
 
     def list_actions(self, script: Script) -> list[tuple[str, str]]:
         """Returns (name, help text) for each action that a script supports."""
-        shown = [
-            "check",
-            "plan",
-            "apply",
-            "verify",
-            "confirm",
-            "rollback",
-            *_list_extra_actions(script),
-            "steps",
-            "help",
-        ]
-        if script.values["manager"] == NO_NETWORK and all(step.name != "firewall" for step in script.steps):
-            shown.remove("confirm")
         return [
-            (call, self.messages.format_plain_message(f"usage.{call}", minutes=script.values["open_minutes"]))
-            for call in shown
+            (action, self.messages.format_plain_message(f"usage.{action}", minutes=script.values["open_minutes"]))
+            for action in usage.list_actions(script)
         ]
 
     def list_options(self, script: Script) -> list[str]:
         """Returns the usage line of each option that a script supports."""
-        options = ["ask", "plan", "only", "quiet", "text", "receipt", "overwrite", "back"]
-        if script.values["manager"] != NO_NETWORK:
-            options += ["within", "confirm", "activate"]
-        if script.values["packages_by"] == "dpkg" and any(step.name == "install" for step in script.steps):
-            options.append("medium")
-        options += [option for option in _list_extra_options(script) if option != "secret"]
-        return [self.messages.format_plain_message(f"usage.option_{option}") for option in options]
+        return [self.messages.format_plain_message(f"usage.option_{option}") for option in usage.list_options(script)]
 
     def format_step_title(self, script: Script, step: Step) -> str:
         """Returns the title of a step, as the script prints it."""
@@ -395,15 +391,14 @@ class Renderer:
 
         Data in configuration files is not quoted here, because these files are quoted as a whole.
         """
-        environment = self._files if name.endswith(".conf") else self._environment
+        environment = self._config_environment if name.endswith(".conf") else self._environment
         try:
             return environment.get_template(name).render(values)
         except SnippetError:
             raise
         except Exception as error:  # a template can raise any exception
-            raise self._make_snippet_error(
-                *self._locate_snippet_error(error, name), _describe_render_error(error)
-            ) from error
+            snippet, line = self._locate_snippet_error(error, name)
+            raise self._make_snippet_error(snippet, line, _describe_render_error(error)) from error
 
     def _render_config_file(self, name: str, values: dict[str, Any]) -> quote.Data:
         """Renders a configuration file, and verifies that it can be embedded in a here-document."""
@@ -427,17 +422,6 @@ class Renderer:
                 if path.startswith(start):
                     return path.removeprefix(start), line
         return name, 0
-
-
-def _list_extra_options(script: Script) -> list[str]:
-    """Returns the names of the optional command-line options that this script supports."""
-    known = script.values | {"creates_cluster": script.values["creates"] and script.values["is_cluster"]}
-    return [name for name, (values, _) in _OPTIONS.items() if any(known[value] for value in values)]
-
-
-def _list_extra_actions(script: Script) -> list[str]:
-    """Returns the names of the optional actions that this script supports."""
-    return [call for call, (value, _) in _CALLS.items() if script.values[value]]
 
 
 @jinja2.pass_context
@@ -484,18 +468,18 @@ def read_script_digest(script: str) -> str:
     return script.split("\n", 2)[1].removeprefix("digest='").removesuffix("'")
 
 
-def _find_step_line_numbers(head: str, steps: list[dict[str, Any]]) -> Iterator[tuple[int, str]]:
+def _find_step_line_numbers(head: str, steps: list[_RenderedStep]) -> Iterator[tuple[int, str]]:
     """Finds where each step begins and ends in a rendered script, and yields (line number, template file) pairs.
 
     A step's first line is paired with its template. The line after the step is paired with the main template,
     script.sh.
     """
-    at, line = 0, 1
+    position, line = 0, 1
     for step in steps:
-        start = head.find(step["text"], at)
-        line += head.count("\n", at, start)
+        start = head.find(step["text"], position)
+        line += head.count("\n", position, start)
         yield line, step["snippet"]
-        at = start + len(step["text"])
+        position = start + len(step["text"])
         line += step["text"].count("\n")
         yield line, "script.sh"
 

@@ -54,6 +54,7 @@ class Runtime:
     """
 
     def __init__(self, built: dict[str, Any], loader: ChapterLoader) -> None:
+        """`built` is the result of `RuntimeBuilder._build_shell_library`."""
         self.pieces = [Piece(*fields) for fields in built["pieces"]]
         self.text = join_pieces(self.pieces)
         self.digest: str = built["digest"]
@@ -86,13 +87,13 @@ class Runtime:
             return chapter.summaries.get(function, "")
         return self._summaries.get(function, "")
 
-    def select_required_shell_modules(self, own: str) -> list[Chapter]:
+    def select_required_shell_modules(self, code: str) -> list[Chapter]:
         """Returns the optional shell modules (chapters) that the given code uses, directly or indirectly."""
-        return self._loader.load_required(find_possible_calls(own))
+        return self._loader.load_required(find_possible_calls(code))
 
-    def calls_host_code(self, own: str) -> bool:
+    def calls_host_code(self, code: str) -> bool:
         """Returns whether the given code, or a chapter that it needs, calls a function of the host code."""
-        called = find_possible_calls(own)
+        called = find_possible_calls(code)
         for chapter in self._loader.load_required(called):
             called |= chapter.called
         return not self.host_functions.isdisjoint(called)
@@ -109,16 +110,16 @@ class RuntimeBuilder:
         """
         self._folders = [*filter(None, [messages.custom_folder]), layout.find_snippets_folder()]
         self._messages, self._render = messages, render
-        self._made: dict[Variant, Runtime] = {}
+        self._runtimes: dict[Variant, Runtime] = {}
 
     def get_runtime(self, variant: Variant) -> Runtime:
         """Returns a variant of the shared shell library (runtime), from the cache if possible."""
-        if variant not in self._made:
+        if variant not in self._runtimes:
             built = self._get_or_compute(variant, "runtime", lambda: self._build_shell_library(variant))
             render = partial(self._render, variant=variant)
             loader = ChapterLoader(built["unlinked_readers"], render, partial(self._get_or_compute, variant))
-            self._made[variant] = Runtime(built, loader)
-        return self._made[variant]
+            self._runtimes[variant] = Runtime(built, loader)
+        return self._runtimes[variant]
 
     def _get_or_compute(self, variant: Variant, name: str, compute: Callable[[], Any]) -> Any:
         key = make_cache_key(*self._folders, *map(str, variant), name)
@@ -129,9 +130,11 @@ class RuntimeBuilder:
 
         The result consists of plain data types, so that it can be cached.
         """
-        pieces = [make_piece(name, self._render(name, variant)) for name in _list_runtime_files(variant)]
-        changing = [piece for piece in pieces if layout.is_changing(piece.name)]
-        pieces[1 : 1 + len(changing)] = insert_checksum(changing)[0]
+        header, *body = [make_piece(name, self._render(name, variant)) for name in _list_runtime_files(variant)]
+        changing, _ = insert_checksum([piece for piece in body if layout.is_changing(piece.name)])
+        read_only = [piece for piece in body if not layout.is_changing(piece.name)]
+        pieces = [header, *changing, *read_only]
+
         linked = library.select_definitions(join_pieces(pieces))
         pieces, digest = insert_checksum([*pieces, *_group_by_file(linked.values())], END)
         host_code = [piece for piece in pieces if layout.get_kind(piece.name) == "host"]
@@ -156,9 +159,11 @@ def _is_linked(path: str, variant: Variant) -> bool:
         return variant.has_host_code
     if path.startswith(NO_HOST_CODE_FOLDER):
         return not variant.has_host_code
-    if subject == _NETWORK_FOLDER:
-        return subfolder == variant.manager if subfolder in MANAGERS else variant.manager != NO_NETWORK
-    return True
+    if subject != _NETWORK_FOLDER:
+        return True
+    if subfolder in MANAGERS:
+        return subfolder == variant.manager
+    return variant.manager != NO_NETWORK
 
 
 def _rank_runtime_file(path: str) -> tuple[bool, ...]:
@@ -168,5 +173,5 @@ def _rank_runtime_file(path: str) -> tuple[bool, ...]:
 
 def _group_by_file(definitions: Iterable[library.Definition]) -> Iterator[Piece]:
     """Yields one piece for each file of snippets/shared, with the given definitions of that file."""
-    for file, group in groupby(definitions, key=lambda one: one.file):
-        yield make_piece(file, "\n".join(one.text for one in group))
+    for file, group in groupby(definitions, key=lambda definition: definition.file):
+        yield make_piece(file, "\n".join(definition.text for definition in group))

@@ -23,11 +23,12 @@ _MESSAGE_FILE = re.compile(r"messages/en(?:/[^/]+)?\.toml")
 
 def find_unused_snippets(site: Path) -> list[str]:
     """Returns one message line for each unused file in a custom snippets folder."""
-    found = sorted(_list_snippet_paths(site))
-    usable = {*map_overridable_names(), "messages/en.toml", *filter(_MESSAGE_FILE.fullmatch, found)}
-    included = _find_included_snippets(site, found)
+    names = sorted(_list_snippet_paths(site))
+    usable = {*map_overridable_names(), "messages/en.toml", *filter(_MESSAGE_FILE.fullmatch, names)}
+    included = _find_included_snippets(site, names)
+
     problems = []
-    for name in found:
+    for name in names:
         path = site / name
         if path.is_dir() and name not in usable:
             continue
@@ -58,7 +59,7 @@ def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
     from pvegen.shell.render import SYNTAX
 
     environment = jinja2.Environment(**SYNTAX)
-    found: set[str] = set()
+    included: set[str] = set()
     for name in names:
         if not (site / name).is_file() or name.startswith("messages/"):
             continue
@@ -69,5 +70,5 @@ def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
         for used in meta.find_referenced_templates(parsed):
             if used is None:  # a computed name could be any file
                 return set(names)
-            found.add(used)
-    return found
+            included.add(used)
+    return included

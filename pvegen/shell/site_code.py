@@ -27,9 +27,11 @@ def locate_site_scripts(head: str, steps: Sequence[Step]) -> Iterator[SiteScript
     """Yields where the scripts of these [[step]] tables are in the node's own part, `head`."""
     for step in steps:
         body = format_function_body(step.values["code"])
-        start = head.find(f"\n{body}\n}}\n", head.find(f"\nstep_{step.values['function']}() "))
-        first = head.count("\n", 0, start) + 2
-        yield SiteScript(step.values["script"], range(first, first + body.count("\n") + 1))
+        function_start = head.find(f"\nstep_{step.values['function']}() ")
+        body_start = head.find(f"\n{body}\n}}\n", function_start) + 1
+        first_line = head.count("\n", 0, body_start) + 1
+        line_count = body.count("\n") + 1
+        yield SiteScript(step.values["script"], range(first_line, first_line + line_count))
 
 
 def format_function_body(code: str) -> Sh:
@@ -37,18 +39,19 @@ def format_function_body(code: str) -> Sh:
     # ShellCheck allows "#!" only in the first line of a file.
     lines = re.sub(r"\A#!", "# ", code).removesuffix("\n").split("\n")
     code_lines = outline_script("\n".join(lines) + "\n").code_lines
-    return Sh(
-        "\n".join(f"    {line}" if line and number in code_lines else line for number, line in enumerate(lines, 1))
-    )
+    for index, line in enumerate(lines):
+        if line and index + 1 in code_lines:
+            lines[index] = f"    {line}"
+    return Sh("\n".join(lines))
 
 
-def reject_unknown_functions(script: str, code: str, known: Collection[str]) -> None:
+def reject_unknown_functions(script: str, code: str, functions: Collection[str]) -> None:
     """Raises UserError if the code calls a declarative function that the node script lacks.
 
     The shell would only print "not found" and go on, so the step would pass without its requirement or its change.
     """
     for line, (name, *_), _ in outline_script(code.removesuffix("\n") + "\n").commands:
-        if _DECLARATION.fullmatch(name) and name not in known:
-            near = find_closest_match(name, sorted(known))
+        if _DECLARATION.fullmatch(name) and name not in functions:
+            near = find_closest_match(name, sorted(functions))
             key = "step_function_near" if near else "step_function"
             raise make_user_error("build", key, script=script, line=line, name=name, near=near)

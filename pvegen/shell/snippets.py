@@ -1,4 +1,7 @@
-"""Loads snippets and script messages. Files in a custom snippets folder override the built-in ones."""
+"""Loads snippets (Jinja templates of shell code) and script messages.
+
+`site` is the user's folder of custom snippets, or None. Its files override the built-in ones.
+"""
 
 from __future__ import annotations
 
@@ -24,16 +27,16 @@ from pvegen.support.cache import Cache
 STEP_WORDS = ("title", "why")
 
 # Placeholders that only pvegen 0.1.0 filled in. Custom messages may still use them.
-_EARLIER = frozenset({"seen"})
+_RETIRED_PLACEHOLDERS = frozenset({"seen"})
 
 # The key suffix of messages that give the fix for a failure.
 DO = "_do"
 # The suffix of the message that states the fault when the condition in another message does not hold.
 FAILED = "_failed"
 # The attribute or index part of a placeholder, as in {name.part} or {name[0]}.
-_INNER = re.compile(r"[.\[].*")
+_PLACEHOLDER_SUFFIX = re.compile(r"[.\[].*")
 # The exceptions that filling in a message can raise.
-_UNFILLED = (KeyError, IndexError, AttributeError, TypeError, ValueError)
+_FORMAT_ERRORS = (KeyError, IndexError, AttributeError, TypeError, ValueError)
 
 
 class SnippetError(Exception):
@@ -54,7 +57,8 @@ def make_snippet_error(site: str | None, name: str, line: int, why: str) -> Snip
     `site` is the custom snippets folder, or None for a built-in snippet. `name` is relative to that folder. `line` is 0
     if it is unknown.
     """
-    text = f"snippets/{name}{f':{line}' if line else ''}: {why}"
+    position = f"{name}:{line}" if line else name
+    text = f"snippets/{position}: {why}"
     if site is None:
         return _BuiltinSnippetError(text)
     return _SiteSnippetError(catalogue.format_message("build", "site", path=site, why=text))
@@ -105,13 +109,21 @@ def list_folder(folder: str) -> list[str]:
         return []
 
 
-def list_snippet_files(folder: str, place: str = "") -> Iterator[str]:
+def list_snippet_files(folder: str) -> Iterator[str]:
     """Yields the relative paths of the custom snippets in a folder. Unrelated files and subfolders are skipped."""
-    for name in list_folder(os.path.join(folder, place) if place else folder):
-        if name.endswith((".sh", ".toml", ".conf")) and (place or name.endswith(".sh")):
-            yield place + name
-        elif place or name in FOLDERS:
-            yield from list_snippet_files(folder, f"{place}{name}/")
+    for name in list_folder(folder):
+        if name.endswith(".sh"):
+            yield name
+        elif name in FOLDERS:
+            yield from _list_subfolder_snippets(folder, f"{name}/")
+
+
+def _list_subfolder_snippets(folder: str, prefix: str) -> Iterator[str]:
+    for name in list_folder(os.path.join(folder, prefix)):
+        if name.endswith((".sh", ".toml", ".conf")):
+            yield prefix + name
+        else:
+            yield from _list_subfolder_snippets(folder, f"{prefix}{name}/")
 
 
 def make_cache_key(folder: str, *names: str) -> str:
@@ -129,7 +141,7 @@ class Messages:
     def __init__(self, site: str | None = None, language: str = "en") -> None:
         """Loads the built-in messages, then those of the custom snippets folder `site`. Raises SnippetError."""
         self._texts: dict[str, str] = {}
-        self._of_site: dict[str, str] = {}
+        self._custom_file_by_key: dict[str, str] = {}
         self._site = site
         self.source = b""
         names = [*layout.list_files(".step.toml"), *layout.list_files("messages.toml")]
@@ -141,7 +153,7 @@ class Messages:
     @property
     def custom_folder(self) -> str | None:
         """The custom snippets folder, if it overrides or adds a message."""
-        return self._site if self._of_site else None
+        return self._site if self._custom_file_by_key else None
 
     def find_custom_file(self, name: str) -> str | None:
         """Returns the file in the custom snippets folder that overrides a message, if there is one."""
@@ -156,24 +168,25 @@ class Messages:
 
         source = b"\0".join([*map(str.encode, names), *map(read, names)]) if is_site else layout.compute_fingerprint()
         self.source += source
-        tables = Cache().get_or_compute(
+        texts_by_file = Cache().get_or_compute(
             make_cache_key(folder),
             source,
             lambda: {name: _parse_message_file(site, name, read(name)) for name in names},
         )
-        for name, found in tables.items():
+
+        for name, texts in texts_by_file.items():
             if site is not None:
-                self._of_site |= dict.fromkeys(found, name)
-                for message, text in found.items():
+                self._custom_file_by_key |= dict.fromkeys(texts, name)
+                for message, text in texts.items():
                     if why := _find_message_template_error(text):
                         raise make_snippet_error(site, name, 0, f'"{message}" {why}')
-            self._texts |= found
+            self._texts |= texts
 
     def format_shell_quoted_message(self, name: str, /, **values: object) -> quote.Sh:
         """Fills in a message and returns it as one quoted shell word."""
         try:
             return quote.quote_message(self._texts[name], self._fill_missing_values(name, values))
-        except _UNFILLED as error:
+        except _FORMAT_ERRORS as error:
             raise self._make_message_format_error(name, error) from error
 
     def format_failure_arguments(self, name: str, /, *, not_in_id: str = "", **values: object) -> quote.Sh:
@@ -185,7 +198,7 @@ class Messages:
         id_template = "|".join([name, *(f"{key}={{{key}}}" for key in values if key != not_in_id)])
         if name + FAILED not in self._texts:
             text = self.format_shell_quoted_message(name, **values)
-        elif name in self._of_site and name + FAILED not in self._of_site:
+        elif name in self._custom_file_by_key and name + FAILED not in self._custom_file_by_key:
             # The site has reworded or translated only the condition, so its text is kept.
             text = quote.Sh(
                 self.format_shell_quoted_message("expect.not_true", what="")
@@ -207,10 +220,10 @@ class Messages:
 
     def format_plain_message(self, name: str, /, **values: object) -> quote.Data:
         """Fills in a message and returns it as plain text."""
-        shown = {k: ", ".join(v) if isinstance(v, list) else v for k, v in values.items()}
+        shown = {key: ", ".join(value) if isinstance(value, list) else value for key, value in values.items()}
         try:
             return quote.Data(self._texts[name].format_map(self._fill_missing_values(name, shown)))
-        except _UNFILLED as error:
+        except _FORMAT_ERRORS as error:
             raise self._make_message_format_error(name, error) from error
 
     def _fill_missing_values(self, name: str, values: dict[str, object]) -> dict[str, object]:
@@ -220,10 +233,10 @@ class Messages:
         """
         if self._site is None:
             return values
-        left = self.list_fields(name) - values.keys()
-        if name in self._of_site:
-            left &= _EARLIER
-        return dict.fromkeys(left, "...") | values
+        missing = self.list_fields(name) - values.keys()
+        if name in self._custom_file_by_key:
+            missing &= _RETIRED_PLACEHOLDERS
+        return dict.fromkeys(missing, "...") | values
 
     @cached_property
     def fields(self) -> dict[str, frozenset[str]]:
@@ -233,14 +246,14 @@ class Messages:
     def list_fields(self, name: str) -> frozenset[str]:
         """Returns the placeholder names of one message. An unknown message has none."""
         fields = (field for _, field, _, _ in Formatter().parse(self._texts.get(name, "")))
-        return frozenset(_INNER.sub("", field) for field in fields if field)
+        return frozenset(_PLACEHOLDER_SUFFIX.sub("", field) for field in fields if field)
 
     def _make_message_format_error(self, name: str, error: Exception) -> Exception:
         """Returns the exception to raise for a formatting error. For a custom message, it names the message file."""
-        if name not in self._of_site:
+        if name not in self._custom_file_by_key:
             return error
         why = f"there is no {{{error.args[0]}}}" if isinstance(error, KeyError) else str(error)
-        return make_snippet_error(self._site, self._of_site[name], 0, f'"{name}": {why}')
+        return make_snippet_error(self._site, self._custom_file_by_key[name], 0, f'"{name}": {why}')
 
 
 def _list_step_metadata_files(folder: str) -> list[str]:
@@ -250,9 +263,12 @@ def _list_step_metadata_files(folder: str) -> list[str]:
 
 def _list_message_files(folder: str, language: str) -> list[str]:
     """Returns the custom message files: those in messages/LANGUAGE/, then messages/LANGUAGE.toml."""
-    place = f"messages/{language}"
-    several = [f"{place}/{name}" for name in sorted(list_folder(os.path.join(folder, place))) if name.endswith(".toml")]
-    return several + ([f"{place}.toml"] if f"{language}.toml" in list_folder(os.path.join(folder, "messages")) else [])
+    subfolder = f"messages/{language}"
+    names = sorted(list_folder(os.path.join(folder, subfolder)))
+    paths = [f"{subfolder}/{name}" for name in names if name.endswith(".toml")]
+    if f"{language}.toml" in list_folder(os.path.join(folder, "messages")):
+        paths.append(f"messages/{language}.toml")
+    return paths
 
 
 def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str, Any]:
@@ -261,13 +277,13 @@ def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str,
     `site` is the custom snippets folder that contains the file, or None for a built-in file.
     """
     try:
-        found = tomllib.loads(source.decode())
+        table = tomllib.loads(source.decode())
     except ValueError as error:
         raise make_snippet_error(site, name, 0, str(error)) from error
     if not (name.startswith("steps/") or name.endswith(".step.toml")):
-        return found
+        return table
     step = layout.get_stem(name)
-    return {f"step.{step}.{word}": found[word] for word in STEP_WORDS if word in found}
+    return {f"step.{step}.{word}": table[word] for word in STEP_WORDS if word in table}
 
 
 def _find_message_template_error(text: object) -> str:

@@ -32,16 +32,17 @@ class SourceMarks(Extension):
         """Appends a tag with the file name and line number to each line of literal text in a Jinja template."""
         for token in stream:
             if token.type == "data":
-                *whole, rest = token.value.split("\n")
-                marked = [
-                    f"{text}{_format_source_mark(stream.name, token.lineno + i)}\n" for i, text in enumerate(whole)
-                ]
-                marked.append(
-                    rest + _format_source_mark(stream.name, token.lineno + len(whole)) if rest.strip() else rest
-                )
-                yield Token(token.lineno, "data", "".join(marked))
+                yield Token(token.lineno, "data", _mark_lines(token.value, stream.name, token.lineno))
             else:
                 yield token
+
+
+def _mark_lines(text: str, snippet: str | None, first_number: int) -> str:
+    *complete_lines, rest = text.split("\n")
+    marked = [line + _format_source_mark(snippet, number) for number, line in enumerate(complete_lines, first_number)]
+    if rest.strip():
+        rest += _format_source_mark(snippet, first_number + len(complete_lines))
+    return "\n".join([*marked, rest])
 
 
 def _format_source_mark(snippet: str | None, number: int) -> str:
@@ -53,15 +54,15 @@ def parse_lines_with_source_positions(marked: str) -> list[SourceLine]:
 
     A line without a tag is part of a multi-line value, and is attributed to the template line that inserted the value.
     """
-    found: list[SourceLine] = []
+    source_lines: list[SourceLine] = []
     waiting: list[str] = []
     for line in marked.split("\n"):
-        first = _MARK.search(line)
+        mark = _MARK.search(line)
         waiting.append(_MARK.sub("", line))
-        if first:
-            found += [SourceLine(text, first[1], int(first[2])) for text in waiting]
+        if mark:
+            source_lines += [SourceLine(text, mark[1], int(mark[2])) for text in waiting]
             waiting = []
-    return found
+    return source_lines
 
 
 def match_lines_to_template_positions(texts: Iterable[str], printed: list[SourceLine]) -> list[SourceLine]:
@@ -69,11 +70,11 @@ def match_lines_to_template_positions(texts: Iterable[str], printed: list[Source
 
     Stops at the first line that has no match.
     """
-    found: list[SourceLine] = []
+    matches: list[SourceLine] = []
     rest = iter(printed)
     for text in texts:
         line = next((line for line in rest if line.text == text), None)
         if line is None:
             break
-        found.append(line)
-    return found
+        matches.append(line)
+    return matches

@@ -73,22 +73,25 @@ def load_step_metadata() -> dict[str, StepMetadata]:
         layout.compute_fingerprint(),
         lambda: {file: tomllib.loads(read_builtin_file(file).decode()) for file in layout.list_files(".step.toml")},
     )
-    found, undo_steps = {}, list_undo_steps()
-    for file, facts in tables.items():
+    undo_steps = list_undo_steps()
+
+    metadata = {}
+    for file, table in tables.items():
         snippet = layout.get_stem(file)
-        name = facts.get("step", snippet.replace("_", "-"))
-        found[name] = StepMetadata(
-            name,
-            snippet,
-            facts["does"],
-            Risk(facts["risk"]),
-            frozenset(facts.get("looks_at", [])),
-            facts.get("of_cluster", False),
-            tuple(facts.get("member_undoes", [])),
-            facts.get("stays_if_omitted", False),
-            name in undo_steps and not facts.get("stays_if_omitted", False),
-            tuple(facts.get("object_lists", [])),
-            facts.get("always_batched", False),
-            tuple(facts.get("applies", [name])),
+        name = table.get("step", snippet.replace("_", "-"))
+        stays_if_omitted = table.get("stays_if_omitted", False)
+        metadata[name] = StepMetadata(
+            name=name,
+            snippet=snippet,
+            does=table["does"],
+            risk=Risk(table["risk"]),
+            looks_at=frozenset(table.get("looks_at", [])),
+            of_cluster=table.get("of_cluster", False),
+            member_undoes=tuple(table.get("member_undoes", [])),
+            stays_if_omitted=stays_if_omitted,
+            undone_if_omitted=name in undo_steps and not stays_if_omitted,
+            object_lists=tuple(table.get("object_lists", [])),
+            always_batched=table.get("always_batched", False),
+            applies=tuple(table.get("applies", [name])),
         )
-    return found
+    return metadata

@@ -2,6 +2,8 @@
 
 An entry is used only if it is an intact regular file that only this user can write, and if this Python version created
 it from the same source. Otherwise the value is computed again. A broken cache never causes an error.
+
+A file has the SHA-256 of the rest, the Python version, a head that identifies the source, and the marshalled value.
 """
 
 from __future__ import annotations

@@ -1,0 +1,1 @@
+"""Built folders of earlier releases."""

@@ -1,0 +1,15 @@
+"""Recognizes the .gitattributes files that earlier releases have written into a cluster's folder."""
+
+from __future__ import annotations
+
+
+def upgrade_first_rule(content: bytes, header: bytes) -> bytes:
+    """Adds `-text` to the rule below the header comment. It was missing before version 0.12.0."""
+    return content.replace(header + b"* diff ", header + b"* -text diff ", 1)
+
+
+def list_earlier_rule_sets(current: bytes) -> list[bytes]:
+    """Returns today's rules without those for the helper scripts that earlier releases did not build."""
+    before_0_10 = current.replace(b"/all_nodes.sh linguist-generated gitlab-generated\n", b"")
+    before_0_8 = before_0_10.replace(b"/install_pve.sh linguist-generated gitlab-generated\n", b"")
+    return [before_0_10, before_0_8]
