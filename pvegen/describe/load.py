@@ -1,4 +1,8 @@
-"""Loads descriptions by parsing, converting, deriving and checking them, and collects all diagnostics."""
+"""Loads descriptions by parsing, converting, deriving and checking them, and collects all diagnostics.
+
+A `Read` is a file's text (`Source`), its TOML data and its syntax errors. `read_source` returns the content of another
+file that the description names. A `View` is the description with its derived values.
+"""
 
 from __future__ import annotations
 
@@ -92,11 +96,12 @@ def list_included_files(path: Path) -> list[str]:
     except UnreadableDescription:
         return []
     included = data.get("include") if "cluster" in data else None
-    return [one for one in included if isinstance(one, str)] if isinstance(included, list) else []
+    return [name for name in included if isinstance(name, str)] if isinstance(included, list) else []
 
 
 def _add_included_files(main: Read, read_source: SourceReader) -> Read:
-    if "include" not in main[1]:
+    _, data, _ = main
+    if "include" not in data:
         return main
     from pvegen.describe.parsing.includes import merge_included_files
 
@@ -116,20 +121,23 @@ def _load_with_reader(read: Callable[[], Read], targets: Targets | None, read_so
 
 def _check_description(read: Read, targets: Targets | None, read_source: SourceReader) -> LoadResult:
     source, data, diagnostics = read
-    if isinstance(nodes := data.get("node"), list) and len(nodes) > MOST_NODES:
+    nodes = data.get("node")
+    if isinstance(nodes, list) and len(nodes) > MOST_NODES:
         facts = {"count": len(nodes), "most": MOST_NODES}
-        return LoadResult(
-            None, [*diagnostics, Diagnostic("too_many_nodes", source, ("node", MOST_NODES), facts=facts)], source
-        )
-    view, found = validate_description(source, data, targets, read_source)
-    if any(diagnostic.error_name in _OUT_OF_PLACE for diagnostic in found) and (
-        recovered := _recover_missing_headers(source, diagnostics)
-    ):
-        view, found = validate_description(recovered.source, recovered.data or {}, targets, read_source)
-        source, diagnostics = recovered.source, recovered.diagnostics
-    diagnostics += found
-    accepted = [one for one in diagnostics if one.is_warning and one.code in view.description.cluster.accepted_warnings]
-    diagnostics = [one for one in diagnostics if one not in accepted]
+        too_many = Diagnostic("too_many_nodes", source, ("node", MOST_NODES), facts=facts)
+        return LoadResult(None, [*diagnostics, too_many], source)
+
+    view, findings = validate_description(source, data, targets, read_source)
+    if any(finding.error_name in _OUT_OF_PLACE for finding in findings):
+        recovered = _recover_missing_headers(source, diagnostics)
+        if recovered:
+            view, findings = validate_description(recovered.source, recovered.data or {}, targets, read_source)
+            source, diagnostics = recovered.source, recovered.diagnostics
+    diagnostics += findings
+
+    accepted_codes = view.description.cluster.accepted_warnings
+    accepted = [diagnostic for diagnostic in diagnostics if diagnostic.is_warning and diagnostic.code in accepted_codes]
+    diagnostics = [diagnostic for diagnostic in diagnostics if diagnostic not in accepted]
     return LoadResult(None if has_errors(diagnostics) else view, diagnostics, source, accepted)
 
 
@@ -139,11 +147,9 @@ def _recover_missing_headers(source: Source, diagnostics: list[Diagnostic]) -> R
 
     if isinstance(source, MergedSource):
         return None
-    recovered = (
-        None
-        if any(diagnostic.error_name == "missing_header" for diagnostic in diagnostics)
-        else recover_missing_headers(source)
-    )
+    if any(diagnostic.error_name == "missing_header" for diagnostic in diagnostics):
+        return None
+    recovered = recover_missing_headers(source)
     return recovered if recovered and recovered.data else None
 
 
@@ -159,12 +165,15 @@ def validate_description(
 
     converted = convert_to_description(source, data, targets, read_source)
     view = derive_cluster_settings(_keep_empty_host_table(converted.description, data))
-    found = run_description_checks(view, source, converted.invalid_paths, targets, written=data)
-    return view, converted.diagnostics + found
+    findings = run_description_checks(view, source, converted.invalid_paths, targets, written=data)
+    return view, converted.diagnostics + findings
 
 
 def _keep_empty_host_table(description: Description, data: dict[str, Any]) -> Description:
-    """In format 2, an empty host table brings the host code. The model can express that only for [sysctl]."""
+    """In format 2, scripts can undo host tables such as [kernel] only if the description has one, even an empty one.
+
+    The model distinguishes an empty table from an omitted one only for [sysctl], so that stands for all of them.
+    """
     if description.format != 2 or has_host_table(description):
         return description
     if any(_is_written(data, path) for path in list_host_keys()):
@@ -185,21 +194,20 @@ def load_descriptions(paths: Iterable[str | os.PathLike[str]], targets: Targets 
     names = [os.fspath(path) for path in paths]
     if not names and not os.path.exists(DEFAULT):
         source = Source(DEFAULT, None)
-        return [
-            LoadResult(
-                None, [Diagnostic("no_default_description", source, part="file", facts={"file": DEFAULT})], source
-            )
-        ]
+        missing = Diagnostic("no_default_description", source, part="file", facts={"file": DEFAULT})
+        return [LoadResult(None, [missing], source)]
+
     loaded = [load_description(name, targets) for name in names or [DEFAULT]]
-    first: dict[str, LoadResult] = {}
-    for one in loaded:
-        if one.view is None:
+    by_cluster: dict[str, LoadResult] = {}
+    for result in loaded:
+        if result.view is None:
             continue
-        cluster = one.view.description.cluster.name
-        other = first.setdefault(cluster.lower(), one)
-        if other is not one:
-            facts = {"value": cluster, "file": other.source.name}
-            main_file = one.source.list_files()[0]
-            one.diagnostics.append(Diagnostic("cluster_described_twice", main_file, ("cluster", "name"), facts=facts))
-            one.view = None
+        cluster = result.view.description.cluster.name
+        first = by_cluster.setdefault(cluster.lower(), result)
+        if first is not result:
+            facts = {"value": cluster, "file": first.source.name}
+            main_file = result.source.list_files()[0]
+            duplicate = Diagnostic("cluster_described_twice", main_file, ("cluster", "name"), facts=facts)
+            result.diagnostics.append(duplicate)
+            result.view = None
     return loaded

@@ -7,13 +7,14 @@ outside the function that encloses it: an unclosed quote or here-document, and u
 from __future__ import annotations
 
 import re
+from collections import deque
 from typing import NamedTuple
 
 MAX_NESTING = 50
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 _ASSIGNMENT = re.compile(rf"({_NAME.pattern})=")
-_HEREDOC = re.compile(r"""[0-9]?<<(-?)[ \t]*((?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
+_HEREDOC = re.compile(r"""[0-9]?<<(?P<strips_tabs>-?)[ \t]*(?P<word>(?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
 _REDIRECTION = re.compile(r"[0-9]?(?:[<>]&|>[>|]?|<>?)[ \t]*")
 _EMPTY_PARENTHESES = re.compile(r"\([ \t]*\)")
 _BLANKS_OR_COMMENT = re.compile(r"[ \t]+|#.*")
@@ -71,11 +72,25 @@ def outline_script(text: str) -> Outline:
     return scanner.outline
 
 
+def _is_case_header(words: list[str]) -> bool:
+    """Returns whether the words so far are `case WORD in`, possibly after reserved words."""
+    return len(words) >= 3 and words[-3] == "case" and words[-1] == "in" and _BEFORE_COMMAND.issuperset(words[:-3])
+
+
+def _list_variable_arguments(command: str, arguments: list[str]) -> list[str]:
+    if command == "for":
+        return arguments[:1]
+    return arguments if command in _ASSIGNING else []
+
+
 class _Scanner:
-    """Reads a script once, from left to right."""
+    """Reads a script once, from left to right. `_peek` returns the next character, and `_take` consumes a match.
+
+    `open_braces` has the line of each unclosed brace. `_heredocs` are those whose text starts after the current line.
+    """
 
     def __init__(self, text: str) -> None:
-        self.outline = Outline([], [], [], [], {1})
+        self.outline = Outline(commands=[], variables=[], functions=[], output_files=[], code_lines={1})
         self.line = 1
         self.open_braces: list[int] = []
         self.ends_in_continuation = False
@@ -86,7 +101,7 @@ class _Scanner:
     def scan_commands(self, *, is_substitution: bool = False) -> None:
         """Reads commands up to the end of the text, or of the command substitution."""
         words: list[str] = []
-        first_line = line = self.line
+        first_line = command_line = self.line
         parentheses = open_cases = 0
         while character := self._peek():
             if self._take(_BLANKS_OR_COMMENT):
@@ -101,21 +116,23 @@ class _Scanner:
                 if ">" in redirection[0] and "&" not in redirection[0]:
                     self.outline.output_files.append(file)
             elif character not in _WORD_END:
-                line = line if words else self.line
+                if not words:
+                    command_line = self.line
                 words.append(self._scan_word())
-                if words[-3::2] == ["case", "in"] and _BEFORE_COMMAND.issuperset(words[:-3]):
-                    open_cases += self._record_command(line, words)
+                if _is_case_header(words):
+                    open_cases += self._record_command(command_line, words)
                     words = []
                     self._skip_case_pattern()
             elif open_cases and self._text.startswith(";;", self._position):
-                open_cases += self._record_command(line, words)
+                open_cases += self._record_command(command_line, words)
                 words = []
                 self._advance(2)
                 self._skip_case_pattern()
             elif words and self._take(_EMPTY_PARENTHESES):
-                self.outline.functions.append(Name(line, words.pop()))
+                self.outline.functions.append(Name(command_line, words.pop()))
             else:
-                open_cases += self._record_command(line, words)
+                # A separator or a parenthesis ends the command.
+                open_cases += self._record_command(command_line, words)
                 words = []
                 self._advance(1)
                 if character == "\n":
@@ -128,25 +145,28 @@ class _Scanner:
                     self._subshells -= 1
                 elif character == ")" and is_substitution and not open_cases:
                     return
-        self._record_command(line, words)
+
+        self._record_command(command_line, words)
         if is_substitution or parentheses:
             raise Unbalanced(first_line, "(")
 
     def _record_command(self, line: int, words: list[str]) -> int:
         """Adds a command to the outline. Returns 1 if it opens a `case`, -1 if it closes one, and otherwise 0."""
-        words.reverse()
-        while words and words[-1] in _BEFORE_COMMAND:
-            self._count_brace(line, words.pop())
-        while words and (assignment := _ASSIGNMENT.match(words[-1])):
+        remaining = deque(words)
+        while remaining and remaining[0] in _BEFORE_COMMAND:
+            self._count_brace(line, remaining.popleft())
+        while remaining and (assignment := _ASSIGNMENT.match(remaining[0])):
             self.outline.variables.append(Name(line, assignment[1]))
-            words.pop()
-        words.reverse()
-        if not words:
+            remaining.popleft()
+        if not remaining:
             return 0
-        self.outline.commands.append(Command(line, words, self._subshells > 0))
-        named = words[1:2] if words[0] == "for" else words[1:] if words[0] in _ASSIGNING else []
-        self.outline.variables.extend(Name(line, found[0]) for word in named if (found := _NAME.match(word)))
-        return {"case": 1, "esac": -1}.get(words[0], 0)
+
+        command, *arguments = remaining
+        self.outline.commands.append(Command(line, [command, *arguments], self._subshells > 0))
+        for argument in _list_variable_arguments(command, arguments):
+            if variable := _NAME.match(argument):
+                self.outline.variables.append(Name(line, variable[0]))
+        return {"case": 1, "esac": -1}.get(command, 0)
 
     def _skip_case_pattern(self) -> None:
         """Skips the pattern that starts a branch of a `case`, unless `esac` comes first."""
@@ -204,7 +224,8 @@ class _Scanner:
             self.scan_commands(is_substitution=True)
             self._subshells -= 1
         else:
-            while self._peek() != ("}" if opening == "${" else opening):
+            closing = "}" if opening == "${" else opening
+            while self._peek() != closing:
                 if not self._peek():
                     raise Unbalanced(line, opening)
                 self._scan_part(is_in_double_quotes=opening == '"' or is_in_double_quotes)
@@ -223,12 +244,15 @@ class _Scanner:
         """Skips the here-documents that the previous line has announced, apart from their command substitutions."""
         heredocs, self._heredocs = self._heredocs, []
         for heredoc in heredocs:
-            line, delimiter = self.line - 1, re.sub(r"""['"\\]""", "", heredoc[2])
-            indent = "\t*" if heredoc[1] else ""
+            line = self.line - 1
+            delimiter = re.sub(r"""['"\\]""", "", heredoc["word"])
+            indent = "\t*" if heredoc["strips_tabs"] else ""
             end = re.compile(f"^{indent}{re.escape(delimiter)}$\n?", re.MULTILINE).search(self._text, self._position)
             if end is None:
                 raise Unbalanced(line, heredoc[0])
-            while delimiter == heredoc[2] and self._position < end.start():
+
+            is_expanded = delimiter == heredoc["word"]
+            while is_expanded and self._position < end.start():
                 if self._text.startswith(("\\", "$("), self._position):
                     self._scan_part(is_in_double_quotes=True)
                 else:
@@ -246,9 +270,9 @@ class _Scanner:
         return self._text[self._position : self._position + 1]
 
     def _take(self, pattern: re.Pattern[str]) -> re.Match[str] | None:
-        if found := pattern.match(self._text, self._position):
-            self._advance(len(found[0]))
-        return found
+        if match := pattern.match(self._text, self._position):
+            self._advance(len(match[0]))
+        return match
 
     def _advance(self, count: int) -> None:
         self.line += self._text.count("\n", self._position, self._position + count)

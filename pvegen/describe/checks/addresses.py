@@ -1,11 +1,13 @@
-"""Checks that addresses are valid host addresses, are unique, and are in consistent networks."""
+"""Checks that addresses are valid host addresses, are unique, and are in consistent networks.
+
+A path names a key of the description, such as ("node", 0, "address"). Keys that already have an error are skipped.
+"""
 
 from __future__ import annotations
 
 import ipaddress
 from collections import Counter
 from collections.abc import Iterator
-from typing import Any
 
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
@@ -13,9 +15,7 @@ from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.model.kinds import is_numeric_dns_label
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import GlossaryTerm, LineReference
-
-Interfaces = ipaddress.IPv4Interface | ipaddress.IPv6Interface
-Address = ipaddress.IPv4Address | ipaddress.IPv6Address
+from pvegen.support.ip_types import IPAddress, IPInterface, IPNetwork
 
 # A shorter prefix is a typo, such as /2 for /24.
 _MIN_PREFIX_LENGTH = {4: 8, 6: 16}
@@ -23,25 +23,27 @@ _MIN_PREFIX_LENGTH = {4: 8, 6: 16}
 
 def check_addresses(context: CheckContext) -> None:
     """Check the addresses of all nodes, DNS servers and time servers."""
-    first: dict[Address, Path] = {}
+    used_at: dict[IPAddress, Path] = {}
     for node in context.view.nodes:
         for interface, path, address in iter_all_addresses(context, node):
             # pvegen does not know the gateway of an existing address.
-            alone = path[-1] not in ("address", "address6") or interface.kind == EXISTING
-            if _check_host_address(context, path, address, alone=alone or has_onlink_gateway(interface, address)):
-                # A masqueraded network is private to its node, so every node can use the same addresses in it.
-                _check_address_is_unique(
-                    context, {} if interface.masquerade and address.version == 4 else first, path, address.ip
-                )
-        _check_hosts_file_address(context, node, first)
+            is_additional = path[-1] not in ("address", "address6")
+            may_be_alone = is_additional or interface.kind == EXISTING or has_onlink_gateway(interface, address)
+            is_usable = _check_host_address(context, path, address, alone=may_be_alone)
+            # A masqueraded network is private to its node, so every node can use the same addresses in it.
+            is_private = interface.masquerade and address.version == 4
+            if is_usable and not is_private:
+                _check_address_is_unique(context, used_at, path, address.ip)
+        _check_hosts_file_address(context, node, used_at)
         _check_overlapping_networks(context, node)
+
     _check_nodes_share_network(context, "address")
     _check_nodes_share_network(context, "address6")
     _check_name_servers(context)
     _check_time_servers(context)
 
 
-def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, Interfaces]]:
+def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, IPInterface]]:
     """Yield each IP address of a node that can carry cluster traffic, with its key path in the description.
 
     The addresses of the main interface come first.
@@ -51,7 +53,7 @@ def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tu
             yield path, address
 
 
-def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Interface, Path, Interfaces]]:
+def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Interface, Path, IPInterface]]:
     """Yield (interface, key path in the description, address) for each valid IP address of a node.
 
     The addresses of the main interface come first.
@@ -67,13 +69,13 @@ def iter_all_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[
                 yield interface, (*further, number), address
 
 
-def has_onlink_gateway(interface: Interface, address: Interfaces) -> bool:
+def has_onlink_gateway(interface: Interface, address: IPInterface) -> bool:
     """Return whether an address is /32 or /128 and has a gateway, which is then treated as on-link."""
     gateway = interface.gateway if address.version == 4 else interface.gateway6
     return address.network.prefixlen == address.max_prefixlen and gateway is not None
 
 
-def explain_unusable_address(address: Address) -> GlossaryTerm | None:
+def explain_unusable_address(address: IPAddress) -> GlossaryTerm | None:
     """Return why an IP address cannot be assigned to a host, such as "multicast", or None if it can."""
     if address.is_loopback:
         return GlossaryTerm("loopback")
@@ -90,24 +92,25 @@ def explain_unusable_address(address: Address) -> GlossaryTerm | None:
     return None
 
 
+def report_unusable_address(context: CheckContext, path: Path, value: object, reason: GlossaryTerm) -> None:
+    """Report an address for which `explain_unusable_address` has given a reason."""
+    error_name = "address_is_loopback" if reason == "loopback" else "address_not_assignable"
+    context.report(error_name, path, value=value, reason=reason)
+
+
 _THIS_NETWORK = ipaddress.ip_network("0.0.0.0/8")
 _COMPATIBLE = ipaddress.ip_network("::/96")
 
 
-def _check_host_address(context: CheckContext, path: Path, address: Interfaces, *, alone: bool) -> bool:
+def _check_host_address(context: CheckContext, path: Path, address: IPInterface, *, alone: bool) -> bool:
     """Report an IP address that a host cannot have, and return whether the address is usable.
 
     If `alone` is true, the prefix lengths /32 and /128 are allowed.
     """
     reason = explain_unusable_address(address.ip)
-    network: Any = address.network
+    network = address.network
     if reason is not None:
-        context.report(
-            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
-            path,
-            value=address,
-            reason=reason,
-        )
+        report_unusable_address(context, path, address, reason)
     elif network.prefixlen < _MIN_PREFIX_LENGTH[address.version]:
         context.report("network_too_large", path, value=address, prefix=network.prefixlen)
     elif network.prefixlen == network.max_prefixlen and not alone:
@@ -126,40 +129,38 @@ def _check_host_address(context: CheckContext, path: Path, address: Interfaces, 
     return False
 
 
-def _check_address_is_unique(context: CheckContext, first: dict[Address, Path], path: Path, address: Address) -> None:
-    if address in first:
-        context.report("duplicate_address", path, value=address, first=LineReference(first[address]))
+def _check_address_is_unique(
+    context: CheckContext, used_at: dict[IPAddress, Path], path: Path, address: IPAddress
+) -> None:
+    if address in used_at:
+        context.report("duplicate_address", path, value=address, first=LineReference(used_at[address]))
     else:
-        first[address] = path
+        used_at[address] = path
 
 
-def _check_hosts_file_address(context: CheckContext, node: NodeView, first: dict[Address, Path]) -> None:
+def _check_hosts_file_address(context: CheckContext, node: NodeView, used_at: dict[IPAddress, Path]) -> None:
     """Check the IP address that /etc/hosts will list for a node.
 
     The address must be known if it is needed, belong to this node, and be unique.
     """
     path: Path = (*node.path, "hosts_address")
     stated_address = node.node.hosts_address
-    keeps = node.node.address == "keep" and context.is_valid((*node.path, "address"))
+    keeps_address = node.node.address == "keep" and context.is_valid((*node.path, "address"))
     if not context.is_valid(path, (*node.path, "address")):
         return
     if stated_address is None:
         needed = context.description.cluster.names == "hosts" or context.description.link
-        if keeps and needed and context.is_valid(("cluster", "names")):
+        if keeps_address and needed and context.is_valid(("cluster", "names")):
             context.report("missing_hosts_address", (*node.path, "address"), value=node.name)
         return
+
     if reason := explain_unusable_address(stated_address):
-        context.report(
-            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
-            path,
-            value=stated_address,
-            reason=reason,
-        )
-    elif keeps:
+        report_unusable_address(context, path, stated_address, reason)
+    elif keeps_address:
         # The node may also list this address on one of its own interfaces.
-        if first.get(stated_address, ())[:2] != node.path:
-            _check_address_is_unique(context, first, path, stated_address)
-    elif stated_address not in {address.ip for i in node.interfaces for address in i.first_addresses}:
+        if used_at.get(stated_address, ())[:2] != node.path:
+            _check_address_is_unique(context, used_at, path, stated_address)
+    elif stated_address not in {address.ip for interface in node.interfaces for address in interface.first_addresses}:
         context.report("hosts_address_not_on_node", path, value=stated_address, address=node.node.address)
 
 
@@ -169,42 +170,42 @@ def _check_overlapping_networks(context: CheckContext, node: NodeView) -> None:
     Two subnets are either nested or disjoint. After sorting by first address, each subnet therefore needs to be
     compared only with the subnets that still enclose it.
     """
-    # Several existing addresses may well be on one interface.
-    primary = iter_primary_addresses(context, node)
-    found = [(path, address.network) for path, address in primary if not isinstance(path[-1], int)]
-    sized = [
-        (n.version, int(n.network_address), n.prefixlen, number)
-        for number, (_, n) in enumerate(found)
-        if _MIN_PREFIX_LENGTH[n.version] <= n.prefixlen < n.max_prefixlen
-    ]
-    enclosing: list[tuple[int, int, int]] = []
-    for version, first, _, number in sorted(sized):
-        while enclosing and not (enclosing[-1][0] == version and first <= enclosing[-1][1]):
+    paths: list[Path] = []
+    networks: list[IPNetwork] = []
+    for path, address in iter_primary_addresses(context, node):
+        # Several existing addresses may well be on one interface.
+        is_list_item = isinstance(path[-1], int)
+        is_subnet = _MIN_PREFIX_LENGTH[address.version] <= address.network.prefixlen < address.max_prefixlen
+        if is_subnet and not is_list_item:
+            paths.append(path)
+            networks.append(address.network)
+
+    sorted_indexes = sorted(range(len(networks)), key=lambda index: (networks[index].version, networks[index]))
+    enclosing: list[int] = []
+    for index in sorted_indexes:
+        while enclosing and networks[index].network_address not in networks[enclosing[-1]]:
             enclosing.pop()
         if enclosing:
-            earlier, later = sorted((enclosing[-1][2], number))
-            context.report(
-                "two_interfaces_in_one_network",
-                found[later][0],
-                value=found[later][1],
-                first=LineReference(found[earlier][0]),
-            )
-        enclosing.append((version, int(found[number][1].broadcast_address), number))
+            earlier, later = sorted((enclosing[-1], index))
+            first = LineReference(paths[earlier])
+            context.report("two_interfaces_in_one_network", paths[later], value=networks[later], first=first)
+        enclosing.append(index)
 
 
 def _check_nodes_share_network(context: CheckContext, key: str) -> None:
     """Check that the nodes' main addresses are in one network. Overlapping networks are an error, others a warning."""
-    found: list[tuple[Path, Interfaces]] = []
+    addresses: list[tuple[Path, IPInterface]] = []
     for node in context.view.nodes:
         path: Path = (*node.path, key)
         address = getattr(node.main, key)
         if address is not None and context.is_valid(path) and not explain_unusable_address(address.ip):
-            found.append((path, address))
-    if not found:
+            addresses.append((path, address))
+    if not addresses:
         return
-    network = Counter(address.network for _, address in found).most_common(1)[0][0]
-    first = next(path for path, address in found if address.network == network)
-    for path, address in found:
+
+    [(network, _)] = Counter(address.network for _, address in addresses).most_common(1)
+    first = next(path for path, address in addresses if address.network == network)
+    for path, address in addresses:
         if address.network == network or address.network.prefixlen == network.prefixlen == network.max_prefixlen:
             continue
         if address.network.overlaps(network):
@@ -255,6 +256,7 @@ def _check_time_servers(context: CheckContext) -> None:
         and context.is_valid(("time", "servers"))
     ):
         context.report("disable_other_servers_without_servers", ("time", "disable_other_servers"), "key")
+
     reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):
         path: Path = ("time", "servers", number)
@@ -264,24 +266,19 @@ def _check_time_servers(context: CheckContext) -> None:
         reason = explain_unusable_address(address) or reserved.get(address)
         # Cloud providers put their time servers at 169.254.*.
         if reason is not None and not (reason == "link_local" and address.version == 4):
-            context.report(
-                "address_is_loopback" if reason == "loopback" else "address_not_assignable",
-                path,
-                value=server,
-                reason=reason,
-            )
+            report_unusable_address(context, path, server, reason)
 
 
-def _collect_reserved_addresses(context: CheckContext) -> dict[Address, GlossaryTerm]:
+def _collect_reserved_addresses(context: CheckContext) -> dict[IPAddress, GlossaryTerm]:
     """Map the network and broadcast addresses of the nodes' IPv4 subnets to their names for error messages."""
-    found: dict[Address, GlossaryTerm] = {}
+    reserved: dict[IPAddress, GlossaryTerm] = {}
     for node in context.view.nodes:
         for _, address in iter_primary_addresses(context, node):
-            network: Any = address.network
+            network = address.network
             if network.version == 4 and network.prefixlen < 31:
-                found[network.network_address] = GlossaryTerm("network_itself")
-                found[network.broadcast_address] = GlossaryTerm("broadcast")
-    return found
+                reserved[network.network_address] = GlossaryTerm("network_itself")
+                reserved[network.broadcast_address] = GlossaryTerm("broadcast")
+    return reserved
 
 
 def _is_ip_address(server: str) -> bool:

@@ -1,4 +1,8 @@
-"""The state that all checks share, and the methods that they use to report problems."""
+"""The state that all checks share, and the methods that they use to report problems.
+
+A path names a key of the description, such as ("node", 0, "address"). An invalid path already has an error, and its
+value is a placeholder. Checks skip it, so that one fault gives one error.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,8 @@ class CheckContext:
         """Record an error or warning for the description key at `path`.
 
         Each error is recorded only once per path, because all nodes share the keys of [network]. `facts` fill the
-        placeholders of the message; the `target` placeholder is filled automatically.
+        placeholders of the message; the `target` placeholder is filled automatically. `part` says what to underline:
+        "key" or "value".
         """
         if (error_name, path) not in self._reported:
             self._reported.add((error_name, path))
@@ -75,7 +80,8 @@ class CheckContext:
 
         This is a warning, because the object may have been created manually, unless a plan would remove the object.
         """
-        if not self.report_if_removed(path, table, name):
+        is_reported = self.report_if_removed(path, table, name)
+        if not is_reported:
             hint = self._suggest_described_name(table, name)
             self.report("reference_to_undescribed_object", path, value=name, table=table, hint=hint)
 
@@ -87,7 +93,8 @@ class CheckContext:
         if not self.description.exclusive.tables or not self.is_valid(path, ("exclusive", "except")):
             return False
         candidates = list_objects_for_reference(table, name)
-        if not candidates or not all(is_removed_if_undescribed(one, self.description) for one in candidates):
+        are_removed = all(is_removed_if_undescribed(candidate, self.description) for candidate in candidates)
+        if not candidates or not are_removed:
             return False
         hint = self._suggest_described_name(table, name)
         self.report("reference_to_removed_object", path, value=name, table=table, name=candidates[0].name, hint=hint)
@@ -105,10 +112,10 @@ class CheckContext:
 
         `first` maps each value seen so far to its key path in the description.
         """
-        there = first.setdefault(value, path)
-        if there != path:
-            self.report(error_name, path, **{"value": value, "first": LineReference(there), **facts})
-        return there == path
+        first_path = first.setdefault(value, path)
+        if first_path != path:
+            self.report(error_name, path, **{"value": value, "first": LineReference(first_path), **facts})
+        return first_path == path
 
     def target_lacks_feature(self, since: str, gone: str = "") -> bool:
         """Return whether a feature is missing from every Proxmox VE version that the nodes may run.
@@ -125,11 +132,12 @@ class CheckContext:
 
     def has_invalid_entry(self, path: Path) -> bool:
         """Return whether an entry of the table at `path` was dropped because of an error."""
-        return any(one[: len(path)] == path for one in self._invalid_paths)
+        return any(invalid[: len(path)] == path for invalid in self._invalid_paths)
 
     def is_written(self, path: Path) -> bool:
         """Return whether a key appears in the description file, even if it is set to its default value."""
         source = self._source.find_origin(path).source
+        # The search in the text avoids computing all positions, which is slow.
         return source.text is not None and str(path[-1]) in source.text and self._source.has_path(path)
 
     def mark_invalid(self, path: Path) -> None:
@@ -138,13 +146,13 @@ class CheckContext:
 
     def locate_inherited_key(self, node: NodeView, key: str) -> Path:
         """Return the key path from which a node gets a setting: in its own [[node]] table, or else in [network]."""
-        own: Path = (*node.path, key)
-        shared: Path = ("network", key)
-        if getattr(node.node, key) not in (None, ()) or not self.is_valid(own):
-            return own
+        in_node: Path = (*node.path, key)
+        in_network: Path = ("network", key)
+        if getattr(node.node, key) not in (None, ()) or not self.is_valid(in_node):
+            return in_node
         default = type(self.description.network).KEYS[key].default
-        stated = getattr(self.description.network, key) != default
-        return shared if stated or not self.is_valid(shared) else own
+        is_set_in_network = getattr(self.description.network, key) != default
+        return in_network if is_set_in_network or not self.is_valid(in_network) else in_node
 
     def locate_interface_key(self, node: NodeView, interface: Interface, key: str) -> Path:
         """Return the key path of an interface's setting in the description.
@@ -161,12 +169,14 @@ class CheckContext:
         number = interface.lowers.index(name)
         if interface.kind == "bond":
             return (*interface.path, "nics", number)
-        further = number - len(interface.lowers) + interface.further_ports
-        if interface.kind == "bridge" and further >= 0:
-            return (*self.locate_interface_key(node, interface, "ports"), further)
+        # The items of the `ports` key are the last ones in `lowers`.
+        index_in_ports = number - (len(interface.lowers) - interface.further_ports)
+        if interface.kind == "bridge" and index_in_ports >= 0:
+            return (*self.locate_interface_key(node, interface, "ports"), index_in_ports)
         return self.locate_interface_key(node, interface, "parent" if interface.kind == "vlan" else "port")
 
 
 def truncate_names(nodes: list[NodeView]) -> list[str]:
     """Return the names of the first five nodes for a message, followed by "..." if there are more."""
-    return [node.name for node in nodes[:5]] + ["..."] * (len(nodes) > 5)
+    names = [node.name for node in nodes[:5]]
+    return [*names, "..."] if len(nodes) > 5 else names

@@ -12,13 +12,13 @@ def find_cycles(below: Mapping[str, Sequence[str]]) -> Iterator[list[str]]:
     `below` maps each name to its dependencies. A cycle starts with the name that comes first in `below`, and no name
     appears in two cycles.
     """
-    left, order = dict(below), list(below)
+    remaining, order = dict(below), list(below)
     while True:
         try:
-            return TopologicalSorter(left).prepare()
+            return TopologicalSorter(remaining).prepare()
         except CycleError as error:
             # graphlib lists the cycle in reverse order and repeats its first name at the end.
-            found = error.args[1][:0:-1]
-            at = found.index(min(found, key=order.index))
-            yield [*found[at:], *found[:at]]
-            left = {name: lowers for name, lowers in left.items() if name not in found}
+            cycle = error.args[1][:0:-1]
+            start = cycle.index(min(cycle, key=order.index))
+            yield [*cycle[start:], *cycle[:start]]
+            remaining = {name: lowers for name, lowers in remaining.items() if name not in cycle}

@@ -1,4 +1,8 @@
-"""Checks the entries of every table for unknown nodes, and for duplicates by the identity that their class declares."""
+"""Checks the entries of every table for unknown nodes, and for duplicates by the identity that their class declares.
+
+An entry is one table of an array such as [[storage]]. A scoped entry, such as a [[file]], can be limited to some
+`nodes`, so its identity must be unique only for each node.
+"""
 
 from __future__ import annotations
 
@@ -51,9 +55,12 @@ def _list_nodes(entry: Table) -> Sequence[str]:
 
 def _check_identity(context: CheckContext, here: Path, entry: Table, first: dict[tuple[str, str], Path]) -> None:
     """Report a duplicate. `first` has the earlier entries by identity and node, which is "" for all nodes."""
-    path, value, table = (*here, entry.ID_KEY), entry.identify(), format_table_name(here)
+    path = (*here, entry.ID_KEY)
+    value = entry.identify()
+    table = format_table_name(here)
     if not value or entry.DUPLICATE_ERROR is None or not context.is_valid(path):
         return
+
     if not is_scoped(entry):
         context.check_unique(first, (value, ""), path, entry.DUPLICATE_ERROR, value=value, table=f"[[{table}]]")
     elif context.is_valid((*here, "nodes")):

@@ -25,9 +25,10 @@ def check_nodes_without_nic(context: CheckContext) -> None:
             if context.is_valid(path):
                 affected.setdefault(name, []).append((node, path))
                 break
-    for name, found in affected.items():
-        first_node, path = found[0]
-        nodes = truncate_names([node for node, _ in found])
+
+    for name, settings in affected.items():
+        first_node, path = settings[0]
+        nodes = truncate_names([node for node, _ in settings])
         context.report(
             "main_bridge_key_without_nic", first_node.path, nodes=nodes, key=name, first=LineReference(path, "key")
         )

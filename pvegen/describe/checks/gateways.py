@@ -2,31 +2,35 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from pvegen.describe.checks import static_routes
-from pvegen.describe.checks.addresses import explain_unusable_address, iter_primary_addresses
+from pvegen.describe.checks.addresses import explain_unusable_address, iter_primary_addresses, report_unusable_address
 from pvegen.describe.checks.context import CheckContext, truncate_names
 from pvegen.describe.derivation.views import NodeView
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
+from pvegen.support.ip_types import IPAddress, IPNetwork
 
 
 def check_gateways(context: CheckContext) -> None:
     """Check the default gateways and the static routes of all nodes."""
     owners = _index_node_addresses(context)
     for key, address_key in (("gateway", "address"), ("gateway6", "address6")):
-        found = [(node, _check_node_gateway(context, node, key, address_key, owners)) for node in context.view.nodes]
-        outside = [node for node, is_outside in found if is_outside]
-        affects_all_nodes = all(is_outside is not False for _, is_outside in found)
-        _report_gateway_outside_network(context, outside, key, address_key, affects_all_nodes)
+        inside, outside = [], []
+        for node in context.view.nodes:
+            is_outside = _check_node_gateway(context, node, key, address_key, owners)
+            if is_outside:
+                outside.append(node)
+            elif is_outside is not None:
+                inside.append(node)
+        _report_gateway_outside_network(context, outside, key, address_key, affects_all_nodes=not inside)
+
     _warn_about_missing_gateway(context)
     static_routes.check_static_routes(context)
 
 
-def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
+def _index_node_addresses(context: CheckContext) -> dict[IPAddress, Path]:
     """Map every IP address of every node, including `hosts_address`, to the description key path that sets it."""
-    owners: dict[Any, Path] = {}
+    owners: dict[IPAddress, Path] = {}
     for node in context.view.nodes:
         for path, address in iter_primary_addresses(context, node):
             owners.setdefault(address.ip, path)
@@ -37,7 +41,7 @@ def _index_node_addresses(context: CheckContext) -> dict[Any, Path]:
 
 
 def _check_node_gateway(
-    context: CheckContext, node: NodeView, key: str, address_key: str, owners: dict[Any, Path]
+    context: CheckContext, node: NodeView, key: str, address_key: str, owners: dict[IPAddress, Path]
 ) -> bool | None:
     """Check one default gateway of a node, and return whether the gateway is outside the node's subnet.
 
@@ -51,17 +55,13 @@ def _check_node_gateway(
         if getattr(node.node, key) is not None:
             context.report("gateway_with_kept_address", path, value=gateway)
         return None
+
     reason = explain_unusable_address(gateway)
     if reason == "link_local" and gateway.version == 6:
         reason = None
     address = getattr(node.main, address_key)
     if reason is not None:
-        context.report(
-            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
-            path,
-            value=gateway,
-            reason=reason,
-        )
+        report_unusable_address(context, path, gateway, reason)
     elif address is None:
         context.report("gateway6_without_address6", path, value=gateway, node=node.name)
     elif gateway == address.ip and (path[0] == "node" or len(context.view.nodes) == 1):
@@ -76,7 +76,7 @@ def _check_node_gateway(
     return None
 
 
-def _check_gateway_is_host_address(context: CheckContext, path: Path, gateway: Any, network: Any) -> None:
+def _check_gateway_is_host_address(context: CheckContext, path: Path, gateway: IPAddress, network: IPNetwork) -> None:
     """Check that a gateway is neither the network address nor the broadcast address."""
     if network.max_prefixlen - network.prefixlen < 2:
         return
@@ -96,11 +96,11 @@ def _report_gateway_outside_network(
         path = context.locate_inherited_key(node, key)
         address = getattr(node.main, address_key)
         facts = {"value": getattr(node.main, key), "address": address, "network": address.network}
-        own: Path = (*node.path, address_key)
+        address_path: Path = (*node.path, address_key)
         if affects_all_nodes or path[0] == "node":
-            context.report("gateway_outside_network", path, first=LineReference(own), **facts)
+            context.report("gateway_outside_network", path, first=LineReference(address_path), **facts)
         else:
-            context.report("node_outside_gateway_network", own, first=LineReference(path), **facts)
+            context.report("node_outside_gateway_network", address_path, first=LineReference(path), **facts)
 
 
 def _warn_about_missing_gateway(context: CheckContext) -> None:

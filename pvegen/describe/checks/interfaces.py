@@ -1,4 +1,8 @@
-"""Checks the names of interfaces and how they are stacked on each other."""
+"""Checks the names of interfaces and how they are stacked on each other.
+
+An upper interface is a bridge, bond or VLAN. Its lowers are its ports, members or parent. A NIC has "interface" in its
+key path if it has a [[node.interface]] table; otherwise it is only mentioned as a lower.
+"""
 
 from __future__ import annotations
 
@@ -45,13 +49,13 @@ def _check_mac_addresses_unique(context: CheckContext) -> None:
     for node in context.view.nodes:
         for interface in node.interfaces:
             for name in interface.lowers:
-                if ":" not in name or owners.setdefault(name, node) is node:
+                is_mac_address = ":" in name
+                if not is_mac_address:
                     continue
+                owner = owners.setdefault(name, node)
                 path = context.locate_lower_interface(node, interface, name)
-                if context.is_valid(path):
-                    context.report(
-                        "mac_address_on_several_nodes", path, value=name, nodes=[owners[name].name, node.name]
-                    )
+                if owner is not node and context.is_valid(path):
+                    context.report("mac_address_on_several_nodes", path, value=name, nodes=[owner.name, node.name])
 
 
 def guess_interface_kind(name: str) -> GlossaryTerm | None:
@@ -75,7 +79,8 @@ def _check_interface_names(context: CheckContext, node: NodeView) -> None:
         if not _is_interface_validly_defined(context, node, interface):
             continue
         path = context.locate_interface_key(node, interface, "name")
-        if context.check_unique(first, interface.name, path, "duplicate_interface_name"):
+        is_unique = context.check_unique(first, interface.name, path, "duplicate_interface_name")
+        if is_unique:
             _check_reserved_name(context, path, interface)
 
 
@@ -132,14 +137,14 @@ def _check_nic(
 
     `are_names_valid` is false if any interface name is invalid.
     """
-    mentioned = "interface" not in lower.path
+    is_only_mentioned = "interface" not in lower.path
     apparent_kind = guess_interface_kind(lower.name)
-    hidden = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
+    defining_tables = [(*node.path, table) for table in ("bond", "vlan", "bridge")] + [("network", "bond")]
     if lower.name in _RESERVED or _GUESTS.fullmatch(lower.name):
         context.report("reserved_interface_name", path, value=lower.name)
     elif lower.name == context.description.network.bridge_name and not node.manages_main_bridge:
         return  # reported as a missing `nic`
-    elif mentioned and apparent_kind is not None and are_names_valid and context.is_valid(*hidden):
+    elif is_only_mentioned and apparent_kind is not None and are_names_valid and context.is_valid(*defining_tables):
         context.report(
             "interface_not_described", path, value=lower.name, kind=apparent_kind, header=f"[[node.{apparent_kind}]]"
         )
@@ -149,8 +154,8 @@ def _check_nic(
 
 def _has_invalid_interface_name(context: CheckContext, node: NodeView) -> bool:
     """Return whether any interface has an invalid name, which could explain a reference to an unknown interface."""
-    made = [i for i in node.interfaces if not i.main and i.kind != "nic"]
-    return any(not context.is_valid((*interface.path, "name")) for interface in made)
+    virtual = [other for other in node.interfaces if not other.main and other.kind != "nic"]
+    return any(not context.is_valid((*interface.path, "name")) for interface in virtual)
 
 
 def _check_port_has_no_address(context: CheckContext, node: NodeView, upper: Interface, lower: Interface) -> None:
@@ -166,20 +171,21 @@ def _check_port_has_no_address(context: CheckContext, node: NodeView, upper: Int
 
 def _check_ports_not_shared(context: CheckContext, node: NodeView) -> None:
     """Check that an interface belongs to at most one bridge or bond, and that a bond member carries no VLAN."""
-    first: dict[str, tuple[Path, str]] = {}
-    uppers = [i for i in node.interfaces if i.kind in ("bridge", "bond")]
-    uppers.sort(key=lambda i: (i.kind != "bond", not i.main))
-    uppers += [i for i in node.interfaces if i.kind == "vlan"]
+    # The later user of an interface gets the error, so bonds come first, and then the main bridge.
+    uppers = [interface for interface in node.interfaces if interface.kind in ("bridge", "bond")]
+    uppers.sort(key=lambda upper: (upper.kind != "bond", not upper.main))
+    uppers += [interface for interface in node.interfaces if interface.kind == "vlan"]
+
+    first_uses: dict[str, tuple[Path, str]] = {}
     for upper in uppers:
         for name in dict.fromkeys(upper.lowers):
             path = context.locate_lower_interface(node, upper, name)
             if not context.is_valid(path):
                 continue
-            taken, kind = first.get(name, (None, ""))
-            if taken is None or (upper.kind == "vlan" and kind != "bond"):
-                first.setdefault(name, (path, upper.kind))
-            elif taken != path:
-                context.report("interface_used_twice", path, value=name, first=LineReference(taken))
+            first_path, first_kind = first_uses.setdefault(name, (path, upper.kind))
+            may_share = upper.kind == "vlan" and first_kind != "bond"
+            if first_path != path and not may_share:
+                context.report("interface_used_twice", path, value=name, first=LineReference(first_path))
 
 
 def _check_interface_cycles(context: CheckContext, node: NodeView) -> None:
@@ -199,12 +205,12 @@ def _report_interface_cycle(context: CheckContext, node: NodeView, names: list[s
     bridges = [i for i in map(node.interface, names) if i is not None and i.kind == "bridge"]
     if bridges and len(names) > 1:
         first = bridges[0]
-        at = names.index(first.name)
-        below = names[(at + 1) % len(names)]
+        start = names.index(first.name)
+        below = names[(start + 1) % len(names)]
         context.report(
             "interface_cycle",
             context.locate_lower_interface(node, first, below),
-            circle=" -> ".join([*names[at:], *names[:at], first.name]),
+            circle=" -> ".join([*names[start:], *names[:start], first.name]),
         )
 
 

@@ -2,13 +2,25 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import NamedTuple
 
 from pvegen.describe.checks.addresses import iter_primary_addresses
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import MOST_LINKS, assign_link_numbers, find_addresses_in_network
 from pvegen.document.source import Path
 from pvegen.messages.diagnostic import LineReference
+from pvegen.support.ip_types import IPInterface, IPNetwork
+
+
+class _LinkEnd(NamedTuple):
+    """A node's address in a link's network, with the path of its key, such as ("node", 0, "address")."""
+
+    path: Path
+    address: IPInterface
+
+    @property
+    def is_main_address(self) -> bool:
+        return self.path[2:] in (("address",), ("address6",))
 
 
 def check_corosync_links(context: CheckContext) -> None:
@@ -58,49 +70,46 @@ def _check_link_networks(context: CheckContext) -> None:
 def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None:
     """Check that each node has exactly one address in the link's network."""
     network = context.description.link[index].network
-    without = []
-    found: list[tuple[Path, Any]] = []
+    nodes_without_address = []
+    ends: list[_LinkEnd] = []
     for node in context.view.nodes:
-        ends = [
-            (place, a)
-            for place, a in iter_primary_addresses(context, node)
-            if a.version == network.version and a.ip in network
-        ]
-        if len(ends) > 1:
+        addresses = iter_primary_addresses(context, node)
+        node_ends = [_LinkEnd(place, address) for place, address in addresses if address.ip in network]
+        if len(node_ends) > 1:
+            first, second = node_ends[:2]
             context.report(
                 "two_addresses_on_one_link",
-                ends[1][0],
-                value=ends[1][1],
+                second.path,
+                value=second.address,
                 network=network,
-                first=LineReference(ends[0][0]),
+                first=LineReference(first.path),
             )
-        elif not ends and not _has_invalid_address(context, node.index):
-            without.append(node.name)
-        found += ends[:1]
-    if without:
-        context.report("node_without_link_address", path, value=network, nodes=without[:10])
+        elif not node_ends and not _has_invalid_address(context, node.index):
+            nodes_without_address.append(node.name)
+        ends += node_ends[:1]
+
+    if nodes_without_address:
+        context.report("node_without_link_address", path, value=network, nodes=nodes_without_address[:10])
     # Main addresses have their own check, and may be separated by routers.
-    _check_link_prefix_length(
-        context, path, network, [end for end in found if end[0][2:] not in (("address",), ("address6",))]
-    )
+    _check_link_prefix_length(context, path, network, [end for end in ends if not end.is_main_address])
 
 
-def _check_link_prefix_length(context: CheckContext, path: Path, network: Any, ends: list[tuple[Path, Any]]) -> None:
+def _check_link_prefix_length(context: CheckContext, path: Path, network: IPNetwork, ends: list[_LinkEnd]) -> None:
     """Check that the nodes' addresses on a corosync link have the prefix length of the link's network.
 
     If all nodes use the same different prefix length, this is only a warning.
     """
-    odd = [(place, address) for place, address in ends if address.network != network]
-    if odd and len({address.network for _, address in ends}) == 1:
+    differing = [end for end in ends if end.address.network != network]
+    if differing and len({address.network for _, address in ends}) == 1:
         context.report(
             "link_network_differs_from_addresses",
             path,
             value=network,
-            right=odd[0][1].network,
-            first=LineReference(odd[0][0]),
+            right=differing[0].address.network,
+            first=LineReference(differing[0].path),
         )
         return
-    for place, address in odd:
+    for place, address in differing:
         context.report(
             "link_address_in_other_network",
             place,
@@ -115,7 +124,8 @@ def _has_invalid_address(context: CheckContext, index: int) -> bool:
     """Return whether a node has an invalid IP address, which could explain a missing corosync link address."""
     node = context.view.nodes[index]
     paths = [context.locate_interface_key(node, i, key) for i in node.interfaces for key in ("address", "address6")]
-    paths += [] if node.manages_main_bridge else [(*node.path, "addresses")]
+    if not node.manages_main_bridge:
+        paths.append((*node.path, "addresses"))
     tables: list[Path] = [(*node.path, table) for table in ("interface", "bridge", "vlan")]
     return not context.is_valid(*paths, *tables)
 

@@ -57,7 +57,7 @@ def _check_members_to_join_through(context: CheckContext) -> None:
         elif member.lower() == node.name.lower():
             context.report("node_joins_itself", path, value=node.name)
         elif member not in by_name and all(other is node for other in unnamed):
-            _report_unknown_member(context, path, member, [one.name for one in nodes if one is not node])
+            _report_unknown_member(context, path, member, [peer.name for peer in nodes if peer is not node])
     _check_join_cycles(context, by_name)
 
 
@@ -73,9 +73,8 @@ def _report_unknown_member(context: CheckContext, path: Path, member: str, names
 
 def _check_join_cycles(context: CheckContext, by_name: dict[str, NodeView]) -> None:
     """Report circular join orders, such as node A joining the cluster through B while B joins through A."""
-    for names in find_cycles(
-        {name: [node.member] for name, node in by_name.items() if node.member and not node.creates}
-    ):
+    joins = {name: [node.member] for name, node in by_name.items() if node.member and not node.creates}
+    for names in find_cycles(joins):
         paths = [(*by_name[name].path, "joins") for name in names]
         if len(names) > 1 and context.is_valid(*paths):
             context.report("join_cycle", paths[0], circle=" -> ".join([*names, names[0]]))
@@ -88,9 +87,10 @@ def _check_node_ids(context: CheckContext) -> None:
     for node, path in zip(context.view.nodes, paths, strict=True):
         if node.node.nodeid is not None and context.is_valid(path):
             context.check_unique(first, node.node.nodeid, path, "duplicate_node_id")
-    if len(first) < sum(node.node.nodeid is not None for node in context.view.nodes) or not context.is_valid(*paths):
-        return
-    _check_ids_not_already_assigned(context)
+
+    has_duplicates = len(first) < sum(node.node.nodeid is not None for node in context.view.nodes)
+    if context.is_valid(*paths) and not has_duplicates:
+        _check_ids_not_already_assigned(context)
 
 
 def _check_ids_not_already_assigned(context: CheckContext) -> None:
@@ -118,9 +118,9 @@ def _check_quorum_votes(context: CheckContext) -> None:
         context.report("first_node_without_vote", paths[0], node=nodes[0].name)
         return
     total = sum(votes)
-    for node, own, path in zip(nodes, votes, paths, strict=True):
-        if len(nodes) > 2 and own * 2 >= total:
-            context.report("node_with_half_of_votes", path, node=node.name, value=own, total=total)
+    for node, node_votes, path in zip(nodes, votes, paths, strict=True):
+        if len(nodes) > 2 and node_votes * 2 >= total:
+            context.report("node_with_half_of_votes", path, node=node.name, value=node_votes, total=total)
 
 
 def _check_standalone_node(context: CheckContext, node: NodeView) -> None:

@@ -14,9 +14,10 @@ _RESERVED_NAMES = frozenset({"localhost", "localdomain", "ip6-localhost", "ip6-l
 
 # Windows device names, which are reserved with any extension (Microsoft: "Naming Files, Paths, and Namespaces").
 _WINDOWS_DEVICES = frozenset(
-    {"con", "prn", "aux", "nul", *(f"{port}{one}" for port in ("com", "lpt") for one in range(10))}
+    {"con", "prn", "aux", "nul", *(f"{port}{digit}" for port in ("com", "lpt") for digit in range(10))}
 )
 
+# One name on each line. " *" follows those that the installer does not accept.
 _ZONES = os.path.join(os.path.dirname(__file__), "timezones.txt")
 
 
@@ -40,7 +41,8 @@ def _check_node_names(context: CheckContext) -> None:
         if not context.is_valid(path):
             continue
         folded = node.name.lower()
-        if not context.check_unique(first, folded, path, "duplicate_node_name", value=node.name):
+        is_unique = context.check_unique(first, folded, path, "duplicate_node_name", value=node.name)
+        if not is_unique:
             continue
         if folded in _RESERVED_NAMES:
             context.report("reserved_node_name", path, value=node.name)
@@ -110,7 +112,9 @@ def _suggest_timezone(zone: str) -> str | None:
     city = zone.rpartition("/")[2].lower()
     same = [name for name in sorted(list_timezones()) if name.lower() == zone.lower()]
     same += [name for name in places if name.rpartition("/")[2].lower() == city]
-    return same[0] if same else find_closest_match(zone, places) if "/" in zone else None
+    if same:
+        return same[0]
+    return find_closest_match(zone, places) if "/" in zone else None
 
 
 @cache
@@ -131,7 +135,7 @@ def _read_timezone_file() -> frozenset[str]:
 
 
 def _check_extra_hosts(context: CheckContext) -> None:
-    """Check that the further lines of /etc/hosts leave the nodes' entries alone, and give each name one address."""
+    """Check that the further lines of /etc/hosts leave the nodes' entries alone, and give each name digit address."""
     lines = context.description.network.extra_hosts
     if not lines or not context.is_valid(("network", "extra_hosts")):
         return
@@ -143,5 +147,6 @@ def _check_extra_hosts(context: CheckContext) -> None:
         address, *names = line.lower().split()
         if word := next((word for word in (address, *names) if word in taken), None):
             context.report("hosts_line_names_node", path, value=word)
+        is_ipv6 = ":" in address
         for name in dict.fromkeys(names):
-            context.check_unique(first, (name, ":" in address), path, "host_name_in_two_hosts_lines", name=name)
+            context.check_unique(first, (name, is_ipv6), path, "host_name_in_two_hosts_lines", name=name)

@@ -22,46 +22,44 @@ def _check_main_address_interface(context: CheckContext, node: NodeView) -> None
     """Check the interface that has a node's main IP address, and report bridge settings if there is no main bridge."""
     if not node.manages_main_bridge:
         return
-    own, main = node.main, node.base
-    address_on, vlan = (
-        context.locate_inherited_key(node, "address_on"),
-        context.locate_inherited_key(node, "address_vlan"),
-    )
-    if not context.is_valid(address_on, vlan, context.locate_inherited_key(node, "nic")):
+    # `base` is the main bridge, or the interface in its place. The address is on it, or on a VLAN on top of it.
+    carrier, base = node.main, node.base
+    paths = [context.locate_inherited_key(node, key) for key in ("address_on", "address_vlan", "nic")]
+    if not context.is_valid(*paths):
         return
-    if (
-        own.keep
-        and context.is_valid((*node.path, "address"))
-        and (own is not main or main.kind not in ("bridge", "nic"))
-    ):
-        context.report("kept_address_on_vlan_or_bond", (*node.path, "address"), name=own.name)
-    if own.is_table:
-        table = _get_interface_table(context, own)
+
+    can_keep_address = carrier is base and base.kind in ("bridge", "nic")
+    if carrier.keep and not can_keep_address and context.is_valid((*node.path, "address")):
+        context.report("kept_address_on_vlan_or_bond", (*node.path, "address"), name=carrier.name)
+
+    if carrier.is_table:
+        table = _get_interface_table(context, carrier)
         for key in ("address", "address6", "addresses"):
             if getattr(table, key, None):
-                context.report("two_main_addresses", (*own.path, key), value=own.name, node=node.name)
-    if main.kind != "bridge":
+                context.report("two_main_addresses", (*carrier.path, key), value=carrier.name, node=node.name)
+
+    if base.kind != "bridge":
         for key in ("ports", "vlan_aware", "vlans", "bridge_name"):
             if getattr(node.node, key) not in (None, ()):
-                context.report("main_bridge_key_without_main_bridge", (*node.path, key), "key", key=key, nic=main.name)
+                context.report("main_bridge_key_without_main_bridge", (*node.path, key), "key", key=key, nic=base.name)
 
 
 def _get_interface_table(context: CheckContext, interface: Interface) -> object:
     """Return the description table that defines an interface."""
-    found: Any = context.description
+    table: Any = context.description
     for part in interface.path:
-        found = found[part] if isinstance(part, int) else getattr(found, part)
-    return found
+        table = table[part] if isinstance(part, int) else getattr(table, part)
+    return table
 
 
 def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interface) -> None:
     """Check that a routed or masqueraded bridge has an address and no port, and a gateway if it routes IPv6."""
     key = "masquerade" if bridge.masquerade else "routed"
     path = context.locate_interface_key(node, bridge, key)
-    if not context.is_valid(
-        path, *(context.locate_interface_key(node, bridge, name) for name in ("address", "address6", "port", "ports"))
-    ):
+    related = [context.locate_interface_key(node, bridge, name) for name in ("address", "address6", "port", "ports")]
+    if not context.is_valid(path, *related):
         return
+
     if bridge.masquerade and bridge.routed:
         context.report(
             "bridge_masqueraded_and_routed",

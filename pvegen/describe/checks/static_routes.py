@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pvegen.describe.checks.addresses import explain_unusable_address
+from pvegen.describe.checks.addresses import explain_unusable_address, report_unusable_address
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.network import list_static_routes
 from pvegen.describe.derivation.views import NodeView
@@ -22,7 +22,10 @@ def check_static_routes(context: CheckContext) -> None:
             is_unique = context.check_unique(
                 first, (route.to, route.metric), (*path, "to"), "duplicate_route", value=route.to
             )
-            if is_unique and _check_route_destination(context, node, path, route):
+            if not is_unique:
+                continue
+            has_valid_destination = _check_route_destination(context, node, path, route)
+            if has_valid_destination:
                 _check_route_next_hop(context, node, path, route)
 
 
@@ -37,10 +40,12 @@ def _check_route_destination(context: CheckContext, node: NodeView, path: Path, 
             key="gateway" if route.to.version == 4 else "gateway6",
         )
         return False
-    there = next((i for i in node.interfaces if any(route.to == address.network for address in i.all_addresses)), None)
-    if there is not None:
-        context.report("route_to_connected_network", here, value=route.to, name=there.name, node=node.name)
-    return there is None
+
+    for interface in node.interfaces:
+        if any(route.to == address.network for address in interface.all_addresses):
+            context.report("route_to_connected_network", here, value=route.to, name=interface.name, node=node.name)
+            return False
+    return True
 
 
 def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, route: Route) -> None:
@@ -53,20 +58,16 @@ def _check_route_next_hop(context: CheckContext, node: NodeView, path: Path, rou
                 here,
                 value=route.via,
                 node=node.name,
-                known=[i.name for i in node.managed_interfaces] or "none",
+                known=[interface.name for interface in node.managed_interfaces] or "none",
             )
         return
+
     reason = explain_unusable_address(route.via)
     if route.via.version != route.to.version:
         context.report("route_mixes_ip_versions", here, value=route.via, to=route.to)
     elif reason is not None and not (reason == "link_local" and route.via.version == 6):
-        context.report(
-            "address_is_loopback" if reason == "loopback" else "address_not_assignable",
-            here,
-            value=route.via,
-            reason=reason,
-        )
-    elif any(address.ip == route.via for i in node.interfaces for address in i.all_addresses):
+        report_unusable_address(context, here, route.via, reason)
+    elif any(address.ip == route.via for interface in node.interfaces for address in interface.all_addresses):
         context.report("route_through_own_address", here, value=route.via, node=node.name)
     elif not _is_router_reachable(node, route):
         context.report("unreachable_router", here, value=route.via, node=node.name)

@@ -47,9 +47,9 @@ def _check_corosync_link_support(context: CheckContext) -> None:
         return
     target = context.target
     allowed = target.corosync["links"]
-    for index, (link, number) in enumerate(
-        zip(context.description.link, assign_link_numbers(context.description), strict=True)
-    ):
+    numbers = assign_link_numbers(context.description)
+    for index, link in enumerate(context.description.link):
+        number = numbers[index]
         here: Path = ("link", index)
         facts: dict[str, Any] = {"target": context.target.name, "corosync": target.pve["corosync"]}
         if number >= allowed and context.is_valid((*here, "number")):
@@ -110,10 +110,13 @@ def _check_nic_name_support(context: CheckContext) -> None:
         return
     for node in context.view.nodes:
         for upper in node.interfaces:
-            for name in upper.lowers if upper.kind in ("bond", "vlan") else ():
+            if upper.kind not in ("bond", "vlan"):
+                continue
+            for name in upper.lowers:
                 lower = node.interface(name)
                 path = context.locate_lower_interface(node, upper, name)
-                if lower is None or lower.kind != "nic" or ":" in name or not context.is_valid(path):
+                is_mac_address = ":" in name
+                if lower is None or lower.kind != "nic" or is_mac_address or not context.is_valid(path):
                     continue
                 if not _KNOWN_NIC.fullmatch(name):
                     context.report("nic_name_unknown_to_web_interface", path, value=name, upper=upper.name)

@@ -19,14 +19,14 @@ def check_ssh_trust_settings(context: CheckContext) -> None:
     _check_join_method(context)
     if not context.is_valid(("ssh", "trust")):
         return
-    first: dict[str, Path] = {}
+    key_paths: dict[str, Path] = {}
     for node in context.view.nodes:
         for path, key in _iter_valid_ssh_keys(context, node):
-            _check_ssh_key(context, path, key, first)
+            _check_ssh_key(context, path, key, key_paths)
     if context.description.ssh.trust == "keys":
         _check_missing_ssh_keys(context)
-    elif first:
-        context.report("unused_node_ssh_keys", next(iter(first.values())))
+    elif key_paths:
+        context.report("unused_node_ssh_keys", next(iter(key_paths.values())))
 
 
 def _check_join_method(context: CheckContext) -> None:
@@ -55,20 +55,19 @@ def _iter_valid_ssh_keys(context: CheckContext, node: NodeView) -> Iterator[tupl
             yield (*node.path, "ssh_host_keys", number), key
 
 
-def _check_ssh_key(context: CheckContext, path: Path, key: str, first: dict[str, Path]) -> None:
+def _check_ssh_key(context: CheckContext, path: Path, key: str, key_paths: dict[str, Path]) -> None:
     kind, body = key.split(" ")[:2]
     if not is_valid_public_key(kind, body):
         context.report("truncated_node_ssh_key", path, kind=kind)
-    elif body in first:
-        user = sum("ssh_user_key" in place for place in (path, first[body]))
-        same_node = path[:2] == first[body][:2]
-        context.report(
-            "ssh_key_is_user_and_host_key" if same_node or user == 1 else "ssh_key_on_two_nodes",
-            path,
-            first=LineReference(first[body]),
-        )
+    elif body in key_paths:
+        # A path is ("node", INDEX, "ssh_user_key") or ("node", INDEX, "ssh_host_keys", INDEX).
+        first_path = key_paths[body]
+        is_same_node = path[:2] == first_path[:2]
+        has_both_roles = ("ssh_user_key" in path) != ("ssh_user_key" in first_path)
+        error_name = "ssh_key_is_user_and_host_key" if is_same_node or has_both_roles else "ssh_key_on_two_nodes"
+        context.report(error_name, path, first=LineReference(first_path))
     else:
-        first[body] = path
+        key_paths[body] = path
 
 
 def is_valid_public_key(kind: str, body: str) -> bool:

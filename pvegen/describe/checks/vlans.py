@@ -1,4 +1,7 @@
-"""Checks VLAN interfaces and the VLAN lists of VLAN-aware bridges."""
+"""Checks VLAN interfaces and the VLAN lists of VLAN-aware bridges.
+
+`lowers` has the ports of a bridge, or the one parent of a VLAN.
+"""
 
 from __future__ import annotations
 
@@ -26,24 +29,25 @@ def check_vlans(context: CheckContext) -> None:
     for node in context.view.nodes:
         first: dict[tuple[str, int | None], Path] = {}
         bridges = [interface for interface in reversed(node.interfaces) if interface.kind == "bridge"]
-        bridge_on = {lower: bridge for bridge in bridges for lower in bridge.lowers}
+        bridge_by_port = {lower: bridge for bridge in bridges for lower in bridge.lowers}
         for interface in node.interfaces:
             if interface.kind == "bridge":
                 _check_vlan_ranges(context, node, interface)
             elif interface.kind == "vlan":
                 _check_vlan_interface(context, node, interface, first)
-                _check_vlan_on_bridge_port(context, node, interface, bridge_on.get(interface.lowers[0]), conflicts)
-    for (error_name, *_), found in conflicts.items():
-        _report_vlan_conflict_once(context, error_name, found)
+                _check_vlan_on_bridge_port(context, node, interface, bridge_by_port.get(interface.lowers[0]), conflicts)
+
+    for (error_name, *_), affected in conflicts.items():
+        _report_vlan_conflict_once(context, error_name, affected)
 
 
 def parse_vlan_ranges(text: str) -> list[tuple[int, int]]:
     """Parse a VLAN list such as "10 20-29" into pairs of first and last IDs."""
-    found = []
+    ranges = []
     for part in text.split():
         low, _, high = part.partition("-")
-        found.append((int(low), int(high or low)))
-    return found
+        ranges.append((int(low), int(high or low)))
+    return ranges
 
 
 def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface) -> None:
@@ -66,10 +70,12 @@ def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface)
 
 def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> None:
     """Report the first pair of overlapping IDs or ranges in a VLAN list."""
-    found = sorted(zip(parse_vlan_ranges(vlans), vlans.split(), strict=True))
-    for ((_, last), first), ((start, _), second) in pairwise(found):
-        if start <= last:
-            context.report("duplicate_vlan_in_list", path, value=start, first=first, second=second)
+    ranges_with_text = sorted(zip(parse_vlan_ranges(vlans), vlans.split(), strict=True))
+    for (earlier_range, earlier_text), (later_range, later_text) in pairwise(ranges_with_text):
+        _, earlier_end = earlier_range
+        later_start, _ = later_range
+        if later_start <= earlier_end:
+            context.report("duplicate_vlan_in_list", path, value=later_start, first=earlier_text, second=later_text)
             return
 
 
@@ -82,8 +88,7 @@ def _check_vlan_interface(
     parent = vlan.lowers[0]
     pair = (parent, vlan.vlan_id)
     context.check_unique(first, pair, (*path, "id"), "duplicate_vlan", value=vlan.vlan_id, parent=parent)
-    dotted = _DOTTED.fullmatch(vlan.name)
-    numbered = _NUMBERED.fullmatch(vlan.name)
+
     if len(vlan.name) > _LONGEST_NAME:
         context.report(
             "vlan_interface_name_too_long",
@@ -92,9 +97,17 @@ def _check_vlan_interface(
             length=len(vlan.name),
             example=f"vlan{vlan.vlan_id}",
         )
-    elif (dotted and (dotted[1], int(dotted[2])) != pair) or (numbered and int(numbered[1]) != vlan.vlan_id):
+    elif _has_misleading_name(vlan, parent):
         context.report("vlan_name_contradicts_id", (*path, "name"), value=vlan.name, parent=parent, id=vlan.vlan_id)
     _check_bridge_allows_vlan(context, node, vlan, parent)
+
+
+def _has_misleading_name(vlan: Interface, parent: str) -> bool:
+    """Return whether a name such as eth0.10 or vlan10 states another parent or ID than the VLAN has."""
+    if dotted := _DOTTED.fullmatch(vlan.name):
+        return dotted[1] != parent or int(dotted[2]) != vlan.vlan_id
+    numbered = _NUMBERED.fullmatch(vlan.name)
+    return numbered is not None and int(numbered[1]) != vlan.vlan_id
 
 
 def _check_bridge_allows_vlan(context: CheckContext, node: NodeView, vlan: Interface, parent: str) -> None:
@@ -121,19 +134,22 @@ def _check_vlan_on_bridge_port(
         context.locate_interface_key(node, bridge, "vlan_aware"), context.locate_interface_key(node, bridge, "vlans")
     ):
         return
-    taken = _is_vlan_allowed(bridge, vlan) if bridge.vlan_aware else vlan.address or vlan.address6
-    if taken:
-        error_name = "vlan_unavailable_to_guests" if bridge.vlan_aware else "vlan_address_on_bridge_port"
-        conflicts.setdefault((error_name, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name), []).append(
-            (node, bridge, vlan)
-        )
+
+    if bridge.vlan_aware and _is_vlan_allowed(bridge, vlan):
+        error_name = "vlan_unavailable_to_guests"
+    elif not bridge.vlan_aware and (vlan.address or vlan.address6):
+        error_name = "vlan_address_on_bridge_port"
+    else:
+        return
+    conflict = (error_name, bridge.name, bridge.vlans, vlan.lowers[0], vlan.name)
+    conflicts.setdefault(conflict, []).append((node, bridge, vlan))
 
 
 def _report_vlan_conflict_once(
-    context: CheckContext, error_name: str, found: list[tuple[NodeView, Interface, Interface]]
+    context: CheckContext, error_name: str, affected: list[tuple[NodeView, Interface, Interface]]
 ) -> None:
     """Report one error for a VLAN conflict that several nodes may have, pointing to the first of those nodes."""
-    _, bridge, vlan = found[0]
+    _, bridge, vlan = affected[0]
     context.report(
         error_name,
         (*vlan.path, "parent"),
@@ -141,17 +157,22 @@ def _report_vlan_conflict_once(
         id=vlan.vlan_id,
         parent=vlan.lowers[0],
         bridge=bridge.name,
-        nodes=[node.name for node, _, _ in found],
+        nodes=[node.name for node, _, _ in affected],
         rest=_format_vlan_list_excluding_vlan(bridge, vlan),
     )
 
 
 def _format_vlan_list_excluding_vlan(bridge: Interface, vlan: Interface) -> str:
     """Return the bridge's VLAN list without the given VLAN, in the format of the `vlans` key."""
-    number, rest = vlan.vlan_id or 0, []
+    excluded = vlan.vlan_id or 0
+    ranges = []
     for low, high in parse_vlan_ranges(bridge.vlans):
-        parts = [(low, min(high, number - 1)), (max(low, number + 1), high)] if low <= number <= high else [(low, high)]
-        rest += [f"{first}-{last}" if first < last else str(first) for first, last in parts if first <= last]
+        if low <= excluded <= high:
+            ranges += [(low, excluded - 1), (excluded + 1, high)]
+        else:
+            ranges.append((low, high))
+
+    rest = [f"{low}-{high}" if low < high else str(low) for low, high in ranges if low <= high]
     return " ".join(rest) or "1"  # if none is left: the VLAN of untagged frames
 
 

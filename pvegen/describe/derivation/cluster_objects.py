@@ -1,4 +1,9 @@
-"""The cluster-wide objects of a description, under the names that plans use."""
+"""The cluster-wide objects of a description, under the names that plans use.
+
+If `[exclusive]` lists a table, a plan removes its undescribed objects, unless they are protected. The ID of a token is
+USER@REALM!NAME. That of a permission is PATH:HOLDER:ROLE, where the holder is a user, a token or @GROUP.
+A collection is a kind of object that pve/collections.toml declares.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +23,11 @@ def list_cluster_objects(view: View) -> list[ClusterObject]:
     They include the storages that local pools add. A sync job has the ID that a script gives to a new job; an existing
     job of the same realm may have another one.
     """
-    found = (one for kind in load_removal_kinds().values() for one in _list_objects(view, kind))
-    return list({one.name: one for one in found}.values())
+    by_name = {}
+    for kind in load_removal_kinds().values():
+        for cluster_object in _list_objects(view, kind):
+            by_name[cluster_object.name] = cluster_object
+    return list(by_name.values())
 
 
 def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
@@ -31,6 +39,7 @@ def _list_objects(view: View, kind: RemovalKind) -> Iterator[ClusterObject]:
     if collection is None:
         yield from (ClusterObject(kind, name) for name in list_object_ids(view, kind.name))
         return
+
     for table in list_described_objects(view.description, kind.name):
         name = get_object_name(collection, table, view.description)
         if collection.is_type_in_id:
@@ -57,7 +66,7 @@ def list_object_ids(view: View, kind: str) -> list[str]:
     if kind == "backup":
         return [job.id for job in description.backup]
     # A nested pool is removed before its parent.
-    return sorted((one.name for one in getattr(description, kind)), key=lambda name: -name.count("/"))
+    return sorted((entry.name for entry in getattr(description, kind)), key=lambda name: -name.count("/"))
 
 
 def list_objects_for_reference(table: str, name: str) -> list[ClusterObject]:
@@ -70,41 +79,43 @@ def list_objects_for_reference(table: str, name: str) -> list[ClusterObject]:
     return [ClusterObject(kind, object_id) for kind in kinds if kind.name != "notifications.matcher"]
 
 
-def is_removed_if_undescribed(one: ClusterObject, description: Description) -> bool:
+def is_removed_if_undescribed(candidate: ClusterObject, description: Description) -> bool:
     """Return whether `[exclusive]` makes a plan remove the object unless the description defines it.
 
     Only the node knows the groups and roles of an excepted user, and the syncs of undescribed realms.
     """
-    return one.kind.table in description.exclusive.tables and not is_protected(one, description)
+    return candidate.kind.table in description.exclusive.tables and not is_protected(candidate, description)
 
 
-def is_protected(one: ClusterObject, description: Description) -> bool:
+def is_protected(candidate: ClusterObject, description: Description) -> bool:
     """Return whether an undescribed object stays even if its table is exclusive."""
-    return one.is_built_in or is_excepted(one, description) or is_from_directory(one, description)
+    return candidate.is_built_in or is_excepted(candidate, description) or is_from_directory(candidate, description)
 
 
-def is_excepted(one: ClusterObject, description: Description) -> bool:
+def is_excepted(candidate: ClusterObject, description: Description) -> bool:
     """Return whether `except` names the object, the user of a token or permission, or the realm of a sync job."""
-    names = [one.name]
-    if "realm" in one.fields:
-        names.append(ClusterObject(load_removal_kinds()["realm"], one.fields["realm"]).name)
-    if one.kind.name in ("token", "acl"):
-        holder = one.id.split(":")[1] if one.kind.name == "acl" else one.id
-        user, _, realm = holder.rpartition("@")
-        if user:
-            names.append(ClusterObject(load_removal_kinds()["user"], f"{user}@{realm.partition('!')[0]}").name)
+    names = [candidate.name]
+    if "realm" in candidate.fields:
+        names.append(ClusterObject(load_removal_kinds()["realm"], candidate.fields["realm"]).name)
+    if candidate.kind.name in ("token", "acl"):
+        holder = candidate.id.split(":")[1] if candidate.kind.name == "acl" else candidate.id
+        user, _, realm_and_token = holder.rpartition("@")
+        if user:  # a group has nothing before its "@"
+            realm = realm_and_token.partition("!")[0]
+            names.append(ClusterObject(load_removal_kinds()["user"], f"{user}@{realm}").name)
     return any(matches_any_pattern(name, description.exclusive.exceptions) for name in names)
 
 
-def is_from_directory(one: ClusterObject, description: Description) -> bool:
+def is_from_directory(candidate: ClusterObject, description: Description) -> bool:
     """Return whether the object is a user or group of a realm that manages them itself, by a sync or at login.
 
     The node applies the same rule in snippets/exclusive/undescribed.awk.
     """
-    separator = {"user": "@", "group": "-"}.get(one.kind.name)
+    # A realm's users are called NAME@REALM, and its groups NAME-REALM.
+    separator = {"user": "@", "group": "-"}.get(candidate.kind.name)
     realms = [
         realm.name
         for realm in description.realm
-        if realm.is_synced or realm.autocreate or (realm.groups_claim and one.kind.name == "group")
+        if realm.is_synced or realm.autocreate or (realm.groups_claim and candidate.kind.name == "group")
     ]
-    return separator is not None and any(one.id.endswith(separator + realm) for realm in realms)
+    return separator is not None and any(candidate.id.endswith(separator + realm) for realm in realms)

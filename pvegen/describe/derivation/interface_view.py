@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import ipaddress
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pvegen.document.source import Path
+from pvegen.support.ip_types import IPAddress, IPInterface, IPNetwork
 
 # Bond modes that spread traffic by a hash (Documentation/networking/bonding: xmit_hash_policy).
 HASHING_MODES = frozenset({"802.3ad", "balance-xor", "balance-tlb"})
@@ -28,8 +29,8 @@ class InterfaceRoute(NamedTuple):
     - `path`: the key path of the route's table in the description.
     """
 
-    to: Any
-    via: Any
+    to: IPNetwork
+    via: IPAddress | None
     metric: int | None
     onlink: bool
     path: Path
@@ -45,6 +46,7 @@ class Interface:
     - `mtu`: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if the MTU was derived.
     - `lowers`: the names of its bridge ports, bond members or VLAN parent.
     - `further_ports`: how many names at the end of `lowers` come from the `ports` key.
+    - `keep`: whether it keeps the IPv4 address that it has on the node, as `address = "keep"` asks.
     - `main`: whether it is the main bridge, or the interface that is used instead of a main bridge.
     - `own`: whether it has the node's main IP address.
     - `ways`: its static routes.
@@ -57,7 +59,7 @@ class Interface:
     path: Path
     address: ipaddress.IPv4Interface | None = None
     address6: ipaddress.IPv6Interface | None = None
-    addresses: tuple[Any, ...] = ()
+    addresses: tuple[IPInterface, ...] = ()
     gateway: ipaddress.IPv4Address | None = None
     gateway6: ipaddress.IPv6Address | None = None
     mtu: int | None = None
@@ -81,13 +83,13 @@ class Interface:
     stated: frozenset[str] = frozenset()
 
     @property
-    def first_addresses(self) -> list[Any]:
+    def first_addresses(self) -> list[IPInterface]:
         """The addresses that can carry cluster traffic: the primary IPv4 and IPv6 ones, or all existing ones."""
-        primary = [address for address in (self.address, self.address6) if address is not None]
+        primary: list[IPInterface] = [address for address in (self.address, self.address6) if address is not None]
         return [*primary, *self.addresses] if self.kind == EXISTING else primary
 
     @property
-    def all_addresses(self) -> list[Any]:
+    def all_addresses(self) -> list[IPInterface]:
         """All addresses with their prefix lengths, starting with the primary ones."""
         return [address for address in (self.address, self.address6, *self.addresses) if address is not None]
 
@@ -101,9 +103,9 @@ class Interface:
 
         Every gateway is then treated as on-link.
         """
-        own = [address for address in self.all_addresses if address.version == version]
-        return bool(own) and all(address.network.prefixlen == address.max_prefixlen for address in own)
+        addresses = [address for address in self.all_addresses if address.version == version]
+        return bool(addresses) and all(address.network.prefixlen == address.max_prefixlen for address in addresses)
 
-    def reaches(self, address: Any) -> bool:
+    def reaches(self, address: IPAddress) -> bool:
         """Return whether an address is in one of the interface's networks."""
-        return any(address.version == own.version and address in own.network for own in self.all_addresses)
+        return any(address in assigned.network for assigned in self.all_addresses)

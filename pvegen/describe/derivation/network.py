@@ -1,4 +1,9 @@
-"""Derives a node's interfaces and routes from the description."""
+"""Derives a node's interfaces and routes from the description.
+
+An upper interface is a bridge, bond or VLAN. Its lowers are its ports, members or parent. The base is the main bridge,
+or the interface in its place. The carrier has the node's main address: it is the base, or a VLAN on top of it.
+`path` and `keys` record where the description sets an interface's values, so that errors can point there.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +18,7 @@ from pvegen.describe.model.node import Node
 from pvegen.document.source import Path
 
 # Maps the address keys of the main interface to the keys of [[node]] and [network] that set them.
-_OWN = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}
+_MAIN_ADDRESS_KEYS = {key: key for key in ("address", "address6", "addresses", "gateway", "gateway6")}
 # The keys of [[node]] and [network] that configure the main bridge, and therefore need `nic`.
 MAIN_BRIDGE_KEYS = (
     "gateway", "gateway6", "ports", "address_on", "address_vlan", "bridge_name", "mtu", "vlan_aware", "vlans",
@@ -22,13 +27,13 @@ MAIN_BRIDGE_KEYS = (
 
 def derive_interfaces(description: Description, index: int, node: Node) -> list[Interface]:
     """Return all interfaces of a node, with lower interfaces before those on top of them."""
-    found = list(_build_interfaces(description, index, node))
-    own = next(interface for interface in found if interface.own)
-    for path, route in list_static_routes(description, index, found):
-        carrier = find_route_interface(route, found, own)
-        if carrier is not None:
-            carrier.ways.append(_derive_route(path, route, carrier))
-    return found
+    interfaces = list(_build_interfaces(description, index, node))
+    carrier = next(interface for interface in interfaces if interface.own)
+    for path, route in list_static_routes(description, index, interfaces):
+        outgoing = find_route_interface(route, interfaces, carrier)
+        if outgoing is not None:
+            outgoing.ways.append(_derive_route(path, route, outgoing))
+    return interfaces
 
 
 def merge_network_tables(description: Description, index: int, name: str) -> Iterator[tuple[Path, Any]]:
@@ -36,12 +41,12 @@ def merge_network_tables(description: Description, index: int, name: str) -> Ite
 
     The shared tables in [network] come first, except those that the node overrides. The node's own tables follow.
     """
-    own = getattr(description.node[index], name)
-    names = {_get_network_table_identifier(table) for table in own}
+    node_tables = getattr(description.node[index], name)
+    overridden = {_get_network_table_identifier(table) for table in node_tables}
     for i, table in enumerate(getattr(description.network, name)):
-        if _get_network_table_identifier(table) not in names:
+        if _get_network_table_identifier(table) not in overridden:
             yield ("network", name, i), table
-    for i, table in enumerate(own):
+    for i, table in enumerate(node_tables):
         yield ("node", index, name, i), table
 
 
@@ -57,106 +62,112 @@ def _get_network_table_identifier(table: Any) -> Any:
 
 def list_static_routes(description: Description, index: int, interfaces: list[Interface]) -> list[tuple[Path, Route]]:
     """Return (key path, table) for each static route of a node, except shared routes whose next hop is this node."""
-    own = {address.ip for interface in interfaces for address in interface.all_addresses}
-    every = merge_network_tables(description, index, "route")
-    return [(path, route) for path, route in every if path[0] == "node" or route.via not in own]
+    node_addresses = {address.ip for interface in interfaces for address in interface.all_addresses}
+    routes = merge_network_tables(description, index, "route")
+    return [(path, route) for path, route in routes if path[0] == "node" or route.via not in node_addresses]
 
 
-def find_route_interface(route: Route, interfaces: list[Interface], own: Interface) -> Interface | None:
+def find_route_interface(route: Route, interfaces: list[Interface], default: Interface) -> Interface | None:
     """Return the interface that a static route uses, or None if the route names an unknown interface.
 
-    If the next hop is an IP address, the interface with the smallest subnet containing it is chosen, or else `own`.
+    If the next hop is an IP address, the interface with the smallest subnet containing it is chosen, or else `default`.
     """
     if isinstance(route.via, str):
         return next((interface for interface in interfaces if interface.name == route.via), None)
-    near = [
+    candidates = [
         (address.network.prefixlen, interface)
         for interface in interfaces
         for address in interface.all_addresses
         if address.version == route.via.version and route.via in address.network
     ]
-    return max(near, key=lambda pair: pair[0])[1] if near else own
+    return max(candidates, key=lambda pair: pair[0])[1] if candidates else default
 
 
-def _derive_route(path: Path, route: Route, carrier: Interface) -> InterfaceRoute:
+def _derive_route(path: Path, route: Route, interface: Interface) -> InterfaceRoute:
     if isinstance(route.via, str):
         return InterfaceRoute(route.to, None, route.metric, False, path)
     # A kept IPv4 address has a network, even if the additional addresses are all /32.
-    is_alone = carrier.has_only_single_host_networks(route.via.version) and not (
-        carrier.keep and route.via.version == 4
-    )
-    outside = is_alone and not (route.via.is_link_local or carrier.reaches(route.via))
-    return InterfaceRoute(route.to, route.via, route.metric, outside, path)
+    has_kept_network = interface.keep and route.via.version == 4
+    has_no_network = interface.has_only_single_host_networks(route.via.version) and not has_kept_network
+    is_reachable = route.via.is_link_local or interface.reaches(route.via)
+    return InterfaceRoute(route.to, route.via, route.metric, onlink=has_no_network and not is_reachable, path=path)
 
 
 def _build_interfaces(description: Description, index: int, node: Node) -> Iterator[Interface]:
-    here: Path = ("node", index)
-    lower = [_build_bond(path, bond) for path, bond in merge_network_tables(description, index, "bond")]
-    uppers = [_build_bridge(path, bridge) for path, bridge in merge_network_tables(description, index, "bridge")]
-    uppers += [_build_vlan(path, vlan) for path, vlan in merge_network_tables(description, index, "vlan")]
-    main, own_vlan = _build_main_interfaces(description, here, node, lower + uppers)
-    nics = [main] if main.kind == "nic" else []
-    if main.kind == "bridge" and main.path == here:
-        uppers.insert(0, main)
-    if own_vlan is not None:
-        uppers.append(own_vlan)
-    above = _index_upper_interfaces(uppers)
-    for made in lower:
-        _raise_mtu_for_upper_interfaces(made, above)
-    if main.kind == EXISTING:
-        yield main
-    yield from _build_nics(here, node, nics, lower + uppers)
-    yield from lower
-    vlans = [u for u in uppers if u.kind == "vlan"]
-    bridges = [u for u in uppers if u.kind == "bridge"]
-    names = {bridge.name for bridge in bridges}
-    yield from [vlan for vlan in vlans if vlan.lowers[0] not in names]
+    node_path: Path = ("node", index)
+    bonds = [_build_bond(path, bond) for path, bond in merge_network_tables(description, index, "bond")]
+    bridges = [_build_bridge(path, bridge) for path, bridge in merge_network_tables(description, index, "bridge")]
+    vlans = [_build_vlan(path, vlan) for path, vlan in merge_network_tables(description, index, "vlan")]
+
+    base = _build_base(description, node_path, node, bonds + bridges + vlans)
+    base.main = True
+    if base.kind == "bridge" and base.path == node_path:
+        bridges.insert(0, base)
+    address_vlan = _build_address_vlan(description, node_path, node, base)
+    if address_vlan is not None:
+        vlans.append(address_vlan)
+    _assign_main_address(description, node, address_vlan or base)
+
+    above = _index_upper_interfaces(bridges + vlans)
+    for bond in bonds:
+        _raise_mtu_for_upper_interfaces(bond, above)
+
+    if base.kind == EXISTING:
+        yield base
+    yield from _build_nics(node_path, node, [base] if base.kind == "nic" else [], bonds + bridges + vlans)
+    yield from bonds
+    bridge_names = {bridge.name for bridge in bridges}
+    yield from [vlan for vlan in vlans if vlan.lowers[0] not in bridge_names]
     yield from bridges
-    yield from [vlan for vlan in vlans if vlan.lowers[0] in names]
+    yield from [vlan for vlan in vlans if vlan.lowers[0] in bridge_names]
 
 
-def _build_main_interfaces(
-    description: Description, here: Path, node: Node, tables: list[Interface]
-) -> tuple[Interface, Interface | None]:
-    """Return a node's main bridge (or its substitute), and the VLAN that has the main IP address, if any."""
+def _build_base(description: Description, node_path: Path, node: Node, tables: list[Interface]) -> Interface:
+    """Return a node's main bridge or its substitute, which can be among the interfaces that have `tables`."""
     network = description.network
     nic = node.nic or network.nic
     mtu = node.mtu or network.mtu
-    vlan_id = node.address_vlan or network.address_vlan
-    main: Interface | None
     if not nic and not _has_main_bridge_settings(description, node):
-        main = Interface(EXISTING, "(existing)", here, keys={"name": "nic"})
-    elif (node.address_on or network.address_on) == "nic" and nic:
-        main = next((table for table in tables if table.name == nic), None)
-        if main is None:
-            main = Interface("nic", nic, here, keys={"name": "nic", "mtu": "mtu"}, mtu=mtu, mtu_stated=mtu is not None)
-        elif main.mtu is None:
-            main.mtu, main.mtu_stated = mtu, mtu is not None
-            main.keys = {"mtu": "mtu"}
-    else:
-        main = _build_main_bridge(description, here, node, nic, mtu)
-    main.main = True
-    carrier = main
-    if vlan_id is not None:
-        keys = {"name": "address_vlan", "id": "address_vlan", "parent": "address_vlan", "mtu": "mtu"}
-        carrier = Interface(
-            "vlan",
-            f"{main.name}.{vlan_id}",
-            here,
-            mtu=mtu,
-            mtu_stated=mtu is not None,
-            lowers=(main.name,),
-            vlan_id=vlan_id,
-            keys=keys,
-        )
+        return Interface(EXISTING, "(existing)", node_path, keys={"name": "nic"})
+    if not nic or (node.address_on or network.address_on) != "nic":
+        return _build_main_bridge(description, node_path, node, nic, mtu)
+
+    base = next((table for table in tables if table.name == nic), None)
+    if base is None:
+        return Interface("nic", nic, node_path, keys={"name": "nic", "mtu": "mtu"}, mtu=mtu, mtu_stated=mtu is not None)
+    if base.mtu is None:
+        base.mtu = mtu
+        base.mtu_stated = mtu is not None
+        base.keys = {"mtu": "mtu"}
+    return base
+
+
+def _build_address_vlan(description: Description, node_path: Path, node: Node, base: Interface) -> Interface | None:
+    vlan_id = node.address_vlan or description.network.address_vlan
+    if vlan_id is None:
+        return None
+    mtu = node.mtu or description.network.mtu
+    return Interface(
+        "vlan",
+        f"{base.name}.{vlan_id}",
+        node_path,
+        mtu=mtu,
+        mtu_stated=mtu is not None,
+        lowers=(base.name,),
+        vlan_id=vlan_id,
+        keys={"name": "address_vlan", "id": "address_vlan", "parent": "address_vlan", "mtu": "mtu"},
+    )
+
+
+def _assign_main_address(description: Description, node: Node, carrier: Interface) -> None:
     carrier.own = True
-    carrier.keys = carrier.keys | _OWN
+    carrier.keys = carrier.keys | _MAIN_ADDRESS_KEYS
     carrier.keep = node.address == "keep"
     carrier.address = None if node.address == "keep" else node.address
-    carrier.address6, carrier.addresses = node.address6, node.addresses
-    carrier.gateway = node.gateway or network.gateway
-    carrier.gateway6 = node.gateway6 or network.gateway6
-    return main, None if carrier is main else carrier
+    carrier.address6 = node.address6
+    carrier.addresses = node.addresses
+    carrier.gateway = node.gateway or description.network.gateway
+    carrier.gateway6 = node.gateway6 or description.network.gateway6
 
 
 def _has_main_bridge_settings(description: Description, node: Node) -> bool:
@@ -168,16 +179,18 @@ def _has_main_bridge_settings(description: Description, node: Node) -> bool:
     return node.address == "keep" or not explicit.isdisjoint(MAIN_BRIDGE_KEYS)
 
 
-def _build_main_bridge(description: Description, here: Path, node: Node, nic: str | None, mtu: int | None) -> Interface:
+def _build_main_bridge(
+    description: Description, node_path: Path, node: Node, nic: str | None, mtu: int | None
+) -> Interface:
     network = description.network
     ports = node.ports or network.ports
     return Interface(
         "bridge",
         node.bridge_name or network.bridge_name,
-        here,
+        node_path,
         mtu=mtu,
         mtu_stated=mtu is not None,
-        lowers=(*((nic,) if nic else ()), *ports),
+        lowers=(nic, *ports) if nic else ports,
         further_ports=len(ports),
         keys={
             "name": "bridge_name",
@@ -217,7 +230,7 @@ def _build_bridge(path: Path, bridge: Bridge) -> Interface:
         addresses=bridge.addresses,
         mtu=bridge.mtu,
         mtu_stated=bridge.mtu is not None,
-        lowers=(*((bridge.port,) if bridge.port else ()), *bridge.ports),
+        lowers=(bridge.port, *bridge.ports) if bridge.port else bridge.ports,
         further_ports=len(bridge.ports),
         masquerade=bridge.masquerade,
         routed=bridge.routed,
@@ -226,7 +239,7 @@ def _build_bridge(path: Path, bridge: Bridge) -> Interface:
 
 
 def _build_vlan(path: Path, vlan: Vlan | CommonVlan) -> Interface:
-    made = Interface(
+    interface = Interface(
         "vlan",
         vlan.name or f"{vlan.parent}.{vlan.id}",
         path,
@@ -236,8 +249,8 @@ def _build_vlan(path: Path, vlan: Vlan | CommonVlan) -> Interface:
         vlan_id=vlan.id,
     )
     if isinstance(vlan, Vlan):
-        made.address, made.address6, made.addresses = vlan.address, vlan.address6, vlan.addresses
-    return made
+        interface.address, interface.address6, interface.addresses = vlan.address, vlan.address6, vlan.addresses
+    return interface
 
 
 def _build_bond(path: Path, bond: Bond) -> Interface:
@@ -297,7 +310,7 @@ def _compute_needed_mtu(interface: Interface, above: dict[str, list[Interface]])
     return max(stated, default=None)
 
 
-def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Interface]) -> Iterator[Interface]:
+def _build_nics(node_path: Path, node: Node, nics: list[Interface], others: list[Interface]) -> Iterator[Interface]:
     """Yield the physical NICs of a node that the description configures or mentions.
 
     These are the NIC with the main IP address, NICs with their own table, and NICs that other interfaces use.
@@ -305,22 +318,24 @@ def _build_nics(here: Path, node: Node, nics: list[Interface], others: list[Inte
     nics += [
         Interface(
             "nic",
-            stated.name,
-            (*here, "interface", i),
-            address=stated.address,
-            address6=stated.address6,
-            addresses=stated.addresses,
-            mtu=stated.mtu,
-            mtu_stated=stated.mtu is not None,
+            table.name,
+            (*node_path, "interface", i),
+            address=table.address,
+            address6=table.address6,
+            addresses=table.addresses,
+            mtu=table.mtu,
+            mtu_stated=table.mtu is not None,
         )
-        for i, stated in enumerate(node.interface)
+        for i, table in enumerate(node.interface)
     ]
-    known = {interface.name for interface in [*nics, *others]}
+
+    names = {interface.name for interface in [*nics, *others]}
     for other in others:
         for lower in other.lowers:
-            if lower not in known:
-                known.add(lower)
+            if lower not in names:
+                names.add(lower)
                 nics.append(Interface("nic", lower, other.path))
+
     above = _index_upper_interfaces(others)
     for nic in nics:
         _raise_mtu_for_upper_interfaces(nic, above)

@@ -5,14 +5,13 @@ from __future__ import annotations
 import ipaddress
 
 from pvegen.describe.derivation.views import NodeView, View
-
-Address = ipaddress.IPv4Address | ipaddress.IPv6Address
+from pvegen.support.ip_types import IPAddress, IPInterface
 
 
 def list_named_nodes(view: View) -> list[NodeView]:
     """Return the nodes that are among the time servers, by a name or by an address."""
-    found = [find_server_node(view, server) for server in view.description.time.servers]
-    return [node for node in view.nodes if node in found]
+    named = [find_server_node(view, server) for server in view.description.time.servers]
+    return [node for node in view.nodes if node in named]
 
 
 def list_serving_nodes(view: View) -> list[NodeView]:
@@ -49,9 +48,9 @@ def find_server_node(view: View, server: str) -> NodeView | None:
     return None
 
 
-def list_client_addresses(view: View) -> list[Address]:
+def list_client_addresses(view: View) -> list[IPAddress]:
     """Return the described addresses that a node's query to a serving node can come from."""
-    clients: list[Address] = []
+    clients: list[IPAddress] = []
     for server in view.description.time.servers:
         if serving_node := find_server_node(view, server):
             destination = _resolve(view, server) or serving_node.host_address
@@ -60,13 +59,14 @@ def list_client_addresses(view: View) -> list[Address]:
     return list(dict.fromkeys(clients))
 
 
-def _list_source_addresses(node: NodeView, destination: Address | None) -> list[Address]:
+def _list_source_addresses(node: NodeView, destination: IPAddress | None) -> list[IPAddress]:
     """Return the node's addresses in the network of the destination. Without one, a route may select any address."""
-    in_network = [one.ip for one in _list_interface_addresses(node) if destination and destination in one.network]
+    assigned = _list_interface_addresses(node)
+    in_network = [address.ip for address in assigned if destination and destination in address.network]
     return in_network or _list_addresses(node)
 
 
-def _resolve(view: View, server: str) -> Address | None:
+def _resolve(view: View, server: str) -> IPAddress | None:
     """Return the address of a server that is given as one, or that `extra_hosts` lists."""
     for line in view.description.network.extra_hosts:
         address, *names = line.lower().split()
@@ -78,10 +78,10 @@ def _resolve(view: View, server: str) -> Address | None:
         return None
 
 
-def _list_addresses(node: NodeView) -> list[Address]:
-    addresses = [one.ip for one in _list_interface_addresses(node)]
+def _list_addresses(node: NodeView) -> list[IPAddress]:
+    addresses = [address.ip for address in _list_interface_addresses(node)]
     return [node.host_address, *addresses] if node.host_address else addresses
 
 
-def _list_interface_addresses(node: NodeView) -> list[ipaddress.IPv4Interface | ipaddress.IPv6Interface]:
-    return [one for interface in node.interfaces for one in (*interface.first_addresses, *interface.addresses)]
+def _list_interface_addresses(node: NodeView) -> list[IPInterface]:
+    return [address for interface in node.interfaces for address in interface.all_addresses]

@@ -10,13 +10,13 @@ import ipaddress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import count
-from typing import Any
 
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.network import derive_interfaces
 from pvegen.describe.model.description import Description
 from pvegen.describe.model.node import Node
 from pvegen.document.source import Path
+from pvegen.support.ip_types import IPAddress, IPNetwork
 from pvegen.tables import has_host_table, list_used_tables
 from pvegen.tables.keys import TableKeys
 
@@ -29,7 +29,7 @@ class Link:
     """A node's end of a corosync link: the link number, the node's address and an optional priority."""
 
     number: int
-    address: Any
+    address: IPAddress
     priority: int | None
 
 
@@ -37,6 +37,7 @@ class Link:
 class NodeView:
     """One node with all its settings, including those derived from the rest of the description.
 
+    - `node`, `path`: its [[node]] table as written, and the key path of that table.
     - `interfaces`: its network interfaces, with ports and parents before the interfaces on top of them.
     - `creates`: whether this node creates the cluster.
     - `member`: the name of the node through which it joins the cluster, or None.
@@ -60,12 +61,12 @@ class NodeView:
     @property
     def base(self) -> Interface:
         """The node's main bridge, or the interface used instead if `address_on` is "nic" or `nic` is omitted."""
-        return next(i for i in self.interfaces if i.main)
+        return next(interface for interface in self.interfaces if interface.main)
 
     @property
     def main(self) -> Interface:
         """The interface that carries the node's main address; by default the main bridge."""
-        return next(i for i in self.interfaces if i.own)
+        return next(interface for interface in self.interfaces if interface.own)
 
     @property
     def manages_main_bridge(self) -> bool:
@@ -88,9 +89,10 @@ class NodeView:
     @cached_property
     def sibling_addresses(self) -> list[str]:
         """The node's other described addresses in the network of `host_address`."""
-        found = [one for interface in self.interfaces for one in (interface.address, *interface.addresses) if one]
-        networks = [one.network for one in found if one.ip == self.host_address]
-        return [str(one.ip) for one in found if one.ip != self.host_address and any(one.ip in net for net in networks)]
+        addresses = [address for interface in self.interfaces for address in interface.all_addresses]
+        host_networks = [address.network for address in addresses if address.ip == self.host_address]
+        others = [address.ip for address in addresses if address.ip != self.host_address]
+        return [str(other) for other in others if any(other in network for network in host_networks)]
 
     def interface(self, name: str) -> Interface | None:
         """Return the interface with this name, or None."""
@@ -121,7 +123,7 @@ class View:
 
     @cached_property
     def has_host_code(self) -> bool:
-        """Whether the scripts must be able to undo and guard host tables."""
+        """Whether the scripts must be able to undo and guard host tables, such as [[file]] and [kernel]."""
         return self.description.format != 2 or has_host_table(self.description)
 
     @property
@@ -157,6 +159,7 @@ def derive_cluster_settings(description: Description) -> View:
         )
         view.links = _derive_node_corosync_links(description, numbers, view)
         nodes.append(view)
+
     joined: dict[str | None, list[str]] = {}
     for view in nodes:
         joined.setdefault(view.member, []).append(view.name)
@@ -173,6 +176,8 @@ def sort_nodes_in_run_order(nodes: list[NodeView]) -> list[NodeView]:
     joiners: dict[str | None, list[NodeView]] = {}
     for node in nodes:
         joiners.setdefault(None if node.creates else node.member, []).append(node)
+
+    # The list grows during the loop, which makes this a breadth-first search from the creating node.
     order = joiners.pop(None, [])
     for node in order:
         order += joiners.pop(node.name, [])
@@ -186,10 +191,10 @@ def assign_link_numbers(description: Description) -> list[int]:
     return [next(free) if link.number is None else link.number for link in description.link]
 
 
-def find_addresses_in_network(view: NodeView, network: Any) -> list[Any]:
+def find_addresses_in_network(view: NodeView, network: IPNetwork) -> list[IPAddress]:
     """Return the node's primary interface addresses that are in a network, without prefix lengths."""
-    every = (address for interface in view.interfaces for address in interface.first_addresses)
-    return [address.ip for address in every if address.version == network.version and address.ip in network]
+    addresses = (address for interface in view.interfaces for address in interface.first_addresses)
+    return [address.ip for address in addresses if address.version == network.version and address.ip in network]
 
 
 def _derive_node_corosync_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:
@@ -212,9 +217,9 @@ def list_forwarding_sysctls(node: NodeView, interface: Interface) -> list[str]:
     """
     if not (interface.masquerade or interface.routed):
         return []
-    found = ["net/ipv4/ip_forward"] if interface.address else []
+    paths = ["net/ipv4/ip_forward"] if interface.address else []
     if interface.routed and interface.address:
-        found.append(f"net/ipv4/conf/{node.main.name}/proxy_arp")
+        paths.append(f"net/ipv4/conf/{node.main.name}/proxy_arp")
     if interface.address6:
-        found.append("net/ipv6/conf/all/forwarding")
-    return found
+        paths.append("net/ipv6/conf/all/forwarding")
+    return paths

@@ -1,4 +1,8 @@
-"""Generates example values that fit the rest of a description, so that following a hint causes no new error."""
+"""Generates example values that fit the rest of a description, so that following a hint causes no new error.
+
+`data` is the description's unchecked TOML, so any value can have any type. A key's `kind` is its value type, or the
+class of its table. `Kind.base` names its TOML types, as in "string or integer".
+"""
 
 from __future__ import annotations
 
@@ -22,18 +26,22 @@ _BOOLEANS = {"true": True, "yes": True, "on": True, "1": True, "false": False, "
 
 def suggest_example_value(key: Key, path: Path, data: dict[str, Any]) -> str:
     """Return an example value in TOML syntax for the key at `path`. `data` is the entire description."""
-    nodes = [node for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
+    nodes = [node for node in _as_list(data.get("node")) if isinstance(node, dict)]
     network = data.get("network")
-    found = None
+    suggestion = None
     if path[0] == "node" and path[2:] == ("name",):
-        found = _suggest_node_name(nodes)
+        suggestion = _suggest_node_name(nodes)
     elif path[0] == "node" and path[2:] == ("address",):
-        found = _suggest_node_address(nodes, network if isinstance(network, dict) else {})
+        suggestion = _suggest_node_address(nodes, network if isinstance(network, dict) else {})
     elif path[-1] == "parent":
         # The main bridge exists on every node.
-        stated = network.get("bridge_name") if isinstance(network, dict) else None
-        found = stated or Network.KEYS["bridge_name"].default
-    return f'"{found}"' if isinstance(found, str) and re.fullmatch("[A-Za-z0-9./-]+", found) else key.example
+        bridge_name = network.get("bridge_name") if isinstance(network, dict) else None
+        suggestion = bridge_name or Network.KEYS["bridge_name"].default
+    return (
+        f'"{suggestion}"'
+        if isinstance(suggestion, str) and re.fullmatch("[A-Za-z0-9./-]+", suggestion)
+        else key.example
+    )
 
 
 def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[str, Any]) -> list[str]:
@@ -43,22 +51,24 @@ def suggest_table_lines(kind: type[Table], value: Any, path: Path, data: dict[st
     key that accepts it. `path` is the table's key path in `data`, the entire description.
     """
     required = [name for name, key in kind.KEYS.items() if key.default is REQUIRED and not isinstance(key.kind, type)]
-    plain = bool(required) and (not isinstance(value, str) or (value.isascii() and value.isprintable()))
-    lines, placed = [], False
+    is_printable = not isinstance(value, str) or (value.isascii() and value.isprintable())
+    accepting_keys = (name for name in required if _accepts_unconverted(kind.KEYS[name], value))
+    key_for_value = next(accepting_keys, None) if is_printable else None
+
+    lines = []
     for name in required or list(kind.KEYS)[:1]:
-        of = kind.KEYS[name].kind
-        if (
-            plain
-            and not placed
-            and isinstance(of, Kind)
-            and get_toml_type_name(value) == of.base
-            and is_valid_for_value_type(of, value)
-        ):
-            lines.append(f"{spell_key(name)} = {format_toml_value(value)}")
-            placed = True
+        if name == key_for_value:
+            text = format_toml_value(value)
         else:
-            lines.append(f"{spell_key(name)} = {suggest_example_value(kind.KEYS[name], (*path, name), data)}")
+            text = suggest_example_value(kind.KEYS[name], (*path, name), data)
+        lines.append(f"{spell_key(name)} = {text}")
     return lines
+
+
+def _accepts_unconverted(key: Key, value: Any) -> bool:
+    if not isinstance(key.kind, Kind) or get_toml_type_name(value) != key.kind.base:
+        return False
+    return is_valid_for_value_type(key.kind, value)
 
 
 def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any]) -> str:
@@ -70,19 +80,23 @@ def suggest_key_value_line(key: Key, path: Path, value: Any, data: dict[str, Any
     name = spell_key(str(path[-1]))
     if value is None:
         return f"{name} = {suggest_example_value(key, path, data)}"
-    right = None
+
+    text = None
     if isinstance(key.kind, ListOf):
-        items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else _as_table_list(value)
-        meant = [_format_own_value(key.kind.item, item, data) for item in items]
-        right = None if None in meant else f"[{', '.join(map(str, meant))}]"
+        items = re.split(r"[,;\s]+", value.strip()) if isinstance(value, str) else _as_list(value)
+        item_texts = [_format_user_value(key.kind.item, item, data) for item in items]
+        text = None if None in item_texts else f"[{', '.join(map(str, item_texts))}]"
     elif name == "root_login" and parse_bool(value) is False:
-        right = '"no"'  # the next check explains why this choice is not valid
+        text = '"no"'  # the next check explains why this choice is not valid
     elif isinstance(key.kind, Kind):
-        right = _format_own_value(key.kind, value[0] if isinstance(value, list) and len(value) == 1 else value, data)
-    return f"{name} = {right}" if right and right.isprintable() and len(right) <= _LONGEST_VALUE else name
+        if isinstance(value, list) and len(value) == 1:
+            value = value[0]
+        text = _format_user_value(key.kind, value, data)
+
+    return f"{name} = {text}" if text and text.isprintable() and len(text) <= _LONGEST_VALUE else name
 
 
-def _format_own_value(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
+def _format_user_value(kind: Kind, value: Any, data: dict[str, Any]) -> str | None:
     """Return a scalar in TOML syntax, or None for another value. If it is not valid, the next check explains why."""
     if not isinstance(value, str | int):
         return None
@@ -93,10 +107,10 @@ def could_accept_value(key: Key, value: Any, data: dict[str, Any]) -> bool:
     """Return whether a value has the key's type or can be converted to a valid value for it."""
     if isinstance(key.kind, type | MapOf) or value == BROKEN:
         return True
-    of = key.kind.item if isinstance(key.kind, ListOf) else key.kind
+    kind = key.kind.item if isinstance(key.kind, ListOf) else key.kind
     items = value if isinstance(value, list) and isinstance(key.kind, ListOf) else [value]
     return all(
-        get_toml_type_name(item) in of.base.split(" or ") or _coerce_to_expected_type(of, item, data) is not None
+        get_toml_type_name(item) in kind.base.split(" or ") or _coerce_to_expected_type(kind, item, data) is not None
         for item in items
     )
 
@@ -127,19 +141,20 @@ def parse_bool(value: Any) -> bool | None:
 
 def _guess_prefix_length(data: dict[str, Any]) -> int:
     """Return the prefix length of the first node address that is in CIDR notation, or 24 if there is none."""
-    nodes = [node.get("address") for node in _as_table_list(data.get("node")) if isinstance(node, dict)]
+    nodes = [node.get("address") for node in _as_list(data.get("node")) if isinstance(node, dict)]
     stated = list(_parse_ipv4_addresses([address for address in nodes if "/" in str(address)]))
     return stated[0].network.prefixlen if stated else 24
 
 
-def _as_table_list(value: object) -> list[Any]:
+def _as_list(value: object) -> list[Any]:
     return value if isinstance(value, list) else [value]
 
 
 def _suggest_node_name(nodes: list[dict[str, Any]]) -> str:
     """Return the first of the names pve1, pve2 and so on that no node uses."""
     taken = {str(node.get("name")).lower() for node in nodes}
-    return next(name for number in range(1, len(nodes) + 2) if (name := f"pve{number}") not in taken)
+    candidates = (f"pve{number}" for number in range(1, len(nodes) + 2))
+    return next(name for name in candidates if name not in taken)
 
 
 def _suggest_node_address(nodes: list[dict[str, Any]], network: dict[str, Any]) -> str | None:
@@ -147,7 +162,8 @@ def _suggest_node_address(nodes: list[dict[str, Any]], network: dict[str, Any]) 
     stated = list(_parse_ipv4_addresses([node.get("address") for node in nodes]))
     if not stated:
         return None
-    taken = {one.ip for one in stated} | {one.ip for one in _parse_ipv4_addresses([network.get("gateway")])}
+    gateways = _parse_ipv4_addresses([network.get("gateway")])
+    taken = {address.ip for address in (*stated, *gateways)}
     last = stated[-1]
     free = last.ip
     while free in taken:

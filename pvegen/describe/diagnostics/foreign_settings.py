@@ -1,6 +1,7 @@
 """Recognizes settings written in the style of other programs, and translates them to description keys.
 
 Each case has its own message, because suggesting a similar key name would only lead to another error.
+In a message's values, `right` is the corrected line, and `lines` are tables to add.
 """
 
 from __future__ import annotations
@@ -26,7 +27,8 @@ _NO_ADDRESS = frozenset({"dhcp", "auto", "automatic", "dynamic", "slaac", "stati
 class ForeignSetting(NamedTuple):
     """A setting that the user wrote in another program's style, such as a separate `netmask`.
 
-    It holds the error's name, the key that was written, the key that was meant, and the values for the error message.
+    It holds the error's name, the key that was written, and the values for the error message. `meant` is the key that
+    should have been written, or "" if the data has been corrected and later checks can rely on it.
     """
 
     error_name: str
@@ -43,70 +45,104 @@ def correct_foreign_settings(
     Each is replaced in `data` with its pvegen equivalent if that is unambiguous. `table` is the table name, such as
     "node.bond". `bonds` returns the bond names that are already taken.
     """
-    keys = kind.KEYS
-    for name in [name for name in _MASKS if name in data and name not in keys]:
-        yield _merge_netmask_into_address(name, data)
-    has_bonds = "nic" in keys and "bond" in keys
-    single = _SEVERAL_NICS if has_bonds else [name for name, key in keys.items() if key.kind is NIC and name != "name"]
-    for name in [name for name in data if name in single and _split_interface_names(data[name])]:
-        nics = _split_interface_names(data.pop(name))
-        yield _convert_nics_to_bond(name, "nic" if has_bonds else name, table, nics, bonds(), data)
-    for name in [name for name in data if "bond" in keys and re.fullmatch("bond[0-9]{1,4}", name)]:
-        if (
-            isinstance(data.get("bond", []), list)
-            and (nics := _split_interface_names(data[name]))
-            and all(map(_is_nic, nics))
-        ):
+    for name in _MASKS:
+        if name in data and name not in kind.KEYS:
+            yield _merge_netmask_into_address(name, data)
+    yield from _remove_nic_lists(kind, table, data, bonds)
+    if "bond" in kind.KEYS:
+        yield from _convert_bond_keys_to_tables(table, data)
+    if "address_vlan" in kind.KEYS:
+        yield from _remove_vlan_number(table, data)
+    yield from _add_name_suffixes(kind, data)
+
+
+def _remove_nic_lists(
+    kind: type[Table], table: str, data: dict[str, Any], bonds: Callable[[], set[str]]
+) -> Iterator[ForeignSetting]:
+    """Handle `nic = ["eth0", "eth1"]`, where one interface is expected."""
+    has_bonds = "nic" in kind.KEYS and "bond" in kind.KEYS
+    if has_bonds:
+        nic_keys = list(_SEVERAL_NICS)
+    else:
+        nic_keys = [name for name, key in kind.KEYS.items() if key.kind is NIC and name != "name"]
+
+    for name in list(data):
+        nics = _split_interface_names(data[name]) if name in nic_keys else []
+        if nics:
             del data[name]
-            data["bond"] = [*data.get("bond", []), {"name": name, "nics": nics}]
-            lines = f'[[{table}.bond]]\nname = "{name}"\nnics = [{", ".join(map(format_toml_value, nics))}]'
-            yield ForeignSetting(
-                "value_instead_of_table", name, "", {"found": GlossaryTerm("array"), "lines": VerbatimText(lines)}
-            )
-    if "address_vlan" in keys and (number := _parse_integer(data.get("vlan"))):
+            yield _convert_nics_to_bond(name, "nic" if has_bonds else name, table, nics, bonds(), data)
+
+
+def _convert_bond_keys_to_tables(table: str, data: dict[str, Any]) -> Iterator[ForeignSetting]:
+    """Handle `bond0 = ["eth0", "eth1"]`."""
+    if not isinstance(data.get("bond", []), list):
+        return
+    for name in [name for name in data if re.fullmatch("bond[0-9]{1,4}", name)]:
+        nics = _split_interface_names(data[name])
+        if not nics or not all(map(_is_nic, nics)):
+            continue
+        del data[name]
+        data["bond"] = [*data.get("bond", []), {"name": name, "nics": nics}]
+
+        lines = f'[[{table}.bond]]\nname = "{name}"\nnics = [{", ".join(map(format_toml_value, nics))}]'
+        facts = {"found": GlossaryTerm("array"), "lines": VerbatimText(lines)}
+        yield ForeignSetting("value_instead_of_table", name, "", facts)
+
+
+def _remove_vlan_number(table: str, data: dict[str, Any]) -> Iterator[ForeignSetting]:
+    """Handle `vlan = 10`, which can mean `address_vlan` or a VLAN interface."""
+    if number := _parse_integer(data.get("vlan")):
         del data["vlan"]
-        lines = f"[[{table}.vlan]]\nparent = {format_toml_value(str(data.get('nic') or 'eth0'))}\nid = {number}"
-        yield ForeignSetting(
-            "vlan_number_without_purpose", "vlan", "address_vlan", {"number": number, "lines": VerbatimText(lines)}
-        )
-    for name in [name for name, value in data.items() if isinstance(value, str) and f"{name}_name" in keys]:
-        data.setdefault(f"{name}_name", value := data.pop(name))
-        yield ForeignSetting(
-            "misspelled_key", name, "", {"right": VerbatimText(f"{name}_name = {format_toml_value(value)}")}
-        )
+        parent = format_toml_value(str(data.get("nic") or "eth0"))
+        lines = VerbatimText(f"[[{table}.vlan]]\nparent = {parent}\nid = {number}")
+        yield ForeignSetting("vlan_number_without_purpose", "vlan", "address_vlan", {"number": number, "lines": lines})
+
+
+def _add_name_suffixes(kind: type[Table], data: dict[str, Any]) -> Iterator[ForeignSetting]:
+    """Handle `bridge = "vmbr0"` in place of `bridge_name`."""
+    for name, value in list(data.items()):
+        if isinstance(value, str) and f"{name}_name" in kind.KEYS:
+            del data[name]
+            data.setdefault(f"{name}_name", value)
+            line = VerbatimText(f"{name}_name = {format_toml_value(value)}")
+            yield ForeignSetting("misspelled_key", name, "", {"right": line})
 
 
 def convert_name_address_pairs_to_nodes(data: dict[str, Any]) -> ForeignSetting | None:
     """Convert lines such as `pve1 = "10.0.0.251/24"` to [[node]] tables, placed after any existing ones."""
-    there = data.get("node", [])
     for name in ("node", "nodes", "hosts"):
-        table = data.get(name)
-        if not isinstance(table, dict) or not table or not all(map(_is_address, table.values())):
+        existing_nodes = [] if name == "node" else data.get("node", [])
+        if not _maps_names_to_addresses(data.get(name)) or not isinstance(existing_nodes, list):
             continue
-        if set(table) & {"name", "address"}:
+        if name == "hosts" and existing_nodes:  # these are other machines
             continue
-        if name != "node" and (not isinstance(there, list) or (name == "hosts" and there)):
-            continue
-        del data[name]
-        known = {one.get("name") for one in there if isinstance(one, dict)} if name != "node" else set()
-        addresses = {
-            node: address if "/" in address else f"{address}/24" for node, address in table.items() if node not in known
-        }
-        if not addresses:
-            return ForeignSetting("redundant_list_of_tables", name, "", {"header": "[[node]]", "names": []})
-        nodes = [{"name": node, "address": address} for node, address in addresses.items()]
-        lines = [
-            f"[[node]]\nname = {format_toml_value(one['name'])}\naddress = {format_toml_value(one['address'])}"
-            for one in nodes
-        ]
-        data["node"] = [*(there if name != "node" else []), *nodes]
-        return ForeignSetting(
-            "several_nodes_in_one_table",
-            name,
-            "node",
-            {"lines": VerbatimText("\n".join(lines[:_MOST_NICS])), "names": list(addresses)},
-        )
+        return _convert_table_to_nodes(name, existing_nodes, data)
     return None
+
+
+def _maps_names_to_addresses(table: object) -> bool:
+    if not isinstance(table, dict) or not table or "name" in table or "address" in table:
+        return False
+    return all(map(_is_address, table.values()))
+
+
+def _convert_table_to_nodes(table_name: str, existing_nodes: list[Any], data: dict[str, Any]) -> ForeignSetting:
+    existing_names = {node.get("name") for node in existing_nodes if isinstance(node, dict)}
+    addresses = data.pop(table_name)
+    new_nodes, tables = [], []
+    for name, address in addresses.items():
+        if name in existing_names:
+            continue
+        if "/" not in address:
+            address += "/24"
+        new_nodes.append({"name": name, "address": address})
+        tables.append(f"[[node]]\nname = {format_toml_value(name)}\naddress = {format_toml_value(address)}")
+    if not new_nodes:
+        return ForeignSetting("redundant_list_of_tables", table_name, "", {"header": "[[node]]", "names": []})
+
+    data["node"] = [*existing_nodes, *new_nodes]
+    facts = {"lines": VerbatimText("\n".join(tables[:_MOST_NICS])), "names": [node["name"] for node in new_nodes]}
+    return ForeignSetting("several_nodes_in_one_table", table_name, "node", facts)
 
 
 def _is_address(value: Any) -> bool:
@@ -164,7 +200,8 @@ def _convert_nics_to_bond(
     shown = ", ".join(escape_unprintable(f'"{nic[:_LONGEST_NAME]}"') for nic in nics[:_MOST_NICS])
     if len(nics) == 1:
         return ForeignSetting("list_instead_of_value", name, meant, {"right": VerbatimText(f"{meant} = {shown}")})
-    bond = next(bond for number in count() if (bond := f"bond{number}") not in bonds)
+
+    bond = next(f"bond{number}" for number in count() if f"bond{number}" not in bonds)
     lines = f'[[{table.partition(".")[0]}.bond]]\nname = "{bond}"\nnics = [{shown}]'
     error_name = "nic_list_beside_nic" if meant in data else "several_nics_in_bridge"
     return ForeignSetting(

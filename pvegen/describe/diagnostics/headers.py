@@ -1,4 +1,7 @@
-"""Detects table headers that are missing, misnamed, or written in another language's syntax."""
+"""Detects table headers that are missing, misnamed, or written in another language's syntax.
+
+A row is a line's index. A table's name is its header without brackets, and its kind is its model class.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +25,10 @@ _FOREIGN_HEADER = re.compile(r"\s*(?:-\s+)?[<({\"']*([\w.-]+)[>)}\"']*\s*[:={(\[
 
 def guess_intended_header(line: str) -> str | None:
     """Return the TOML header that a line such as `network:` or `network {` stands for, or None."""
-    found = _FOREIGN_HEADER.fullmatch(line)
-    if found is None:
+    match = _FOREIGN_HEADER.fullmatch(line)
+    if match is None:
         return None
-    name = found[1].lower()
+    name = match[1].lower()
     headers = {header.strip("[]"): header for header, _, _ in list_tables()}
     return headers.get(name) or headers.get(name.removesuffix("s"))
 
@@ -36,49 +39,62 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
     A header is missing where consecutive keys form a complete table, and the current table either does not accept those
     keys or already has them.
     """
-    kinds = {header.strip("[]"): (header, kind) for header, kind, _ in list_tables()}
-    there = {found[1] for line in lines if (found := _HEADER.fullmatch(line))}
-    found_rows = {}
-    name, kind, stated = "", kinds[""][1], set[str]()
+    headers = {header.strip("[]"): header for header, _, _ in list_tables()}
+    kinds = {header.strip("[]"): kind for header, kind, _ in list_tables()}
+    present_tables = set(_map_rows_to_table_names(lines).values())
+    missing = {}
+    table = ""
+    keys_in_table: set[str] = set()
     for row, line in enumerate(lines):
         if header := _HEADER.fullmatch(line):
-            name, stated = header[1], set()
-            kind = kinds[name][1] if name in kinds else Table
-        elif (key := _KEY.match(line)) and kind is not Table:
-            if not kind.find_key(key[1]) or spell_key(key[1]) in stated:
-                candidates = dict(_find_tables_accepting_keys(set(_iter_consecutive_keys(lines, row)), there))
-                if likely := _pick_likeliest_table(name, candidates):
-                    name, kind, stated = likely, candidates[likely], set()
-                    found_rows[row] = kinds[likely][0]
-                    there.add(likely)
-            stated.add(spell_key(key[1]))
-    return found_rows
+            table, keys_in_table = header[1], set()
+            continue
+        key = _KEY.match(line)
+        if key is None or table not in kinds:
+            continue
+
+        is_out_of_place = not kinds[table].find_key(key[1]) or spell_key(key[1]) in keys_in_table
+        if is_out_of_place:
+            candidates = dict(_find_tables_accepting_keys(set(_iter_consecutive_keys(lines, row)), present_tables))
+            if likely := _pick_likeliest_table(table, candidates):
+                table, keys_in_table = likely, set()
+                missing[row] = headers[table]
+                present_tables.add(table)
+        keys_in_table.add(spell_key(key[1]))
+    return missing
+
+
+def _map_rows_to_table_names(lines: list[str]) -> dict[int, str]:
+    return {row: header[1] for row, line in enumerate(lines) if (header := _HEADER.fullmatch(line))}
 
 
 def find_misnamed_headers(lines: list[str]) -> dict[int, str]:
     """Find TOML headers that contain an object's name, such as [storage.nas]. Return {line index: corrected lines}."""
     kinds = {header.strip("[]"): kind for header, kind, _ in list_tables()}
-    known = [name.rpartition(".")[2] for name in kinds if name]
-    outer = {name for name in kinds if name in Description.KEYS} - {"node"}
-    found = {}
-    for row, line in enumerate(lines):
-        header = _HEADER.fullmatch(line)
-        if header is None or header[1] in kinds:
-            continue
-        above, _, name = header[1].rpartition(".")
-        if re.fullmatch("bond[0-9]+", name) and above in ("", "network", "node"):
-            found[row] = f'[[{above or "network"}.bond]]\nname = "{name}"'
+    corrections = {}
+    for row, table in _map_rows_to_table_names(lines).items():
+        if table in kinds:
             continue
         keys = set(_iter_consecutive_keys(lines, row + 1))
-        if above in outer and (right := _rewrite_named_header(above, kinds[above], name, keys)):
-            found[row] = right
-            continue
-        is_node = above in ("", "node", "nodes", "hosts") and not name.startswith("vmbr")
-        if not is_node or "address" not in keys or not keys <= set(kinds["node"].KEYS):
-            continue
-        if find_closest_match(name, known) is None:
-            found[row] = "[[node]]" if "name" in keys else f'[[node]]\nname = "{name}"'
-    return found
+        if corrected := _correct_misnamed_header(table, keys, kinds):
+            corrections[row] = corrected
+    return corrections
+
+
+def _correct_misnamed_header(table: str, keys: set[str], kinds: dict[str, type[Table]]) -> str | None:
+    parent, _, name = table.rpartition(".")
+    if re.fullmatch("bond[0-9]+", name) and parent in ("", "network", "node"):
+        return f'[[{parent or "network"}.bond]]\nname = "{name}"'
+    if parent != "node" and parent in kinds and parent in Description.KEYS:
+        return _rewrite_named_header(parent, kinds[parent], name, keys)
+
+    is_node = parent in ("", "node", "nodes", "hosts") and not name.startswith("vmbr")
+    if not is_node or "address" not in keys or not keys <= set(kinds["node"].KEYS):
+        return None
+    is_misspelled_table = find_closest_match(name, [other.rpartition(".")[2] for other in kinds if other])
+    if is_misspelled_table:
+        return None
+    return "[[node]]" if "name" in keys else f'[[node]]\nname = "{name}"'
 
 
 def _rewrite_named_header(table: str, kind: type[Table], name: str, keys: set[str]) -> str | None:
@@ -95,9 +111,10 @@ def find_plural_headers(lines: list[str]) -> dict[int, str]:
 
     Return {line index: singular header}.
     """
-    headers = {row: found[1] for row, line in enumerate(lines) if (found := _HEADER.fullmatch(line))}
-    owners = {name.partition(".")[0] for name in headers.values() if "." in name} & SEVERAL
-    return {row: f"[[{name[:-1].lower()}]]" for row, name in headers.items() if name[:-1].lower() in owners - {name}}
+    names = _map_rows_to_table_names(lines)
+    repeatable_parents = {name.partition(".")[0] for name in names.values() if "." in name} & SEVERAL
+    singulars = {row: name[:-1].lower() for row, name in names.items()}
+    return {row: f"[[{singular}]]" for row, singular in singulars.items() if singular in repeatable_parents}
 
 
 def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
@@ -112,24 +129,27 @@ def _iter_consecutive_keys(lines: list[str], row: int) -> Iterator[str]:
             yield spell_key(key[1])
 
 
-def _find_tables_accepting_keys(keys: set[str], there: set[str]) -> Iterator[tuple[str, type[Table]]]:
+def _find_tables_accepting_keys(keys: set[str], present_tables: set[str]) -> Iterator[tuple[str, type[Table]]]:
     """Yield the description tables for which `keys` would be a valid and complete set of keys.
 
-    A table that may appear only once is skipped if its name is already in `there`.
+    A table that may appear only once is skipped if its name is already in `present_tables`.
     """
-    for name, is_single, kind, needed in _list_required_keys_by_table() if len(keys) > 1 else ():
-        if needed <= keys and all(map(kind.find_key, keys)) and not (is_single and name in there):
+    if len(keys) <= 1:
+        return
+    for name, is_single, kind, needed in _list_required_keys_by_table():
+        if needed <= keys and all(map(kind.find_key, keys)) and not (is_single and name in present_tables):
             yield name, kind
 
 
 @cache
 def _list_required_keys_by_table() -> list[tuple[str, bool, type[Table], set[str]]]:
     """Return each table's name, whether it can appear only once, its class and its required keys."""
-    needed = [
-        {spell_key(name) for name, key in kind.KEYS.items() if key.default is REQUIRED} for _, kind, _ in list_tables()
-    ]
-    found = zip(list_tables(), needed, strict=True)
-    return [(header.strip("[]"), header[1] != "[", kind, keys) for (header, kind, _), keys in found if header]
+    tables = []
+    for header, kind, _ in list_tables():
+        if header:
+            required = {spell_key(name) for name, key in kind.KEYS.items() if key.default is REQUIRED}
+            tables.append((header.strip("[]"), not header.startswith("[["), kind, required))
+    return tables
 
 
 def _pick_likeliest_table(current: str, candidates: dict[str, type[Table]]) -> str | None:
@@ -137,9 +157,11 @@ def _pick_likeliest_table(current: str, candidates: dict[str, type[Table]]) -> s
 
     The order of preference is: another table like the current one, [[node]], the only top-level candidate.
     """
-    outer = [name for name in candidates if name in Description.KEYS]
-    if current in candidates and outer in ([], [current]):
+    top_level = [name for name in candidates if name in Description.KEYS]
+    if current in candidates and top_level in ([], [current]):
         return current
     if "." in current and len(candidates) > 1:
         return None
-    return "node" if "node" in outer else outer[0] if len(outer) == 1 else None
+    if "node" in top_level:
+        return "node"
+    return top_level[0] if len(top_level) == 1 else None

@@ -1,4 +1,8 @@
-"""Detects pasted text that is not TOML: other formats, interface configuration, commands and line prefixes."""
+"""Detects pasted text that is not TOML: other formats, interface configuration, commands and line prefixes.
+
+A row is a line's index. A `Place` is (line, column, end line, end column), counted from 1; `place` is that of the
+parser's error.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,7 @@ _LONGEST = 1000
 _TOML = re.compile(r"""\s*(?:\[{1,2}[\w.-]+\]{1,2}\s*(?:#.*)?$|["\w.-]+\s*=)""")
 _YAML = re.compile(r"\s*(?:- +)?[\w-]+:(?: |$)|\s*- |---")
 # The line prefix of a numbered listing, a quoted mail or a console.
-_MARK = re.compile(r"\s*(?:\d+(?:[:.|]|\s|$)\s?|[>|+](?:\s|$))")
+_LINE_PREFIX = re.compile(r"\s*(?:\d+(?:[:.|]|\s|$)\s?|[>|+](?:\s|$))")
 _STANZA = re.compile(r"\s*(?:auto|allow-[\w-]+|iface)\s+(\S+).*")
 _OPTION = re.compile(r"\s*([a-z][\w-]*)\s+([^\s=:].*)")
 _VARIABLE = re.compile(r"\s*([A-Z][A-Z0-9_]+)=(.*)")
@@ -60,18 +64,18 @@ def detect_foreign_format(text: str) -> str | None:
 def diagnose_pasted_line_prefixes(source: Source) -> Diagnostic | None:
     """Return an error if every line of a pasted text starts with a line number or a quote mark."""
     lines = [line for line in source.lines if line.strip()]
-    if len(lines) < 3 or not all(map(_MARK.match, lines)):
+    if len(lines) < 3 or not all(map(_LINE_PREFIX.match, lines)):
         return None
     row = source.lines.index(lines[0])
-    found = _MARK.match(lines[0])
-    assert found is not None
-    place = Place(row + 1, 1, row + 1, found.end() + 1)
-    return Diagnostic("pasted_line_prefixes", source, place=place, facts={"mark": found[0].strip()})
+    prefix = _LINE_PREFIX.match(lines[0])
+    assert prefix is not None
+    place = Place(row + 1, 1, row + 1, prefix.end() + 1)
+    return Diagnostic("pasted_line_prefixes", source, place=place, facts={"mark": prefix[0].strip()})
 
 
 def strip_line_prefixes(lines: list[str]) -> dict[int, str]:
     """Return {line index: text without the prefix} for pasted lines that start with a line number or a quote mark."""
-    return {row: line[found.end() :] for row, line in enumerate(lines) if (found := _MARK.match(line))}
+    return {row: line[prefix.end() :] for row, line in enumerate(lines) if (prefix := _LINE_PREFIX.match(line))}
 
 
 def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None:
@@ -79,13 +83,13 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
     rows = _find_interface_block(source.lines, place.line - 1)
     if not rows:
         return None
-    if _VARIABLE.fullmatch(source.lines[rows[0]]) and not _has_interface_config_variables(
-        source.lines[rows[0] : rows[-1] + 1]
-    ):
-        return None
-    stated = _translate_interface_settings(source.lines[rows[0] : rows[-1] + 1])
-    lines = [f'{name} = "{value}"' for name, value in stated.items()] or ['nic = "eth0"', 'address = "10.0.0.251/24"']
     first, last = rows[0], rows[-1]
+    block = source.lines[first : last + 1]
+    if _VARIABLE.fullmatch(block[0]) and not _has_interface_config_variables(block):
+        return None
+
+    lines = [f'{name} = "{value}"' for name, value in _translate_interface_settings(block).items()]
+    lines = lines or ['nic = "eth0"', 'address = "10.0.0.251/24"']
     place = Place(first + 1, 1, first + 1, len(source.lines[first].rstrip()) + 1)
     facts = {"lines": VerbatimText("\n".join(lines)), "first": first + 1, "last": last + 1}
     return Diagnostic("pasted_network_configuration", source, place=place, facts=facts)
@@ -93,9 +97,9 @@ def diagnose_pasted_interface(source: Source, place: Place) -> Diagnostic | None
 
 def _has_interface_config_variables(lines: list[str]) -> bool:
     """Return whether shell-style variable assignments include settings of a network interface."""
-    known = {*_MASKS, *_OTHERS, *(name for names in _KEYS.values() for name in names)}
-    names = (found[1].lower().replace("_", "-") for line in lines if (found := _VARIABLE.fullmatch(line)))
-    return any(name in known for name in names)
+    interface_settings = {*_MASKS, *_OTHERS, *(name for names in _KEYS.values() for name in names)}
+    names = (variable[1].lower().replace("_", "-") for line in lines if (variable := _VARIABLE.fullmatch(line)))
+    return any(name in interface_settings for name in names)
 
 
 def diagnose_pasted_commands(source: Source, place: Place) -> Diagnostic | None:
@@ -128,26 +132,31 @@ def _is_description_key_line(line: str) -> bool:
 def diagnose_foreign_comment(source: Source, place: Place) -> Diagnostic | None:
     """Return an error if the line at `place` is a comment in another language's syntax."""
     line = source.lines[place.line - 1]
-    found = _COMMENT.fullmatch(line[:_LONGEST])
-    if found is None:
+    comment = _COMMENT.fullmatch(line[:_LONGEST])
+    if comment is None:
         return None
     place = Place(place.line, len(line) - len(line.lstrip()) + 1, place.line, len(line.rstrip()) + 1)
-    return Diagnostic("foreign_comment_syntax", source, place=place, facts={"right": f"# {found[1]}".rstrip()})
+    return Diagnostic("foreign_comment_syntax", source, place=place, facts={"right": f"# {comment[1]}".rstrip()})
 
 
 def translate_pasted_interface_config(lines: list[str], row: int) -> tuple[list[int], list[str]]:
     """Translate an ifupdown or etcnet configuration that was pasted into the description at line index `row`.
 
-    Return its line indexes, and the TOML lines that replace it in the current table.
+    Return its line indexes, and the keys that it stands for and the current table lacks.
     """
     rows = _find_interface_block(lines, row)
-    headers = [(number, found[1]) for number, line in enumerate(lines) if (found := _HEADER.fullmatch(line))]
-    above = [(number, name) for number, name in headers if number < row]
-    below = next((number for number, _ in headers if number > row), len(lines))
-    start, name = above[-1] if above else (0, "")
-    keys = {"network": ("nic", "gateway"), "node": ("nic", "address")}.get(name, ())
-    there = {line.split("=")[0].strip() for line in lines[start:below] if "=" in line}
-    return rows, [key for key in keys if key not in there]
+    table, start, end = "", 0, len(lines)
+    for number, line in enumerate(lines):
+        header = _HEADER.fullmatch(line)
+        if header and number < row:
+            table, start = header[1], number
+        elif header and number > row:
+            end = number
+            break
+
+    keys = {"network": ("nic", "gateway"), "node": ("nic", "address")}.get(table, ())
+    present_keys = {line.split("=")[0].strip() for line in lines[start:end] if "=" in line}
+    return rows, [key for key in keys if key not in present_keys]
 
 
 def _find_interface_block(lines: list[str], row: int) -> list[int]:
@@ -172,19 +181,28 @@ def _translate_interface_settings(lines: list[str]) -> dict[str, str]:
     settings: dict[str, str] = {}
     for line in lines:
         if stanza := _STANZA.fullmatch(line):
-            settings.setdefault("iface", stanza[1]) if stanza[1] != "lo" else None
+            if stanza[1] != "lo":
+                settings.setdefault("iface", stanza[1])
         elif option := _VARIABLE.fullmatch(line) or _OPTION.fullmatch(line):
-            settings[option[1].lower().replace("_", "-")] = option[2].partition("#")[0].strip(" \t\"'")
-    found = {}
+            name, text = option.groups()
+            settings[name.lower().replace("_", "-")] = text.partition("#")[0].strip(" \t\"'")
+
+    translated = {}
     for key, names in _KEYS.items():
         value = next((settings[name].split()[0] for name in names if settings.get(name)), "")
-        if key == "address" and value and "/" not in value:
-            value += f"/{next((settings[mask] for mask in _MASKS if settings.get(mask)), 24)}"
         if key == "address" and value:
-            try:
-                value = ipaddress.ip_interface(value).with_prefixlen
-            except ValueError:
-                value = ""
+            value = _convert_to_cidr(value, settings)
         if re.fullmatch(r"[\w.:/-]+", value, re.ASCII) and not value.startswith("vmbr"):
-            found[key] = value
-    return found
+            translated[key] = value
+    return translated
+
+
+def _convert_to_cidr(address: str, settings: dict[str, str]) -> str:
+    """Return an address with its prefix length, or "" if it is invalid."""
+    if "/" not in address:
+        mask = next((settings[name] for name in _MASKS if settings.get(name)), "24")
+        address += f"/{mask}"
+    try:
+        return ipaddress.ip_interface(address).with_prefixlen
+    except ValueError:
+        return ""

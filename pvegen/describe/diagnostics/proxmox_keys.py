@@ -1,4 +1,8 @@
-"""Hints for keys that were copied from Proxmox VE's configuration files, commands or API."""
+"""Hints for keys that were copied from Proxmox VE's configuration files, commands or API.
+
+An option is Proxmox VE's name of a setting, and its `keys` are those that a description has for it. `kind` is the model
+class of the table at `path`. Folded names are in lower case, without separators.
+"""
 
 from __future__ import annotations
 
@@ -44,10 +48,14 @@ def find_key_for_proxmox_option(kind: type[Table], path: Path, name: str, value:
     """Return the one key that takes the value of the Proxmox VE option `name` in the table at `path`, or None."""
     table = format_table_name(path)
     option = None if (table, fold_name(name)) in _ADVICE else _find_option(table, name)
-    if option and len(option.keys) == 1 and not _translate_property_string(table, name, option.keys, value, named=True):
-        return kind.find_key(option.keys[0])
+    if option and len(option.keys) == 1:
+        is_property_string = _translate_property_string(table, name, option.keys, value, named=True)
+        if not is_property_string:
+            return kind.find_key(option.keys[0])
+
     # Tables such as [[group]] and [[ha.group]] share the last part of their header.
-    return kind.find_key(_RENAMED_OPTIONS.get(table.rpartition(".")[2], {}).get(fold_name(name), ""))
+    renamed = _RENAMED_OPTIONS.get(table.rpartition(".")[2], {})
+    return kind.find_key(renamed.get(fold_name(name), ""))
 
 
 def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any, data: dict[str, Any]) -> Fault | None:
@@ -66,14 +74,14 @@ def diagnose_proxmox_option(kind: type[Table], path: Path, name: str, value: Any
     if option.reason:
         return Fault("unsupported_key", {"advice": VerbatimText(option.reason)})
     values = _translate_property_string(table, name, option.keys, value) or {option.keys[0]: None}
-    lines = [suggest_key_value_line(kind.KEYS[key], (*path, key), one, data) for key, one in values.items()]
+    lines = [suggest_key_value_line(kind.KEYS[key], (*path, key), part, data) for key, part in values.items()]
     return Fault("proxmox_option_split_into_keys", {"right": VerbatimText("\n".join(lines)), "keys": list(values)})
 
 
 def _find_option(table: str, name: str) -> ApiOption | None:
     """Find an option, also by a name with more separators: Terraform's provider has `user_id` for `userid`."""
-    known = {fold_name(option): option for option in list_api_option_names(table)}
-    return find_api_option(table, known.get(fold_name(name), name))
+    by_folded_name = {fold_name(option): option for option in list_api_option_names(table)}
+    return find_api_option(table, by_folded_name.get(fold_name(name), name))
 
 
 def _translate_property_string(
@@ -84,14 +92,22 @@ def _translate_property_string(
     Unless `named` is set, a part may lack its name, as the type does in `migration: insecure,network=...`.
     """
     if not isinstance(value, dict):
-        value = {name: one for name, _, one in (part.strip().rpartition("=") for part in str(value).split(","))}
-    parts = {normalize_option_name(name): one for name, one in value.items() if name or not named}
+        pairs = [part.strip().rpartition("=") for part in str(value).split(",")]
+        value = {name: text for name, _, text in pairs}
+    parts = {normalize_option_name(name): part_value for name, part_value in value.items() if name or not named}
     if "keep_last" in keys and str(parts.get("keep_all")).lower() in ("1", "true"):
         return {"keep_last": 0}
-    found: dict[str, Any] = {}
-    for written, one in parts.items():
-        for part in [written] if written else ["type", "enabled", "default"]:
-            renamed = find_api_option(table, f"{option}.{part}")
-            candidates = (*(renamed.keys if renamed else ()), normalize_option_name(f"{option}.{part}"), part)
-            found |= {key: one for key in candidates if key in keys}
-    return found
+
+    values: dict[str, Any] = {}
+    for written_name, part_value in parts.items():
+        possible_names = [written_name] if written_name else ["type", "enabled", "default"]
+        for name in possible_names:
+            values |= {key: part_value for key in _list_possible_keys(table, option, name) if key in keys}
+    return values
+
+
+def _list_possible_keys(table: str, option: str, part: str) -> list[str]:
+    """Return the names that a description's key for one part of a property string can have."""
+    declared = find_api_option(table, f"{option}.{part}")
+    declared_keys = declared.keys if declared else ()
+    return [*declared_keys, normalize_option_name(f"{option}.{part}"), part]

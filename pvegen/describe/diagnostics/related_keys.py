@@ -61,11 +61,11 @@ def list_synonyms(kind: type[Table], table: str, name: str, *, is_table: bool) -
 
 def list_basic_synonyms(name: str) -> list[str]:
     """Return the dotted keys of the nodes' basic settings for which other programs use this name."""
-    found = []
+    dotted_keys = []
     for key in _BASIC_SYNONYMS.get(fold_name(name), "").split():
         tables = [get_table_name(header) for header, _ in find_tables_with_key(key)]
-        found += [f"{table}.{key}".lstrip(".") for table in tables if table in _BASIC_TABLES]
-    return found
+        dotted_keys += [f"{table}.{key}".lstrip(".") for table in tables if table in _BASIC_TABLES]
+    return dotted_keys
 
 
 def is_likely_home(table: str, home: str, name: str) -> bool:
@@ -73,7 +73,8 @@ def is_likely_home(table: str, home: str, name: str) -> bool:
 
     Keys such as `comment`, `nodes` and `bwlimit` mean something else in each kind of object.
     """
-    is_nested = home.rpartition(".")[0] == table or table.rpartition(".")[0] == home or table == f"node.{home}"
+    table_parent, home_parent = table.rpartition(".")[0], home.rpartition(".")[0]
+    is_nested = home_parent == table or table_parent == home or table == f"node.{home}"
     if table and home and is_nested:
         # The installer's keys, such as `disks`, are not about the running node.
         return home != "node.install"

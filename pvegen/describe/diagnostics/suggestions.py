@@ -1,4 +1,8 @@
-"""Builds the suggestions that error messages offer for missing keys and invalid values."""
+"""Builds the suggestions that error messages offer for missing keys and invalid values.
+
+`data` is the description's unchecked TOML. A key's `kind` is its value type, or the class of its table.
+With `many`, the key is an array of such tables.
+"""
 
 from __future__ import annotations
 
@@ -28,17 +32,15 @@ def diagnose_missing_key(key: Key, path: Path, data: dict[str, Any], targets: Ta
         lines = render_required_keys(key.kind)
         if key.many:
             return "no_nodes_described", {"example": _join_example_lines(lines)}
-        stated = [line for line in lines if not line.startswith("target")]
-        return "missing_required_table", {
-            "example": _join_example_lines([*stated, *suggestions.format_target_choices(targets)])
-        }
+        lines = [line for line in lines if not line.startswith("target")] + suggestions.format_target_choices(targets)
+        return "missing_required_table", {"example": _join_example_lines(lines)}
+
     if key.kind is kinds.TARGET:
         return "missing_required_choice", {"choice": _join_example_lines(suggestions.format_target_choices(targets))}
     name = spell_key(str(path[-1]))
     if isinstance(key.kind, Kind) and "enum" in key.kind.schema:
-        return "missing_required_choice", {
-            "choice": _join_example_lines([f'{name} = "{word}"' for word in key.kind.schema["enum"]])
-        }
+        lines = [f'{name} = "{word}"' for word in key.kind.schema["enum"]]
+        return "missing_required_choice", {"choice": _join_example_lines(lines)}
     if path == ("format",):
         return "missing_format", {"example": VerbatimText(f"format = {key.example}")}
     return "missing_required_key", {
@@ -59,12 +61,15 @@ def suggest_tables_for_value(key: Key, path: Path, value: Any, data: dict[str, A
     if isinstance(first.kind, type):  # it contains only other tables
         return suggest_tables_for_value(first, (*path, name), value, data)
     header = f"[[{format_table_name(path)}]]" if key.many else f"[{format_table_name(path)}]"
+    items = value if isinstance(value, list) and key.many else [value]
+
     lines: list[str] = []
-    made: list[dict[str, Any]] = []
-    for item in (value if isinstance(value, list) and key.many else [value])[:_MOST_TABLES]:
-        table = suggest_table_lines(kind, item, (*path, len(made)), {**data, str(path[0]): made})
-        lines += [header, *table]
-        made.append(parse_toml("\n".join(table)))
+    suggested: list[dict[str, Any]] = []
+    for index, item in enumerate(items[:_MOST_TABLES]):
+        # Each example sees the earlier ones, so that it gets another name and address.
+        table_lines = suggest_table_lines(kind, item, (*path, index), {**data, str(path[0]): suggested})
+        lines += [header, *table_lines]
+        suggested.append(parse_toml("\n".join(table_lines)))
     return _join_example_lines(lines)
 
 
@@ -112,7 +117,9 @@ def diagnose_invalid_choice(path: Path, value: str, words: Sequence[str]) -> tup
 def suggest_choice(value: str, words: Sequence[str]) -> str | None:
     """Return the allowed value that the user probably meant by a synonym, a plural or other capitals, or None."""
     meant = _CHOICES.get(value.lower(), value.lower())
-    return meant if meant in words else find_variant(value, words) if value[:1].isalpha() else None
+    if meant in words:
+        return meant
+    return find_variant(value, words) if value[:1].isalpha() else None
 
 
 def suggest_host_name(value: str, data: dict[str, Any]) -> str:
@@ -123,10 +130,11 @@ def suggest_host_name(value: str, data: dict[str, Any]) -> str:
     if re.fullmatch(r"[0-9.]+(?:/[0-9]+)?|[0-9A-Fa-f:]*:[0-9A-Fa-f:]*", value):
         nodes = [node for node in data.get("node") or () if isinstance(node, dict)]
         address = value.partition("/")[0]
-        found = [node.get("name") for node in nodes if str(node.get("address")).partition("/")[0] == address]
-        return next(
-            (name for name in found if isinstance(name, str) and is_valid_for_value_type(kinds.NODE_NAME, name)), "pve1"
-        )
+        names = [node.get("name") for node in nodes if str(node.get("address")).partition("/")[0] == address]
+        for name in names:
+            if isinstance(name, str) and is_valid_for_value_type(kinds.NODE_NAME, name):
+                return name
+        return "pve1"
     return re.sub(r"[^a-z0-9-]+", "-", value.partition(".")[0].lower())[:63].strip("-") or "pve1"
 
 
@@ -134,11 +142,11 @@ def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
     """Yield the names of the bonds available to the table at `path`: those of [network] and of its node."""
     tables = [data.get("network")]
     nodes = data.get("node")
-    if path[:1] == ("node",) and isinstance(nodes, list):
-        tables += nodes[path[1] : path[1] + 1] if isinstance(path[1], int) else []
+    if path[:1] == ("node",) and isinstance(nodes, list) and isinstance(path[1], int):
+        tables += nodes[path[1] : path[1] + 1]
     for table in tables:
-        found = table.get("bond") if isinstance(table, dict) else None
-        yield from (str(bond.get("name")) for bond in found or () if isinstance(bond, dict))
+        bonds = table.get("bond") if isinstance(table, dict) else None
+        yield from (str(bond.get("name")) for bond in bonds or () if isinstance(bond, dict))
 
 
 def split_into_list_items(kind: Kind, value: Any) -> list[str]:
@@ -149,12 +157,9 @@ def split_into_list_items(kind: Kind, value: Any) -> list[str]:
     if not isinstance(value, str):
         return [str(value)]
     parts = re.split(r"[,;\s]+", value.strip())
-    meant = (
-        parts
-        if not is_valid_for_value_type(kind, value) and all(is_valid_for_value_type(kind, part) for part in parts)
-        else [value]
-    )
-    return [f'"{item}"' for item in meant]
+    if is_valid_for_value_type(kind, value) or not all(is_valid_for_value_type(kind, part) for part in parts):
+        return [f'"{value}"']
+    return [f'"{part}"' for part in parts]
 
 
 def _join_example_lines(lines: list[str]) -> VerbatimText:

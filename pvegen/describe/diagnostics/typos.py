@@ -20,8 +20,8 @@ def find_variant(name: str, keys: Iterable[str]) -> str | None:
 
 def find_misspelt_key(name: str, keys: Iterable[str]) -> str | None:
     """Return the key that the name is a typo of, or None if there is not exactly one."""
-    found = [key for key in keys if _is_typo(name.lower(), key.lower())]
-    return found[0] if len(found) == 1 else None
+    matches = [key for key in keys if _is_typo(name.lower(), key.lower())]
+    return matches[0] if len(matches) == 1 else None
 
 
 def _is_typo(name: str, key: str) -> bool:
@@ -31,7 +31,7 @@ def _is_typo(name: str, key: str) -> bool:
     written, right = re.split("[-_]", name), re.split("[-_]", key)
     if len(written) != len(right):
         written, right = [fold_name(name)], [fold_name(key)]
-    differing = [(one, other) for one, other in zip(written, right, strict=True) if one != other]
+    differing = [(word, key_word) for word, key_word in zip(written, right, strict=True) if word != key_word]
     return len(differing) == 1 and _is_misspelt_word(*differing[0])
 
 
@@ -50,6 +50,7 @@ def _has_at_most_edits(written: str, right: str, edits: int) -> bool:
     if written == right or edits == 0:
         return written == right
     rests = [(written[1:], right), (written, right[1:]), (written[1:], right[1:])]
-    if written[:2] == right[1::-1]:
+    is_swapped = written[:2] == right[:2][::-1]
+    if is_swapped:
         rests.append((written[2:], right[2:]))
     return any(_has_at_most_edits(*rest, edits - 1) for rest in rests)

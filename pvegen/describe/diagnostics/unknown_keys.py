@@ -1,4 +1,9 @@
-"""Explains unknown keys, and finds the key that was probably meant."""
+"""Explains unknown keys, and finds the key that was probably meant.
+
+`kind` is the model class of the table at `path`, and `name` is the unknown key in it. A key's `kind` is such a class if
+the key holds a table. A home is another table that has a key of that name. A `Fault` is an error's name with the values
+for its message, of which `right` is the corrected line.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +35,7 @@ from pvegen.targets import Targets
 # The maximum number of tables that a message lists.
 _MAX_TABLES_LISTED = 4
 
+# Whether the value true of each key turns something on.
 _SWITCHES = {"enable": True, "enabled": True, "disable": False, "disabled": False}
 
 # The prefixes of Open vSwitch keys and values (PVE/Network/Interfaces.pm: ovs_ports, OVSBridge).
@@ -42,21 +48,27 @@ SECRET_KEYS = frozenset({
 })  # fmt: skip
 
 
+def _is_table(value: object) -> bool:
+    """Return whether a TOML value is a table or an array of tables."""
+    return get_toml_type_name(value) in ("table", "tables")
+
+
 def _suggest_dotted_key_line(table: dict[str, Any]) -> VerbatimText | None:
     """Return the plain line for a redundant dotted key, such as cluster.domain = "example.org" in [cluster]."""
     if len(table) != 1:
         return None
     name, value = next(iter(table.items()))
-    return (
-        VerbatimText(f"{name} = {format_toml_value(value)}") if isinstance(value, str) and value.isprintable() else None
-    )
+    if not isinstance(value, str) or not value.isprintable():
+        return None
+    return VerbatimText(f"{name} = {format_toml_value(value)}")
 
 
 def _header_to_path(header: str) -> Path:
     """Return the path of the table with this header. For an array of tables, return that of its first item."""
-    if isinstance(header, GlossaryTerm):
+    if isinstance(header, GlossaryTerm):  # the top of the file
         return ()
-    return (*header.strip("[]").split("."), *([0] if header.startswith("[[") else []))
+    path = tuple(header.strip("[]").split("."))
+    return (*path, 0) if header.startswith("[[") else path
 
 
 def _diagnose_opposite_switch(kind: type[Table], name: str, data: dict[str, Any]) -> Fault | None:
@@ -82,48 +94,59 @@ class UnknownKeyExplainer:
         self, kind: type[Table], path: Path, name: str, data: dict[str, Any]
     ) -> tuple[list[Fault], str | None]:
         """Return the errors for the unknown key `name` in the table `data`, and the key that was meant, if known."""
-        if not name or spell_key(name.lower()) in map(spell_key, (*SECRET_KEYS, *getattr(kind, "SECRETS", ()))):
-            return [Fault("password_in_description" if name else "empty_key_name", {})], None
-        if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, data[name])):
+        value = data[name]
+        if not name:
+            return [Fault("empty_key_name", {})], None
+        secret_keys = {spell_key(key) for key in (*SECRET_KEYS, *getattr(kind, "SECRETS", ()))}
+        if spell_key(name.lower()) in secret_keys:
+            return [Fault("password_in_description", {})], None
+        if any(isinstance(word, str) and word.lower().startswith(_OPEN_VSWITCH) for word in (name, value)):
             return [Fault("open_vswitch_unsupported", {"name": name})], None
-        if wrong := characters.find_invalid_characters(name):
-            likely = characters.replace_lookalike_letters(name)
-            return wrong, likely if likely in kind.KEYS else None
-        if renamed := find_key_for_proxmox_option(kind, path, name, data[name]):
-            misspelt, meant = self._diagnose_misspelt_key(
-                kind.KEYS[renamed], (*path, renamed), data[name], renamed not in data
-            )
+        if faults := characters.find_invalid_characters(name):
+            latin_name = characters.replace_lookalike_letters(name)
+            return faults, (latin_name if latin_name in kind.KEYS else None)
+
+        if renamed := find_key_for_proxmox_option(kind, path, name, value):
+            is_free = renamed not in data
+            misspelt, meant = self._diagnose_misspelt_key(kind.KEYS[renamed], (*path, renamed), value, is_free)
             return [misspelt], meant
-        if fault := diagnose_proxmox_option(kind, path, name, data[name], self._data):
+        if fault := diagnose_proxmox_option(kind, path, name, value, self._data):
             return [fault], next(iter(fault.facts.get("keys", ())), None)
-        if fault := diagnose_unsupported_key(
-            kind, path, name, data[name], self._data
-        ) or self._diagnose_list_instead_of_tables(kind, path, name, data[name]):
+
+        fault = (
+            diagnose_unsupported_key(kind, path, name, value, self._data)
+            or self._diagnose_list_instead_of_tables(kind, path, name, value)
+            or _diagnose_opposite_switch(kind, name, data)
+        )
+        if fault:
             return [fault], None
-        if fault := _diagnose_opposite_switch(kind, name, data):
-            return [fault], None
+
         fault, meant = self._diagnose_similar_key(kind, path, name, data)
-        known = [spell_key(key) for key in kind.KEYS]
-        return [fault or Fault("unknown_key", {"known": known, "table": format_table_name(path) or "cluster"})], meant
+        if fault is None:
+            valid_keys = [spell_key(key) for key in kind.KEYS]
+            fault = Fault("unknown_key", {"known": valid_keys, "table": format_table_name(path) or "cluster"})
+        return [fault], meant
 
     def _diagnose_list_instead_of_tables(self, kind: type[Table], path: Path, name: str, value: Any) -> Fault | None:
         """Return an error if a key lists objects that need their own tables, such as nodes or storages."""
-        if get_toml_type_name(value) in ("table", "tables"):
+        if _is_table(value):
             return None
-        known = Description.KEYS.get(name)
+
+        top_key = Description.KEYS.get(name)
         is_general = format_table_name(path) in ("cluster", "network", "node")
-        if is_general and known and isinstance(known.kind, type) and not known.many and name not in self._data:
+        if is_general and top_key and isinstance(top_key.kind, type) and not top_key.many and name not in self._data:
             if value is False:
                 return Fault("unsupported_key", {"advice": GlossaryTerm("no_table")})
-            lines = suggestions.suggest_tables_for_value(known, (name,), value, self._data)
+            lines = suggestions.suggest_tables_for_value(top_key, (name,), value, self._data)
             return Fault("value_instead_of_table", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines})
+
         if path and kind is not Cluster:
             return None
-        table = next((one for one in (name, name.removesuffix("s")) if one in SEVERAL), None)
+        table = next((form for form in (name, name.removesuffix("s")) if form in SEVERAL), None)
         if table is None:
             return None
-        there = self._data.get(table)
-        if isinstance(there, list) and there:
+        entries = self._data.get(table)
+        if isinstance(entries, list) and entries:
             return Fault("redundant_list_of_tables", {"header": f"[[{table}]]"})
         lines = suggestions.suggest_tables_for_value(Description.KEYS[table], (table,), value, self._data)
         return Fault("list_instead_of_tables", {"header": f"[[{table}]]", "lines": lines})
@@ -143,50 +166,59 @@ class UnknownKeyExplainer:
         Return (the error, the key that was probably meant). Either can be None.
         """
         table, value = format_table_name(path).lstrip(AGAIN), data[name]
-        is_table = get_toml_type_name(value) in ("table", "tables")
+        is_table = _is_table(value)
         synonyms = list_synonyms(kind, table, name, is_table=is_table)
-        synonym = next((key for key in synonyms if key in kind.KEYS), synonyms[0] if synonyms else None)
+        local_synonym = next((key for key in synonyms if key in kind.KEYS), None)
+        synonym = local_synonym or next(iter(synonyms), None)
         if synonym == "target":  # suggest this key only if the value resembles a target
-            if not (system := suggestions.suggest_target(str(value), self._targets)):
+            similar_target = suggestions.suggest_target(str(value), self._targets)
+            if not similar_target:
                 return None, None
-            value = system["nearest"]
-        own_synonym = synonym if synonym in kind.KEYS else None
+            value = similar_target["nearest"]
+
+        # In this table, prefer a key that is still unset. A typo of a key that is set is less likely than a home.
         misspelt = self._find_misspelt_key(kind, name, value, is_known=synonym is not None)
-        nearest = next((key for key in (own_synonym, misspelt) if key and key not in data), own_synonym)
+        unset_keys = [key for key in (local_synonym, misspelt) if key and key not in data]
+        nearest = unset_keys[0] if unset_keys else local_synonym
         homes = self._list_homes(table, name, value)
         if nearest is None and not homes:
             nearest = misspelt
         if nearest is not None:
             return self._diagnose_misspelt_key(kind.KEYS[nearest], (*path, nearest), value, nearest not in data)
+
         if is_table:
-            if found := self._diagnose_misplaced_table(kind, path, name, value):
-                return found
+            if diagnosis := self._diagnose_misplaced_table(kind, path, name, value):
+                return diagnosis
         elif homes:
             return Fault("key_in_wrong_table", {"homes": [header for header, _ in homes]}), None
-        if synonym and (homes := self._list_homes(table, synonym, value)):
-            header, key = homes[0]
-            right = self._suggest_replacement_line(key, _header_to_path(header), synonym, value)
-            return Fault(
-                "synonym_of_key_in_other_table",
-                {"nearest": synonym, "homes": [home for home, _ in homes], "right": right},
-            ), None
+        if synonym:
+            return self._diagnose_synonym_in_other_table(table, synonym, value), None
         return None, None
+
+    def _diagnose_synonym_in_other_table(self, table: str, synonym: str, value: Any) -> Fault | None:
+        homes = self._list_homes(table, synonym, value)
+        if not homes:
+            return None
+        header, key = homes[0]
+        line = self._suggest_replacement_line(key, _header_to_path(header), synonym, value)
+        headers = [home for home, _ in homes]
+        return Fault("synonym_of_key_in_other_table", {"nearest": synonym, "homes": headers, "right": line})
 
     def _find_misspelt_key(self, kind: type[Table], name: str, value: Any, *, is_known: bool) -> str | None:
         """Return the table's key that the name misspells. A name with a meaning of its own is no typo."""
-        is_table = get_toml_type_name(value) in ("table", "tables")
+        is_table = _is_table(value)
         is_known = is_known or bool(find_tables_with_key(name.lower())) or is_proxmox_option(name)
         if variant := find_variant(name, kind.KEYS):
             return variant if not is_known or could_accept_value(kind.KEYS[variant], value, self._data) else None
         if _SWITCHES.get(name.lower()) is not None:
             return next((key for key in kind.KEYS if _SWITCHES.get(key) == _SWITCHES[name.lower()]), None)
         # Never suggest a table for a value, or a value for a table.
-        alike = [key for key, known in kind.KEYS.items() if isinstance(known.kind, type | MapOf) == is_table]
+        alike = [key for key, declared in kind.KEYS.items() if isinstance(declared.kind, type | MapOf) == is_table]
         return None if is_known else find_misspelt_key(name, alike)
 
     def _list_homes(self, table: str, name: str, value: Any) -> list[tuple[str, Key]]:
         """Return the header and the declaration for each related table in which the key could have this value."""
-        is_table = get_toml_type_name(value) in ("table", "tables")
+        is_table = _is_table(value)
         return [
             (header, key)
             for header, key in find_tables_with_key(name)
@@ -197,17 +229,17 @@ class UnknownKeyExplainer:
 
     def _diagnose_key_written_as_table(self, name: str, value: dict[str, Any]) -> Fault | None:
         """Return an error if a key was written as a table, such as [timezone]."""
-        found = [home for home in find_tables_with_key(name) if is_likely_home("", get_table_name(home[0]), name)]
-        if not found:
+        homes = [home for home in find_tables_with_key(name) if is_likely_home("", get_table_name(home[0]), name)]
+        if not homes:
             return None
-        header, key = found[0]
+        header, key = homes[0]
         table = self._data.get(header.strip("[]"))
         if isinstance(table, dict) and name in table:
             return Fault("redundant_list_of_tables", {"header": header})
-        stated = next(iter(value.values())) if len(value) == 1 else None
+        only_value = next(iter(value.values())) if len(value) == 1 else None
         return Fault(
             "table_instead_of_key",
-            {"home": header, "right": self._suggest_replacement_line(key, _header_to_path(header), name, stated)},
+            {"home": header, "right": self._suggest_replacement_line(key, _header_to_path(header), name, only_value)},
         )
 
     def _diagnose_misspelt_key(self, key: Key, path: Path, value: Any, is_free: bool) -> tuple[Fault, str | None]:
@@ -218,14 +250,12 @@ class UnknownKeyExplainer:
         nearest = str(path[-1])
         if not is_free and not key.many:
             return Fault("unknown_key_beside_similar_key", {"nearest": spell_key(nearest)}), nearest
-        if isinstance(key.kind, type) and get_toml_type_name(value) not in ("table", "tables"):
+        if isinstance(key.kind, type) and not _is_table(value):
             lines = suggestions.suggest_tables_for_value(key, path, value, self._data)
-            return Fault(
-                "value_instead_of_table", {"found": GlossaryTerm(get_toml_type_name(value)), "lines": lines}
-            ), None
-        return Fault(
-            "misspelled_key", {"right": self._suggest_replacement_line(key, path[:-1], nearest, value)}
-        ), nearest
+            type_name = GlossaryTerm(get_toml_type_name(value))
+            return Fault("value_instead_of_table", {"found": type_name, "lines": lines}), None
+        line = self._suggest_replacement_line(key, path[:-1], nearest, value)
+        return Fault("misspelled_key", {"right": line}), nearest
 
     def _diagnose_misplaced_table(
         self, kind: type[Table], path: Path, name: str, value: Any
@@ -235,15 +265,15 @@ class UnknownKeyExplainer:
         if not parents:
             fault = self._diagnose_key_written_as_table(name, value) if isinstance(value, dict) and not path else None
             return (fault, None) if fault else None
+
         if path == (name,) and isinstance(value, dict) and (line := _suggest_dotted_key_line(value)):
             return Fault("misspelled_key", {"right": line}), next((key for key in value if key in kind.KEYS), None)
         if name in Description.KEYS:
-            return Fault(
-                "top_level_table_nested", {"header": f"[[{name}]]" if Description.KEYS[name].many else f"[{name}]"}
-            ), None
+            header = f"[[{name}]]" if Description.KEYS[name].many else f"[{name}]"
+            return Fault("top_level_table_nested", {"header": header}), None
         if kind is Description:
-            return Fault(
-                "nested_table_without_parent", {"headers": [f"[[{header.strip('[]')}.{name}]]" for header in parents]}
-            ), None
+            headers = [f"[[{parent.strip('[]')}.{name}]]" for parent in parents]
+            return Fault("nested_table_without_parent", {"headers": headers}), None
+
         homes = self._list_homes(format_table_name(path), name, value)
         return (Fault("key_in_wrong_table", {"homes": [header for header, _ in homes]}), None) if homes else None

@@ -44,14 +44,18 @@ def diagnose_unsupported_key(
     kind: type[Table], path: Path, name: str, value: Any, data: dict[str, Any]
 ) -> Fault | None:
     """Return the error for a commonly expected but unsupported key, or None. `data` is the entire description."""
-    table, lower_name = format_table_name(path).lstrip(AGAIN), name.lower()
+    table = format_table_name(path).lstrip(AGAIN)  # a repeated table has this prefix
+    lower_name = name.lower()
     if table == "watch" and lower_name in _MAIL:
         return Fault("mail_address_in_watch", {"lines": _build_root_email_sample(value, data)})
     if table.partition(".")[0] in ("network", "node") and lower_name.replace("-", "_") in _HOOK_KEYS:
         return Fault("unsupported_key", {"advice": GlossaryTerm("no_hooks")})
+
+    # A single top-level table without the key `enable` takes effect by being present.
     has_no_switch = len(path) == 1 and table not in SEVERAL and "enable" not in kind.KEYS
     if lower_name in _ENABLE_KEYS and isinstance(value, bool) and has_no_switch:
         return Fault("unsupported_key", {"advice": GlossaryTerm("in_force" if value else "not_in_force")})
+
     advice = next((text for names, text in _ADVICE.get(table, ()) if lower_name in names.split()), None)
     if advice is None or (advice == "no_hosts" and not data.get("node")):
         return None
@@ -61,13 +65,11 @@ def diagnose_unsupported_key(
 def _build_root_email_sample(value: Any, data: dict[str, Any]) -> VerbatimText:
     """Return example TOML lines that set root's email address, without a header if root@pam has a table."""
     address = value[0] if isinstance(value, list) and value else value
-    stated = (
-        format_toml_value(address)
-        if isinstance(address, str) and is_valid_for_value_type(MAIL, address)
-        else '"admin@example.org"'
-    )
+    if not isinstance(address, str) or not is_valid_for_value_type(MAIL, address):
+        address = "admin@example.org"
+    line = f"email = {format_toml_value(address)}"
+
     users = data.get("user")
-    for user in users if isinstance(users, list) else ():
-        if isinstance(user, dict) and user.get("name") == "root@pam":
-            return VerbatimText(f"email = {stated}   # below the [[user]] root@pam")
-    return VerbatimText(f'[[user]]\nname = "root@pam"\nemail = {stated}')
+    if isinstance(users, list) and any(isinstance(user, dict) and user.get("name") == "root@pam" for user in users):
+        return VerbatimText(f"{line}   # below the [[user]] root@pam")
+    return VerbatimText(f'[[user]]\nname = "root@pam"\n{line}')

@@ -67,15 +67,15 @@ def find_invalid_characters(text: str) -> list[Fault]:
         return [Fault("empty_string", {}, (0, 0))]
     if "PRIVATE KEY" in text:
         return [Fault("private_key_in_string", {}, (0, len(text)))]
-    found: list[Fault] = []
+    faults: list[Fault] = []
     for error_name, pattern in (
         ("line_break_in_string", _LINE_BREAK),
         ("control_character_in_string", _CONTROL),
         ("invisible_character", _INVISIBLE),
     ):
         if match := re.search(pattern, text):
-            found.append(Fault(error_name, _describe_character(match[0]) | {"place": match.start() + 1}, match.span()))
-    return [*found, *_find_non_ascii_letters(text), *_find_shell_metacharacters(text)]
+            faults.append(Fault(error_name, _describe_character(match[0]) | {"place": match.start() + 1}, match.span()))
+    return [*faults, *_find_non_ascii_letters(text), *_find_shell_metacharacters(text)]
 
 
 def find_invalid_latin1_text_characters(text: str) -> list[Fault]:
@@ -87,17 +87,15 @@ def find_invalid_free_text_characters(text: str) -> list[Fault]:
     """Return the errors in a string that may use any alphabet, such as invisible characters or surrounding spaces."""
     if text and text.isprintable() and text == text.strip(" ") and not text.startswith("-"):
         return []
-    found = [fault for fault in find_invalid_characters(text) if fault.error_name in _FREE_TEXT_ERRORS]
-    strange = next((i for i, c in enumerate(text) if not c.isprintable()), None)
-    if strange is not None and not found:
-        found.append(
-            Fault(
-                "invisible_character",
-                _describe_character(text[strange]) | {"place": strange + 1},
-                (strange, strange + 1),
-            )
-        )
-    return found
+    faults = [fault for fault in find_invalid_characters(text) if fault.error_name in _FREE_TEXT_ERRORS]
+    if faults:
+        return faults
+
+    for index, character in enumerate(text):
+        if not character.isprintable():
+            facts = _describe_character(character) | {"place": index + 1}
+            return [Fault("invisible_character", facts, (index, index + 1))]
+    return []
 
 
 def find_invalid_comment_characters(text: str) -> list[Fault]:
@@ -121,11 +119,12 @@ def _find_shell_metacharacters(text: str) -> Iterator[Fault]:
             yield Fault(error_name, {"character": text[place], "place": place + 1}, (place, place + 1))
     if text.startswith("-"):
         yield Fault("leading_hyphen", {"value": text}, (0, 1))
-    bare = text.strip(" ")
-    if bare != text:
-        start = 0 if text.startswith(" ") else len(text.rstrip(" "))
-        end = len(text) - len(text.lstrip(" ")) if start == 0 else len(text)
-        yield Fault("leading_or_trailing_space", {"bare": bare}, (start, end))
+
+    facts = {"bare": text.strip(" ")}
+    if text.startswith(" "):
+        yield Fault("leading_or_trailing_space", facts, (0, len(text) - len(text.lstrip(" "))))
+    elif text.endswith(" "):
+        yield Fault("leading_or_trailing_space", facts, (len(text.rstrip(" ")), len(text)))
 
 
 def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
@@ -133,20 +132,20 @@ def _find_non_ascii_letters(text: str) -> Iterator[Fault]:
 
     If all non-ASCII letters look like Latin letters, the error suggests the name in ASCII.
     """
-    foreign = [
+    non_ascii = [
         place
         for place, character in enumerate(text)
         if not character.isascii() and not _is_control_or_invisible_character(character)
     ]
-    if not foreign:
+    if not non_ascii:
         return
-    strange = [place for place in foreign if text[place] not in _LOOK_ALIKE]
-    place = (strange or foreign)[0]
+    unlike_latin = [place for place in non_ascii if text[place] not in _LOOK_ALIKE]
+    place = (unlike_latin or non_ascii)[0]
     facts = _describe_character(text[place]) | {"place": place + 1}
-    if strange:
+    if unlike_latin:
         yield Fault("non_latin_letter", facts, (place, place + 1))
         return
-    facts |= {"latin": _LOOK_ALIKE[text[place]], "right": replace_lookalike_letters(text), "count": len(foreign)}
+    facts |= {"latin": _LOOK_ALIKE[text[place]], "right": replace_lookalike_letters(text), "count": len(non_ascii)}
     yield Fault("lookalike_letter", facts, (place, place + 1))
 
 

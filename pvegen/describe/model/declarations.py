@@ -64,16 +64,20 @@ class Table:
     """Further keys, which are generated from data. They follow the table's own."""
 
     def __init_subclass__(cls) -> None:
-        own = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
+        declared = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
         inherited = {name: key for base in cls.__bases__ if issubclass(base, Table) for name, key in base.KEYS.items()}
-        cls.KEYS = own | inherited | cls.OPTIONS
-        for name, known in cls.KEYS.items() if cls.FILE else ():
-            if not known.lands.startswith("`/"):
-                cls.KEYS[name] = known._replace(lands=cls.FILE + (known.lands or f"`{name}`"))
+        cls.KEYS = declared | inherited | cls.OPTIONS
+        if not cls.FILE:
+            return
+
+        for name, key in cls.KEYS.items():
+            names_another_file = key.lands.startswith("`/")
+            if not names_another_file:
+                cls.KEYS[name] = key._replace(lands=cls.FILE + (key.lands or f"`{name}`"))
 
     def __init__(self, **values: Any) -> None:
-        for name, known in self.KEYS.items():
-            value = values.pop(name, known.default)
+        for name, key in self.KEYS.items():
+            value = values.pop(name, key.default)
             if value is REQUIRED:
                 raise TypeError(f"{type(self).__name__} needs {name}")
             self.__dict__[name] = value
@@ -85,7 +89,7 @@ class Table:
         """Return the declared name of the key that is written like this, with `-` or `_`, or None if there is none."""
         if name in cls.KEYS:
             return name
-        return next((known for known in cls.KEYS if spell_key(known) == spell_key(name)), None)
+        return next((declared for declared in cls.KEYS if spell_key(declared) == spell_key(name)), None)
 
     def identify(self) -> str:
         """Return the identity of an entry in its array, or "" if it has none."""

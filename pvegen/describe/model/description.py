@@ -2,6 +2,9 @@
 
 The tables in this package and in `pvegen.tables` are the only definition of the keys. The converter, the JSON Schema,
 `pvegen explain` and the reference in docs/ are all generated from them.
+
+`declare_toml_key` takes a key's value type, its documentation, where its value ends up on the node, and an example.
+`derived` documents what happens without the key.
 """
 
 from __future__ import annotations

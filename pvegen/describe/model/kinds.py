@@ -98,7 +98,7 @@ def make_regex_value_type(
     shape: str,
     error_name: str,
     max_length: int | None = None,
-    make: Callable[[re.Match[str]], Any] = lambda found: found[0],
+    make: Callable[[re.Match[str]], Any] = lambda match: match[0],
     **facts: object,
 ) -> Kind:
     """Return a value type for strings that match the regular expression `shape`.
@@ -108,10 +108,10 @@ def make_regex_value_type(
     """
 
     def parse(value: str) -> Any:
-        found = re.fullmatch(shape, value)
-        if not found or (max_length is not None and len(value) > max_length):
+        match = re.fullmatch(shape, value)
+        if not match or (max_length is not None and len(value) > max_length):
             raise InvalidValue(error_name, value=value, **facts)
-        return make(found)
+        return make(match)
 
     schema: dict[str, Any] = {"type": "string", "pattern": f"^(?:{shape})$"}
     if max_length is not None:
@@ -204,7 +204,7 @@ NIC = Kind(
 )
 # The content of /etc/machine-id (machine-id(5)).
 MACHINE_ID = make_regex_value_type(
-    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "invalid_machine_id", make=lambda found: found[0].lower()
+    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "invalid_machine_id", make=lambda match: match[0].lower()
 )
 
 SSH_PUBLIC_KEY = make_regex_value_type(
@@ -215,7 +215,7 @@ SSH_PUBLIC_KEY = make_regex_value_type(
 
 # A certificate fingerprint as openssl prints it, converted to upper case because pvecm compares it that way.
 FINGERPRINT = make_regex_value_type(
-    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "invalid_fingerprint", make=lambda found: found[0].upper()
+    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "invalid_fingerprint", make=lambda match: match[0].upper()
 )
 TIMEZONE = make_regex_value_type(
     "time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "invalid_time_zone_name", 64
@@ -239,17 +239,7 @@ def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
             if prefix:
                 _require_prefix_length(value)
         except ValueError:
-            if version == 4 and (meant := _parse_address_with_netmask(value)):
-                if not prefix:
-                    raise InvalidValue("unexpected_prefix_length", value=value, bare=meant.ip) from None
-                raise InvalidValue(
-                    "netmask_instead_of_prefix_length", value=value, right=meant.with_prefixlen
-                ) from None
-            longest = 32 if version == 4 else 128
-            bare, _, length = value.partition("/")
-            if re.fullmatch("[0-9]{1,9}", length) and int(length) > longest and _is_address(bare, version):
-                raise InvalidValue("prefix_too_long", value=value, length=length, longest=longest) from None
-            raise InvalidValue("invalid_address_for_ip_version", value=value, version=version) from None
+            raise _explain_invalid_address(value, version, prefix) from None
         if address.version != version:
             raise InvalidValue("wrong_ip_version", value=value, version=version, other=address.version)
         return address
@@ -257,11 +247,25 @@ def _make_address_parser(version: int, prefix: bool) -> Callable[[str], Any]:
     return parse
 
 
+def _explain_invalid_address(value: str, version: int, needs_prefix: bool) -> InvalidValue:
+    with_netmask = _parse_address_with_netmask(value) if version == 4 else None
+    if with_netmask and needs_prefix:
+        return InvalidValue("netmask_instead_of_prefix_length", value=value, right=with_netmask.with_prefixlen)
+    if with_netmask:
+        return InvalidValue("unexpected_prefix_length", value=value, bare=with_netmask.ip)
+
+    longest = 32 if version == 4 else 128
+    address, _, length = value.partition("/")
+    if re.fullmatch("[0-9]{1,9}", length) and int(length) > longest and _is_address(address, version):
+        return InvalidValue("prefix_too_long", value=value, length=length, longest=longest)
+    return InvalidValue("invalid_address_for_ip_version", value=value, version=version)
+
+
 def _parse_address_with_netmask(value: str) -> ipaddress.IPv4Interface | None:
     """Parse an IPv4 address followed by a netmask or a detached prefix length. Return None if that fails."""
-    found = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
+    match = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
     try:
-        return ipaddress.IPv4Interface(f"{found[1]}/{found[2]}") if found else None
+        return ipaddress.IPv4Interface(f"{match[1]}/{match[2]}") if match else None
     except ValueError:
         return None
 

@@ -1,4 +1,8 @@
-"""The value kinds of cluster-wide settings, such as storages, users, backup jobs and firewall rules."""
+"""The value kinds of cluster-wide settings, such as storages, users, backup jobs and firewall rules.
+
+A `Kind` has its name in the manual, its TOML type, a parser and a JSON Schema; `faults` replaces its check of
+characters. `make_regex_value_type` takes that name, a pattern, the error for other values, and a maximum length.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,7 @@ from pvegen.describe.model.kinds import (
 )
 from pvegen.pve.access import PATHS, PRIVILEGES
 from pvegen.pve.calendar_event import find_invalid_part
+from pvegen.support.ip_types import IPNetwork
 
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
@@ -254,7 +259,7 @@ class Port:
     first: int
     last: int
     protocol: str
-    source: Any
+    source: IPNetwork | None
 
     def __str__(self) -> str:
         ports = f"{self.first}:{self.last}" if self.last != self.first else f"{self.first}"
@@ -262,13 +267,14 @@ class Port:
 
 
 def _parse_port_rule(value: str) -> Port:
-    found = _PORT.fullmatch(value)
-    if found is None:
+    match = _PORT.fullmatch(value)
+    if match is None:
         raise InvalidValue("invalid_firewall_port", value=value)
-    first, last = int(found[1]), int(found[2] or found[1])
+    first_text, last_text, protocol, source = match.groups()
+    first, last = int(first_text), int(last_text or first_text)
     if not 0 < first <= last < 65536:
         raise InvalidValue("invalid_firewall_port", value=value)
-    return Port(first, last, found[3], NETWORK_OR_HOST.parse(found[4]) if found[4] else None)
+    return Port(first, last, protocol, NETWORK_OR_HOST.parse(source) if source else None)
 
 
 PORT = Kind(

@@ -1,7 +1,11 @@
-"""Looks up the model's tables and keys by header or by name."""
+"""Looks up the model's tables and keys by header or by name.
+
+A key's `kind` is its value type, or the class of its table. With `many`, the key is an array of such tables.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import cache
 
 from pvegen.describe.model.declarations import REQUIRED, Key, Table
@@ -18,18 +22,15 @@ SEVERAL = frozenset(name for name, key in Description.KEYS.items() if key.many)
 @cache
 def list_tables() -> tuple[tuple[str, type[Table], str], ...]:
     """Return (header, class, documentation) for every TOML table that a description can have, parents first."""
-    found = []
-    todo: list[tuple[str, str, type[Table], str]] = [("", "", Description, "Keys above the first table header.")]
-    while todo:
-        header, name, kind, doc = todo.pop(0)
-        found.append((header, kind, doc))
-        inner = []
-        for key, meta in kind.KEYS.items():
-            if isinstance(meta.kind, type):
-                full = f"{name}.{key}" if name else key
-                inner.append((f"[[{full}]]" if meta.many else f"[{full}]", full, meta.kind, meta.doc))
-        todo = inner + todo
-    return tuple(found)
+    return (("", Description, "Keys above the first table header."), *_walk_nested_tables(Description, ""))
+
+
+def _walk_nested_tables(table: type[Table], prefix: str) -> Iterator[tuple[str, type[Table], str]]:
+    for name, key in table.KEYS.items():
+        if isinstance(key.kind, type):
+            header = f"[[{prefix}{name}]]" if key.many else f"[{prefix}{name}]"
+            yield header, key.kind, key.doc
+            yield from _walk_nested_tables(key.kind, f"{prefix}{name}.")
 
 
 def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
@@ -37,8 +38,8 @@ def find_tables_with_key(key: str) -> list[tuple[str, Key]]:
 
     The top level has no header, so a GlossaryTerm that names it in messages is returned instead.
     """
-    found = _index_keys().get(spell_key(key), [])
-    return sorted(found, key=lambda home: home[0].count("."))
+    homes = _index_keys().get(spell_key(key), [])
+    return sorted(homes, key=lambda home: home[0].count("."))
 
 
 @cache
@@ -52,8 +53,15 @@ def _index_keys() -> dict[str, list[tuple[str, Key]]]:
 
 def collect_key_types(name: str) -> set[str]:
     """Return the TOML type names that keys with this name accept in any table."""
-    kinds = [key.kind for _, key in find_tables_with_key(name)]
-    return {"table" if isinstance(k, type | MapOf) else "array" if isinstance(k, ListOf) else k.base for k in kinds}
+    types = set()
+    for _, key in find_tables_with_key(name):
+        if isinstance(key.kind, type | MapOf):
+            types.add("table")
+        elif isinstance(key.kind, ListOf):
+            types.add("array")
+        else:
+            types.add(key.kind.base)
+    return types
 
 
 def render_required_keys(kind: type[Table]) -> list[str]:

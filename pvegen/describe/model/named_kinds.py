@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from pvegen.describe.model import kinds
-from pvegen.describe.model import kinds_cluster as own
+from pvegen.describe.model import kinds_cluster as cluster
 from pvegen.describe.model.characters import find_invalid_free_text_characters
 from pvegen.describe.model.kinds import InvalidValue, Kind, ListOf
 from pvegen.describe.model.kinds_cluster import make_formatted_string_type
@@ -15,12 +15,13 @@ _TAG = "[A-Za-z0-9_][A-Za-z0-9_+.-]*"
 _DIRECTORY = "[A-Za-z0-9_][A-Za-z0-9_-]*(?:[.][A-Za-z0-9_-]+)*"
 _ADDRESS = "[0-9A-Fa-f.:]+"
 _KINDS = {
-    "boolean": kinds.BOOLEAN, "text": own.TEXT, "line": own.LINE, "word": own.WORD, "id": own.CONFIG_ID,
-    "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": own.MAIL, "user": own.USER_NAME, "guest": own.GUEST,
-    "node:priority": own.NODE_PRIORITY, "replication": own.REPLICATION,
-    "short": own.SHORT, "path": own.STORAGE_PATH, "pattern": own.DIRECTORY, "fingerprint": kinds.FINGERPRINT,
-    "mac": kinds.MAC, "network": kinds.NETWORK, "domain": kinds.DOMAIN, "storage": own.STORAGE_ID,
-    "ldap": own.DIRECTORY, "attribute": make_formatted_string_type("LDAP name, such as cn", "[A-Za-z0-9]+"),
+    "boolean": kinds.BOOLEAN, "text": cluster.TEXT, "line": cluster.LINE, "word": cluster.WORD, "id": cluster.CONFIG_ID,
+    "node": kinds.NODE_NAME, "server": kinds.SERVER, "mail": cluster.MAIL, "user": cluster.USER_NAME,
+    "guest": cluster.GUEST, "node:priority": cluster.NODE_PRIORITY, "replication": cluster.REPLICATION,
+    "short": cluster.SHORT, "path": cluster.STORAGE_PATH, "pattern": cluster.DIRECTORY,
+    "fingerprint": kinds.FINGERPRINT,
+    "mac": kinds.MAC, "network": kinds.NETWORK, "domain": kinds.DOMAIN, "storage": cluster.STORAGE_ID,
+    "ldap": cluster.DIRECTORY, "attribute": make_formatted_string_type("LDAP name, such as cn", "[A-Za-z0-9]+"),
     "bandwidth": kinds.make_integer_value_type(0, 1000000000, "KiB/s"),
     "glob": make_formatted_string_type("path or shell pattern", "[ -~]{1,1000}")._replace(
         faults=find_invalid_free_text_characters

@@ -1,4 +1,8 @@
-"""The [network] table and the tables for interfaces and routes."""
+"""The [network] table and the tables for interfaces and routes.
+
+`declare_toml_key` takes a key's value type, its documentation, where its value ends up on the node, and an example.
+`derived` documents what happens without the key.
+"""
 
 from __future__ import annotations
 

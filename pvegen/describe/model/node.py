@@ -1,4 +1,8 @@
-"""The [[node]] table."""
+"""The [[node]] table.
+
+`declare_toml_key` takes a key's value type, its documentation, where its value ends up on the node, and an example.
+`derived` documents what happens without the key.
+"""
 
 from __future__ import annotations
 
@@ -38,9 +42,9 @@ def declare_node_override(name: str, doc: str = "") -> Any:
 
     `doc` replaces the setting's text in the reference manual.
     """
-    known = Network.KEYS[name]
-    nothing = () if known.default == () else None
-    return known._replace(default=nothing, doc=doc or known.doc, derived=f"`network.{name}`")
+    shared = Network.KEYS[name]
+    unset = () if shared.default == () else None
+    return shared._replace(default=unset, doc=doc or shared.doc, derived=f"`network.{name}`")
 
 
 class Node(Table):

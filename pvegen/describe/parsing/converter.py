@@ -2,6 +2,10 @@
 
 An invalid value is replaced with a placeholder and its path is recorded, so that the checks can still run without
 reporting follow-up errors for it.
+
+A path names a key, such as ("node", 0, "address"). A key's `kind` is its value type, or the class of its table. If a
+key is converted under another name than it has in the text, a path alias lets later errors point to the text.
+The recovery from syntax errors leaves two marks: the value BROKEN, and the name prefix AGAIN for a repeated table.
 """
 
 from __future__ import annotations
@@ -34,6 +38,8 @@ if TYPE_CHECKING:
 
 # The errors for a missing required key.
 _MISSING = ("missing_required_key", "missing_required_choice", "missing_format")
+# The errors for a key or table that belongs elsewhere.
+_MISPLACED = ("key_in_wrong_table", "top_level_table_nested", "nested_table_without_parent", "table_instead_of_key")
 # The errors for a string that is not a valid address.
 _NO_ADDRESS = ("invalid_address_for_ip_version", "missing_prefix_length")
 
@@ -59,7 +65,9 @@ def convert_to_description(
     converter = _Converter(source, data, targets, read_source)
     description = converter.convert_table(Description, (), data)
     diagnostics = [
-        one for one in converter.diagnostics if one.error_name not in _MISSING or one.path not in converter.misplaced
+        diagnostic
+        for diagnostic in converter.diagnostics
+        if diagnostic.error_name not in _MISSING or diagnostic.path not in converter.misplaced
     ]
     return ConversionResult(description, diagnostics, converter.invalid_paths)
 
@@ -75,7 +83,7 @@ def convert_include_list(
 class _Converter:
     """Converts parsed TOML to a `Description` and collects the errors.
 
-    `misplaced` holds the paths of keys that were found in the wrong table.
+    `misplaced` holds the paths at which keys are missing because they were written in the wrong table.
     """
 
     def __init__(
@@ -88,9 +96,9 @@ class _Converter:
         self._data = data
         self.diagnostics: list[Diagnostic] = []
         self.invalid_paths: set[Path] = set()
-        self._new_bonds: set[tuple[Path, str]] = set()
+        self._suggested_bonds: set[tuple[Path, str]] = set()
         self.misplaced: set[Path] = set()
-        self._excused: set[str] = set()
+        self._misplaced_names: set[str] = set()
 
     def _reject_value(
         self, error_name: str, path: Path, part: str = "value", inside: tuple[int, int] | None = None, **facts: Any
@@ -109,23 +117,30 @@ class _Converter:
     def convert_table(self, kind: type[Table], path: Path, data: dict[str, Any]) -> Any:
         """Convert a table to its model class, using placeholders for invalid and missing keys."""
         data = self._rename_to_declared_keys(kind, path, data)
-        if not path and (setting := convert_name_address_pairs_to_nodes(data)):
-            self._report(setting.error_name, (setting.key,), **setting.facts)
-            names = setting.facts["names"]
-            for number, name in enumerate(names, len(data["node"]) - len(names)):
-                self.source.add_path_alias(("node", number), (), setting.key, name)
+        if not path:
+            self._correct_node_list(data)
         self._correct_foreign_settings(kind, path, data)
-        meant = self._report_unknown_keys(kind, path, data)
+        misspelled_keys = self._report_unknown_keys(kind, path, data)
+
         values = {}
         for name, key in kind.KEYS.items():
-            here = (*path, name)
+            key_path = (*path, name)
             if name in data:
-                values[name] = self.convert_value_of_key(key, here, data[name])
+                values[name] = self.convert_value_of_key(key, key_path, data[name])
             else:
-                values[name] = self._get_default_or_report_missing_key(
-                    key, here, name in meant or here in self.invalid_paths
-                )
+                is_reported = name in misspelled_keys or key_path in self.invalid_paths
+                values[name] = self._get_default_or_report_missing_key(key, key_path, is_reported)
         return kind(**values)
+
+    def _correct_node_list(self, data: dict[str, Any]) -> None:
+        """Report nodes that are written as `name = "address"`, and append their [[node]] tables to `data`."""
+        setting = convert_name_address_pairs_to_nodes(data)
+        if setting is None:
+            return
+        self._report(setting.error_name, (setting.key,), **setting.facts)
+        names = setting.facts["names"]
+        for number, name in enumerate(names, len(data["node"]) - len(names)):
+            self.source.add_path_alias(("node", number), (), setting.key, name)
 
     def _rename_to_declared_keys(self, kind: type[Table], path: Path, data: dict[str, Any]) -> dict[str, Any]:
         """Return a copy of a table in which each known key has its declared name. Reports a key in two spellings."""
@@ -142,6 +157,7 @@ class _Converter:
                 )
             else:
                 renamed[declared], written[declared] = value, name
+
         for declared, name in written.items():
             if name != declared:
                 self.source.add_path_alias((*path, declared), path, name)
@@ -149,22 +165,21 @@ class _Converter:
 
     def _correct_foreign_settings(self, kind: type[Table], path: Path, data: dict[str, Any]) -> None:
         """Report settings in another program's style, such as `netmask`, and translate them in `data`."""
-        for setting in correct_foreign_settings(
-            kind, format_table_name(path), data, partial(self._collect_bond_names, path)
-        ):
+        collect_bond_names = partial(self._collect_bond_names, path)
+        for setting in correct_foreign_settings(kind, format_table_name(path), data, collect_bond_names):
             if "bond" in setting.facts:
-                self._new_bonds.add((path[:2], setting.facts["bond"]))
+                self._suggested_bonds.add((path[:2], setting.facts["bond"]))
             self._report(setting.error_name, (*path, setting.key), "key", **setting.facts)
             if setting.meant:
                 self.invalid_paths.add((*path, setting.meant))
 
     def _collect_bond_names(self, path: Path) -> set[str]:
         """Return the bond names that are already taken for the table at `path`."""
-        new = {name for where, name in self._new_bonds if where in (("network",), path[:2])}
+        new = {name for where, name in self._suggested_bonds if where in (("network",), path[:2])}
         return {*new, *suggestions.iter_bond_names(path, self._data)}
 
     @cached_property
-    def _unknown(self) -> UnknownKeyExplainer:
+    def _unknown_key_explainer(self) -> UnknownKeyExplainer:
         """Explains unknown keys. Its modules are imported only for a description that has one."""
         from pvegen.describe.diagnostics.unknown_keys import UnknownKeyExplainer
 
@@ -178,27 +193,13 @@ class _Converter:
         meant = set()
         for name in [name for name in data if name not in kind.KEYS]:
             if name.startswith(AGAIN) and self.source.is_repaired:
-                self._check_repeated_table(kind.KEYS.get(name.lstrip(AGAIN)), (*path, name), data[name])
-                if isinstance(first := data.get(name.lstrip(AGAIN)), dict) and isinstance(data[name], dict):
-                    # A key in the repeated table must not be reported as missing from the first one.
-                    data[name.lstrip(AGAIN)] = {**dict.fromkeys(data[name], BROKEN), **first}
+                self._merge_repeated_table(kind, path, name, data)
                 continue
-            faults, likely = self._unknown.explain_key(kind, path, name, data)
+
+            faults, likely = self._unknown_key_explainer.explain_key(kind, path, name, data)
             for fault in faults:
-                if fault.error_name == "misspelled_key" and get_toml_type_name(data[name]) == "tables":
-                    for number in range(len(data[name])):
-                        self._reject_value(fault.error_name, (*path, name, number), **fault.facts)
-                    continue
-                self._reject_value(fault.error_name, (*path, name), "key", fault.inside, **fault.facts)
-                if fault.error_name in (
-                    "key_in_wrong_table",
-                    "top_level_table_nested",
-                    "nested_table_without_parent",
-                    "table_instead_of_key",
-                ):
-                    self._suppress_missing_key_error(name)
-                if fault.error_name == "list_instead_of_tables":
-                    self.invalid_paths.add((fault.facts["header"].strip("[]"),))
+                self._reject_unknown_key(fault, path, name, data[name])
+
             if likely is None:
                 continue
             if isinstance(kind.KEYS[likely].kind, type) and isinstance(data[name], dict | list):
@@ -208,22 +209,47 @@ class _Converter:
                 self.invalid_paths.add((*path, likely))
         return meant
 
+    def _merge_repeated_table(self, kind: type[Table], path: Path, marked_name: str, data: dict[str, Any]) -> None:
+        name = marked_name.lstrip(AGAIN)
+        first, repetition = data.get(name), data[marked_name]
+        self._check_repeated_table(kind.KEYS.get(name), (*path, marked_name), repetition)
+        if isinstance(first, dict) and isinstance(repetition, dict):
+            # A key in the repeated table must not be reported as missing from the first one.
+            data[name] = dict.fromkeys(repetition, BROKEN) | first
+
+    def _reject_unknown_key(self, fault: characters.Fault, path: Path, name: str, value: Any) -> None:
+        if fault.error_name == "misspelled_key" and get_toml_type_name(value) == "tables":
+            # Each entry has the misspelled header.
+            for number in range(len(value)):
+                self._reject_value(fault.error_name, (*path, name, number), **fault.facts)
+            return
+
+        self._reject_value(fault.error_name, (*path, name), "key", fault.inside, **fault.facts)
+        if fault.error_name in _MISPLACED:
+            self._suppress_missing_key_error(name)
+        if fault.error_name == "list_instead_of_tables":
+            self.invalid_paths.add((fault.facts["header"].strip("[]"),))
+
     def _suppress_missing_key_error(self, name: str) -> None:
         """Suppress the "missing key" error for a key that was already reported as being in the wrong table."""
-        if name in self._excused:
+        if name in self._misplaced_names:
             return
-        self._excused.add(name)
+        self._misplaced_names.add(name)
         for header, _ in find_tables_with_key(name):
-            table = header.strip("[]")
-            data: Any = self._data if not header.startswith("[") else self._data.get(table, {})
-            tables = (
-                {(table, number): one for number, one in enumerate(data)}
-                if isinstance(data, list)
-                else {(table,) if header.startswith("[") else (): data}
-            )
-            lacking = {(*path, name) for path, one in tables.items() if isinstance(one, dict) and name not in one}
-            self.misplaced |= lacking
-            self.invalid_paths |= lacking
+            for path, table in self._list_tables_with_header(header):
+                if isinstance(table, dict) and name not in table:
+                    self.misplaced.add((*path, name))
+                    self.invalid_paths.add((*path, name))
+
+    def _list_tables_with_header(self, header: str) -> list[tuple[Path, Any]]:
+        """Return the path and data of a top-level table, or of each of its entries."""
+        if not header.startswith("["):  # the top of the file
+            return [((), self._data)]
+        name = header.strip("[]")
+        data = self._data.get(name, {})
+        if isinstance(data, list):
+            return [((name, number), entry) for number, entry in enumerate(data)]
+        return [((name,), data)]
 
     def _check_repeated_table(self, key: Key | None, path: Path, data: Any) -> None:
         """Report the errors in the second occurrence of a TOML table.
@@ -253,12 +279,12 @@ class _Converter:
                 self.source.add_path_alias((*meant, len(data[likely]) + number), meant[:-1], name, number)
             data[likely] = data[likely] + value
 
-    def _get_default_or_report_missing_key(self, key: Key, path: Path, excused: bool) -> Any:
+    def _get_default_or_report_missing_key(self, key: Key, path: Path, is_reported: bool) -> Any:
         """Return the default value of an omitted key, or report an error if the key is required.
 
-        If `excused` is true, the key was already reported as misspelled and is not reported again.
+        If `is_reported` is true, the key was already reported as misspelled and is not reported again.
         """
-        if key.default is REQUIRED and not excused:
+        if key.default is REQUIRED and not is_reported:
             self._report_missing_key(key, path)
         if key.default is REQUIRED:
             self.invalid_paths.add(path)
@@ -274,11 +300,9 @@ class _Converter:
             self.invalid_paths.add(path)
             return make_placeholder_value(key, path)
         if isinstance(key.kind, type):
-            return (
-                self._convert_table_array(key, path, value)
-                if key.many
-                else self._convert_single_table(key, path, value)
-            )
+            if key.many:
+                return self._convert_table_array(key, path, value)
+            return self._convert_single_table(key, path, value)
         if isinstance(key.kind, ListOf):
             return self._convert_list(key, key.kind, path, value)
         if isinstance(key.kind, MapOf):
@@ -293,8 +317,7 @@ class _Converter:
             self._report("header_needs_single_brackets", path, many=len(value))
             self.source.add_path_alias(path, path[:-1], path[-1], 0)
             return self.convert_table(key.kind, path, value[0])
-        else:
-            self._report_table_expected(key, path, value)
+        self._report_table_expected(key, path, value)
         return make_placeholder_value(key, path)
 
     def _report_table_expected(self, key: Key, path: Path, value: Any) -> None:
@@ -317,6 +340,7 @@ class _Converter:
             return make_placeholder_value(key, path)
         if not value and key.default is REQUIRED:
             self._report_missing_key(key, path)
+
         items = []
         for number, item in enumerate(value):
             if isinstance(item, dict):
@@ -338,22 +362,27 @@ class _Converter:
             return make_placeholder_value(key, path)
         if len(value) < kind.at_least:
             self._reject_value("list_too_short", path, least=kind.at_least, example=VerbatimText(key.example))
-        items: dict[Any, int] = {}
+
+        index_by_item: dict[Any, int] = {}
         for number, item in enumerate(value):
-            before = len(self.diagnostics)
+            error_count = len(self.diagnostics)
             converted = self._convert_value(key, kind.item, (*path, number), item)
-            if len(self.diagnostics) == before and items.setdefault(converted, number) != number:
-                self._reject_value("duplicate_list_item", (*path, number), value=item, first=items[converted] + 1)
-        return tuple(items)
+            if len(self.diagnostics) > error_count:
+                continue
+            first_index = index_by_item.setdefault(converted, number)
+            if first_index != number:
+                self._reject_value("duplicate_list_item", (*path, number), value=item, first=first_index + 1)
+        return tuple(index_by_item)
 
     def _convert_map(self, key: Key, kind: MapOf, path: Path, value: Any) -> Any:
         """Convert a table with freely chosen keys, reporting invalid keys, invalid values and duplicates."""
         if not isinstance(value, dict):
             self._report_wrong_type(GlossaryTerm("table"), path, value)
             return make_placeholder_value(key, path)
+
         entries: dict[str, Any] = {}
         for parts, item in list_map_entries(value):
-            here, before = (*path, *parts), len(self.diagnostics)
+            here, error_count = (*path, *parts), len(self.diagnostics)
             try:
                 name = kind.key.parse(".".join(parts))
             except InvalidValue as rejected:
@@ -361,13 +390,14 @@ class _Converter:
                     rejected.error_name, here, "key", None, **{"value": ".".join(parts), **rejected.facts}
                 )
                 continue
+
             if name in entries:
                 self._reject_value("duplicate_list_item", here, "key", value=name, first=[*entries].index(name) + 1)
             elif item == BROKEN:
                 self.invalid_paths.add(here)
             else:
                 converted = self._convert_value(key, kind.value, here, item)
-                if len(self.diagnostics) == before:
+                if len(self.diagnostics) == error_count:
                     entries[name] = converted
         return FrozenMap(entries if kind.is_ordered else dict(sorted(entries.items())))
 
@@ -382,36 +412,35 @@ class _Converter:
             else:
                 self._report_wrong_type(GlossaryTerm(kind.base), path, value)
             return make_placeholder_value(key, path)
-        faults = kind.faults or (
-            characters.find_invalid_comment_characters if kind.free else characters.find_invalid_characters
-        )
-        if isinstance(value, str) and (wrong := faults(value)):
-            for fault in wrong:
+
+        if faults := _find_character_faults(kind, value):
+            for fault in faults:
                 self._reject_value(fault.error_name, path, inside=fault.inside, **fault.facts)
             return make_placeholder_value(key, path)
+
         try:
             return kind.parse(value)
         except InvalidValue as rejected:
-            if rejected.error_name in _NO_ADDRESS and is_address_assignment_method(value):
-                self._reject_value(
-                    "static_address_required",
-                    path,
-                    value=value,
-                    example=VerbatimText(suggest_example_value(key, path, self._data)),
-                )
-            elif rejected.error_name == "invalid_target_name" and (
-                meant := suggestions.suggest_target(value, self._targets)
-            ):
-                self._reject_value("misspelled_target", path, value=value, **meant)
-            elif rejected.error_name == "invalid_choice":
-                self._report_invalid_choice(path, value, kind.schema["enum"])
-            elif rejected.error_name == "invalid_node_name":
-                right = suggestions.suggest_host_name(value, self._data)
-                self._report(rejected.error_name, path, value=value, right=right)
-                return right
-            else:
-                self._reject_value(rejected.error_name, path, **{"value": value, **rejected.facts})
-            return make_placeholder_value(key, path)
+            return self._replace_rejected_value(key, kind, path, value, rejected)
+
+    def _replace_rejected_value(self, key: Key, kind: Kind, path: Path, value: Any, rejected: InvalidValue) -> Any:
+        """Report a value that its parser has rejected, and return the value with which the checks continue."""
+        error_name = rejected.error_name
+        if error_name == "invalid_node_name":
+            corrected = suggestions.suggest_host_name(value, self._data)
+            self._report(error_name, path, value=value, right=corrected)
+            return corrected
+
+        if error_name in _NO_ADDRESS and is_address_assignment_method(value):
+            example = VerbatimText(suggest_example_value(key, path, self._data))
+            self._reject_value("static_address_required", path, value=value, example=example)
+        elif error_name == "invalid_target_name" and (meant := suggestions.suggest_target(value, self._targets)):
+            self._reject_value("misspelled_target", path, value=value, **meant)
+        elif error_name == "invalid_choice":
+            self._report_invalid_choice(path, value, kind.schema["enum"])
+        else:
+            self._reject_value(error_name, path, **{"value": value, **rejected.facts})
+        return make_placeholder_value(key, path)
 
     def _load_source_file(self, path: Path, value: Any) -> SourceFile:
         """Return the file that a key names. After an error, return an empty placeholder."""
@@ -442,26 +471,37 @@ class _Converter:
 
     def _report_wrong_type(self, wanted: GlossaryTerm, path: Path, value: Any) -> None:
         """Report a value of the wrong type, with the corrected line if it can be inferred."""
-        found = get_toml_type_name(value)
+        actual = get_toml_type_name(value)
+        is_unquoted_date = "string" in wanted and actual in ("date", "datetime", "time")
+        is_unquoted_scalar = wanted == "string" and actual in ("integer", "boolean", "float")
+
         if isinstance(value, str) and wanted == "integer" and value.strip().isascii() and value.strip().isdigit():
             self._reject_value("quoted_number_or_boolean", path, value=value.strip())
         elif isinstance(value, str) and wanted == "boolean" and (meant := parse_bool(value)) is not None:
             self._reject_value("quoted_number_or_boolean", path, value=format_toml_value(meant))
-        elif ("string" in wanted and found in ("date", "datetime", "time")) or (
-            wanted == "string" and found in ("integer", "boolean", "float")
-        ):
-            self._reject_value("number_instead_of_string", path, found=GlossaryTerm(found))
-        elif found == "array" and len(value) == 1 and get_toml_type_name(value[0]) == wanted and wanted != "array":
+        elif is_unquoted_date or is_unquoted_scalar:
+            self._reject_value("number_instead_of_string", path, found=GlossaryTerm(actual))
+        elif actual == "array" and len(value) == 1 and get_toml_type_name(value[0]) == wanted and wanted != "array":
             self._reject_value(
                 "list_instead_of_value",
                 path,
                 right=f"{self.source.get_written_key(path)} = {format_toml_value(value[0])}",
             )
-        elif found in ("table", "tables"):
+        elif actual in ("table", "tables"):
             self._reject_value("table_instead_of_value", path, wanted=wanted)
         else:
             topic = format_declared_key(format_table_name(path).lstrip(AGAIN))
-            self._reject_value("wrong_value_type", path, wanted=wanted, found=GlossaryTerm(found), topic=topic)
+            self._reject_value("wrong_value_type", path, wanted=wanted, found=GlossaryTerm(actual), topic=topic)
+
+
+def _find_character_faults(kind: Kind, value: object) -> list[characters.Fault]:
+    if not isinstance(value, str):
+        return []
+    if kind.faults:
+        return kind.faults(value)
+    if kind.free:
+        return characters.find_invalid_comment_characters(value)
+    return characters.find_invalid_characters(value)
 
 
 def list_map_entries(table: dict[str, Any]) -> Iterator[tuple[tuple[str, ...], Any]]:

@@ -1,6 +1,9 @@
 """Reads the files that a description includes, and merges their TOML data with its own.
 
 Nothing overrides anything: a value has exactly one place, so that deleting it there removes it from every cluster.
+
+A `Read` is a file's text (`Source`), its TOML data and its syntax errors. A key's `kind` is its value type, or the
+class of its table. With `many`, the key is an array of such tables.
 """
 
 from __future__ import annotations
@@ -78,21 +81,23 @@ def merge_included_files(main: Read, read_source: SourceReader) -> Read:
             diagnostics.append(Diagnostic("includes_too_large", source, ("include", number), facts=facts))
     if diagnostics:
         raise UnreadableDescription(*syntax_errors, *diagnostics, main=source)
+
     settings = []
     for number, file in enumerate(files):
         try:
-            included, included_data, found = _parse_included_file(source, file)
+            included, included_data, included_errors = _parse_included_file(source, file)
         except UnreadableDescription as unreadable:
             raise UnreadableDescription(*syntax_errors, *diagnostics, *unreadable.diagnostics, main=source) from None
-        if not included_data and not found:
+        if not included_data and not included_errors:
             facts = {"value": file.path}
             diagnostics.append(Diagnostic("included_file_empty", source, ("include", number), facts=facts))
-        diagnostics += [*found, *_remove_keys_of_main_file(included, included_data)]
+        diagnostics += [*included_errors, *_remove_keys_of_main_file(included, included_data)]
         settings.append(_Setting(Origin(included, ()), included_data))
-    settings.append(_Setting(Origin(source, ()), {key: value for key, value in data.items() if key != "include"}))
+    sources = [setting.origin.source for setting in settings]
+
+    main_data = {key: value for key, value in data.items() if key != "include"}
     merger = _Merger()
-    merged = merger.merge_tables(Description, (), settings)
-    sources = [setting.origin.source for setting in settings[:-1]]
+    merged = merger.merge_tables(Description, (), [*settings, _Setting(Origin(source, ()), main_data)])
     return MergedSource(source, sources, merger.origins), merged, [*syntax_errors, *diagnostics, *merger.diagnostics]
 
 
@@ -109,7 +114,8 @@ def _remove_keys_of_main_file(source: Source, data: dict[str, Any]) -> list[Diag
     diagnostics = []
     for *tables, key in _ONLY_IN_MAIN_FILE:
         table = data.get(tables[0]) if tables else data
-        if isinstance(table, dict) and table.pop(key, None) is not None:
+        if isinstance(table, dict) and key in table:
+            del table[key]
             diagnostics.append(
                 Diagnostic("main_file_key_in_include", source, (*tables, key), "key", facts={"key": key})
             )
@@ -130,20 +136,26 @@ class _Merger:
         for table in tables:
             for name, value in table.value.items():
                 by_key.setdefault(kind.find_key(name) or name, []).append(table.get_child(value, name))
-        return {name: self._merge_values(kind.KEYS.get(name), (*path, name), found) for name, found in by_key.items()}
+        return {
+            name: self._merge_values(kind.KEYS.get(name), (*path, name), settings) for name, settings in by_key.items()
+        }
 
     def _merge_values(self, key: Key | None, path: Path, settings: Sequence[_Setting]) -> Any:
         self.origins[path] = settings[-1].origin
         if len(settings) == 1:
             return settings[0].value
-        kind, name = key.kind if key else None, format_table_name(path)
+
+        kind = key.kind if key else None
+        name = format_table_name(path)
         if all(isinstance(setting.value, dict) for setting in settings):
             if isinstance(kind, MapOf):
                 return self._merge_maps(path, settings)
             if key and isinstance(kind, type) and not key.many:
                 return self.merge_tables(kind, path, settings)
+
         error_name = "key_set_in_two_files"
-        if key and (key.many or isinstance(kind, ListOf)) and all(isinstance(one.value, list) for one in settings):
+        are_lists = all(isinstance(setting.value, list) for setting in settings)
+        if are_lists and key and (key.many or isinstance(kind, ListOf)):
             if name in JOINED_LISTS or (key.many and name not in ORDERED_TABLES):
                 return self._join_lists(path, settings)
             error_name = "list_split_between_files"
@@ -157,7 +169,7 @@ class _Merger:
         for table in tables:
             for parts, value in list_map_entries(table.value):
                 by_key.setdefault(".".join(parts), []).append(table.get_child(value, *parts))
-        return {name: self._merge_values(None, (*path, name), found) for name, found in by_key.items()}
+        return {name: self._merge_values(None, (*path, name), settings) for name, settings in by_key.items()}
 
     def _join_lists(self, path: Path, lists: Sequence[_Setting]) -> list[Any]:
         """Join lists of values or of tables, and report an item that two files have."""
@@ -186,5 +198,5 @@ def _identify_item(path: Path, value: Any) -> str:
 
 
 def _list_items(lists: Sequence[_Setting]) -> Iterator[_Setting]:
-    for one in lists:
-        yield from (one.get_child(value, number) for number, value in enumerate(one.value))
+    for setting in lists:
+        yield from (setting.get_child(value, number) for number, value in enumerate(setting.value))

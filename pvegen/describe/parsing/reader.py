@@ -30,6 +30,7 @@ class UnreadableDescription(Exception):
 
 
 Read = tuple[Source, dict[str, Any], list[Diagnostic]]
+"""A file's text, its TOML data and its syntax errors."""
 
 
 def read_description_file(name: str) -> Read:
@@ -37,11 +38,9 @@ def read_description_file(name: str) -> Read:
 
     Raises UnreadableDescription if no data can be recovered.
     """
-    return (
-        parse_description_bytes("<stdin>", _read_standard_input())
-        if name == "-"
-        else parse_description_bytes(name, _read_regular_file(name))
-    )
+    if name == "-":
+        return parse_description_bytes("<stdin>", _read_standard_input())
+    return parse_description_bytes(name, _read_regular_file(name))
 
 
 def parse_description_bytes(name: str, data: bytes, *, may_be_empty: bool = False) -> Read:
@@ -127,13 +126,14 @@ def _make_encoding_error(source: Source, data: bytes, error: UnicodeDecodeError)
     if error.encoding != "utf-8":
         return _make_read_error("damaged_utf16", source, file=source.name)
     # The bytes before the error are valid and give the position. error.object excludes the byte order mark.
-    before = textfile.normalize_line_endings(error.object[: error.start].decode() + "\n").removesuffix("\n").split("\n")
+    valid_text = error.object[: error.start].decode()
+    before = textfile.normalize_line_endings(valid_text + "\n").split("\n")[:-1]
     shown = Source(source.name, textfile.normalize_line_endings(error.object.decode(errors="backslashreplace")))
     line, column = len(before), len(before[-1]) + 1
     return _make_read_error(
         "not_utf8",
         shown,
-        Place(line, column, line, column + 4),
+        Place(line, column, line, column + len(r"\xff")),
         byte=f"0x{error.object[error.start]:02x}",
         at=len(before[-1].encode()) + 1,
         file=source.name,

@@ -3,6 +3,9 @@
 An error within one line is repaired if the fix is certain, such as missing quotes or a missing bracket. Otherwise the
 key gets the value BROKEN, for which no further errors are reported. Line numbers are preserved, so later errors point
 to the original text.
+
+A row is a line's index. A `Place` is (line, column, end line, end column), counted from 1. Repairs can add lines, so
+each `_Line` remembers its original row. In a diagnostic's values, `right` and `header` are the corrected text.
 """
 
 from __future__ import annotations
@@ -23,7 +26,7 @@ from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 _MAX_REPAIRS = 150
 _MAX_CHARACTERS_PARSED = 64 * 1024 * 1024
 _PAIR = re.compile(r"""\s*([A-Za-z0-9_-]+|"[\w-]+")\s*[=:]""")
-_HEADER = re.compile(r"\s*(\[{1,2})\s*([A-Za-z0-9_.-]+)[\s\]]*(?:#.*)?")
+_HEADER = re.compile(r"\s*(?P<brackets>\[{1,2})\s*(?P<name>[A-Za-z0-9_.-]+)[\s\]]*(?:#.*)?")
 _NO_EQUALS = re.compile(r"\s*([A-Za-z0-9_-]+)\s*:?\s*(\S.*)")
 # A key with non-ASCII letters, which TOML accepts only in quotes.
 _FOREIGN_KEY = re.compile(r"(\s*)(\w[\w-]*)( *)=( *)(?=\S)")
@@ -66,16 +69,9 @@ def recover_from_syntax_errors(source: Source) -> RecoveryResult:
 def recover_missing_headers(source: Source) -> RecoveryResult | None:
     """Parse a text again with missing or misnamed table headers corrected. Return None if there are none."""
     lines = [_Line(line, row) for row, line in enumerate(source.lines)]
-    if others := find_plural_headers(source.lines):
-        return _repair_toml_until_it_parses(
-            source, lines, _fix_misnamed_headers(source, lines, others, "misspelled_key")
-        )
-    if others := find_misnamed_headers(source.lines):
-        return _repair_toml_until_it_parses(source, lines, _fix_misnamed_headers(source, lines, others))
-    if not (missing := find_missing_headers(source.lines)):
+    diagnostics = _fix_header_names(source, lines) or _add_missing_headers(source, lines)
+    if not diagnostics:
         return None
-    diagnostics = _report_missing_headers(source, missing)
-    _replace_lines(lines, _insert_missing_toml_headers(source.lines, missing), diagnostics[0].place)
     return _repair_toml_until_it_parses(source, lines, diagnostics)
 
 
@@ -84,8 +80,8 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
 
     `diagnostics` has the errors found so far.
     """
-    left = min(_MAX_REPAIRS, _MAX_CHARACTERS_PARSED // max(len(source.text or ""), 1))
-    headed = bool(diagnostics)
+    max_errors = min(_MAX_REPAIRS, _MAX_CHARACTERS_PARSED // max(len(source.text or ""), 1))
+    may_add_headers = not diagnostics
     while True:
         texts = [line.text for line in lines]
         text = "\n".join(texts)
@@ -97,78 +93,99 @@ def _repair_toml_until_it_parses(source: Source, lines: list[_Line], diagnostics
             repaired = {number: line.repaired for number, line in enumerate(lines, 1) if line.repaired}
             rows = [line.row for line in lines]
             return RecoveryResult(data, Source(source.name, source.text, text, repaired, rows), diagnostics)
-        if diagnostic.error_name in ("invalid_toml", "duplicate_key", "duplicate_header") and (
-            others := find_plural_headers(texts)
-        ):
-            diagnostics += _fix_misnamed_headers(source, lines, others, "misspelled_key")
+
+        if diagnostic.place is None:  # the error concerns the whole file
+            _map_to_original_position(diagnostic, source, lines)
+            return RecoveryResult(None, source, [*diagnostics, diagnostic])
+        row = diagnostic.place.line - 1
+
+        # A wrong header causes errors in later lines. It is reported in their place.
+        header_errors = _fix_headers(source, lines, diagnostic.error_name, row, may_add_headers)
+        if header_errors:
+            diagnostics += header_errors
+            if header_errors[0].error_name == "missing_header":
+                may_add_headers = False
             continue
-        if diagnostic.error_name in ("invalid_toml", "duplicate_key", "duplicate_header") and (
-            others := find_misnamed_headers(texts)
-        ):
-            diagnostics += _fix_misnamed_headers(source, lines, others)
-            continue
-        place = diagnostic.place
-        if (
-            place
-            and texts[place.line - 1].strip(" \t,;") == "}"
-            and any(one.error_name == "header_without_brackets" for one in diagnostics)
-        ):
-            diagnostic = Diagnostic("closing_brace_after_table", source, place=place)
-        if (
-            diagnostic.error_name in ("duplicate_key", "duplicate_header")
-            and not headed
-            and (missing := find_missing_headers(texts))
-        ):
-            headed = True
-            found = _report_missing_headers(diagnostic.source, missing)
-            for one in found:
-                _map_to_original_position(one, source, lines)
-            diagnostics += found
-            _replace_lines(lines, _insert_missing_toml_headers(texts, missing), found[0].place)
-            continue
-        if (
-            diagnostic.error_name in ("invalid_toml", "missing_equals_sign")
-            and place
-            and (quoted := _quote_non_ascii_key(texts[place.line - 1]))
-        ):
-            lines[place.line - 1] = lines[place.line - 1]._replace(text=quoted)
-            continue
-        if place is not None and lines[place.line - 1].repaired:
+
+        if _closes_foreign_table(texts[row], diagnostics):
+            diagnostic = Diagnostic("closing_brace_after_table", source, place=diagnostic.place)
+        if diagnostic.error_name in ("invalid_toml", "missing_equals_sign"):
+            quoted = _quote_non_ascii_key(texts[row])
+            if quoted:
+                lines[row] = lines[row]._replace(text=quoted)
+                continue
+        if lines[row].repaired:  # the last repair has not helped
             break
-        if diagnostic.error_name == "duplicate_header" and (
-            same := _fix_single_bracket_headers(source, lines, texts[place.line - 1] if place else "")
-        ):
-            diagnostics += same
-            continue
-        replacements = {} if place is None else _repair_lines(texts, diagnostic)
+
+        replacements = _repair_lines(texts, diagnostic)
         _map_to_original_position(diagnostic, source, lines)
         diagnostics.append(diagnostic)
-        if not replacements or diagnostic.place is None:
+        if not replacements:
             break
-        if len(diagnostics) >= left:
-            diagnostics.append(
-                Diagnostic("too_many_syntax_errors", source, place=diagnostic.place, facts={"count": len(diagnostics)})
-            )
+        if len(diagnostics) >= max_errors:
+            facts = {"count": len(diagnostics)}
+            diagnostics.append(Diagnostic("too_many_syntax_errors", source, place=diagnostic.place, facts=facts))
             break
         _replace_lines(lines, replacements, diagnostic.place)
     return RecoveryResult(None, source, diagnostics)
 
 
-def _fix_single_bracket_headers(source: Source, lines: list[_Line], line: str) -> list[Diagnostic]:
-    """Change [name] to [[name]] for a repeatable table, and return one error for each header."""
-    header = _HEADER.fullmatch(line)
-    if header is None or header[2] not in SEVERAL:
+def _closes_foreign_table(line: str, diagnostics: list[Diagnostic]) -> bool:
+    """Return whether a line is the brace that ends a table such as `network {`."""
+    is_brace = line.strip(" \t,;") == "}"
+    return is_brace and any(diagnostic.error_name == "header_without_brackets" for diagnostic in diagnostics)
+
+
+def _fix_headers(source: Source, lines: list[_Line], error_name: str, row: int, may_add: bool) -> list[Diagnostic]:
+    """Make the first kind of header correction that can explain the error in `row`, and return its errors."""
+    errors = []
+    if error_name in ("invalid_toml", "duplicate_key", "duplicate_header"):
+        errors = _fix_header_names(source, lines)
+    if not errors and may_add and error_name in ("duplicate_key", "duplicate_header"):
+        errors = _add_missing_headers(source, lines)
+    if not errors and error_name == "duplicate_header" and not lines[row].repaired:
+        errors = _fix_single_bracket_headers(source, lines, lines[row].text)
+    return errors
+
+
+def _fix_header_names(source: Source, lines: list[_Line]) -> list[Diagnostic]:
+    """Correct headers such as [[nodes]], or else those such as [storage.nas], and return one error for each."""
+    texts = [line.text for line in lines]
+    if singular_headers := find_plural_headers(texts):
+        return _fix_misnamed_headers(source, lines, singular_headers, "misspelled_key")
+    return _fix_misnamed_headers(source, lines, find_misnamed_headers(texts))
+
+
+def _add_missing_headers(source: Source, lines: list[_Line]) -> list[Diagnostic]:
+    """Insert forgotten headers, and return their errors."""
+    texts = [line.text for line in lines]
+    missing = find_missing_headers(texts)
+    if not missing:
         return []
-    right, diagnostics = f"[[{header[2]}]]", []
-    for row, one in enumerate(lines):
-        if (found := _HEADER.fullmatch(one.text)) and found[2] == header[2] and found[1] == "[":
-            place = Place(one.row + 1, 1, one.row + 1, len(one.text.partition("#")[0].rstrip()) + 1)
-            diagnostics.append(
-                Diagnostic(
-                    "header_needs_double_brackets", source, place=place, facts={"key": header[2], "header": right}
-                )
-            )
-            lines[row] = one._replace(text=right, repaired=place)
+
+    diagnostics = _report_missing_headers(Source(source.name, "\n".join(texts)), missing)
+    for diagnostic in diagnostics:
+        _map_to_original_position(diagnostic, source, lines)
+    replacements = {row: f"{header}\n{texts[row]}" for row, header in missing.items()}
+    _replace_lines(lines, replacements, diagnostics[0].place)
+    return diagnostics
+
+
+def _fix_single_bracket_headers(source: Source, lines: list[_Line], repeated_line: str) -> list[Diagnostic]:
+    """Change [name] to [[name]] for a repeatable table, and return one error for each header."""
+    repeated = _HEADER.fullmatch(repeated_line)
+    if repeated is None or repeated["name"] not in SEVERAL:
+        return []
+
+    name = repeated["name"]
+    diagnostics = []
+    for row, line in enumerate(lines):
+        header = _HEADER.fullmatch(line.text)
+        if header and header["name"] == name and header["brackets"] == "[":
+            place = Place(line.row + 1, 1, line.row + 1, len(line.text.partition("#")[0].rstrip()) + 1)
+            facts = {"key": name, "header": f"[[{name}]]"}
+            diagnostics.append(Diagnostic("header_needs_double_brackets", source, place=place, facts=facts))
+            lines[row] = line._replace(text=f"[[{name}]]", repaired=place)
     return diagnostics
 
 
@@ -185,11 +202,6 @@ def _fix_misnamed_headers(
         )
     _replace_lines(lines, right, None)
     return diagnostics
-
-
-def _insert_missing_toml_headers(lines: list[str], missing: dict[int, str]) -> dict[int, str]:
-    """Insert forgotten TOML headers: for `missing` = {line index: header}, return {line index: header plus line}."""
-    return {row: f"{header}\n{lines[row]}" for row, header in missing.items()}
 
 
 def _report_missing_headers(source: Source, missing: dict[int, str]) -> list[Diagnostic]:
@@ -222,11 +234,11 @@ def _replace_lines(lines: list[_Line], replacements: dict[int, str], place: Plac
     """Replace rows with repaired text, which may have several lines. `place` is the position of the error."""
     for number, text in sorted(replacements.items(), reverse=True):
         old = lines[number]
-        there = Place(old.row + 1, 1, old.row + 1, len(old.text) + 1)
+        error_place = Place(old.row + 1, 1, old.row + 1, len(old.text) + 1)
         if place and old.row + 1 == place.line:
-            there = place
+            error_place = place
         lines[number : number + 1] = [
-            old if line == old.text else _Line(line, old.row, there) for line in text.split("\n")
+            old if line == old.text else _Line(line, old.row, error_place) for line in text.split("\n")
         ]
 
 
@@ -235,10 +247,14 @@ def _quote_non_ascii_key(line: str) -> str | None:
 
     The value keeps its column if possible. The key's invalid letters are reported later, by the converter.
     """
-    found = _FOREIGN_KEY.match(line)
-    if found is None or found[2].isascii():
+    match = _FOREIGN_KEY.match(line)
+    if match is None:
         return None
-    return f'{found[1]}"{found[2]}"=' + " " * (len(found[3] + found[4]) - 2) + line[found.end() :]
+    indent, key, spaces_before, spaces_after = match.groups()
+    if key.isascii():
+        return None
+    padding = " " * (len(spaces_before + spaces_after) - len('""'))
+    return f'{indent}"{key}"={padding}{line[match.end() :]}'
 
 
 def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
@@ -269,20 +285,22 @@ def _repair_lines(lines: list[str], diagnostic: Diagnostic) -> dict[int, str]:
     if diagnostic.error_name == "unclosed_bracket" and "until" in diagnostic.facts:
         return _close_open_list(lines, row, int(diagnostic.facts["until"]))
     if diagnostic.error_name == "duplicate_header" and (header := _HEADER.fullmatch(lines[row])):
-        return _disambiguate_repeated_tables(lines, row, header[2])
+        return _disambiguate_repeated_tables(lines, row, header["name"])
     line = _repair_line(lines[row], diagnostic)
     return {} if line is None else {row: line}
 
 
 def _remove_conflict_markers(lines: list[str]) -> dict[int, str]:
     """Return line replacements that blank out git conflict markers and the second side of the conflict."""
-    replacements, second = {}, False
+    replacements = {}
+    is_second_side = False
     for row, line in enumerate(lines):
-        mark = syntax.CONFLICT.match(line)
-        second = second or line.startswith("=======")
-        if mark or second:
+        if line.startswith("======="):
+            is_second_side = True
+        if is_second_side or syntax.CONFLICT.match(line):
             replacements[row] = ""
-        second = second and not line.startswith(">>>>>>>")
+        if line.startswith(">>>>>>>"):
+            is_second_side = False
     return replacements
 
 
@@ -295,11 +313,14 @@ def _close_open_list(lines: list[str], row: int, until: int) -> dict[int, str]:
 def _disambiguate_repeated_tables(lines: list[str], row: int, name: str) -> dict[int, str]:
     """Repair a duplicate TOML table header: change it to [[name]] if the table may repeat, or else rename it."""
     headers = [_HEADER.fullmatch(line) for line in lines]
-    same = [number for number, header in enumerate(headers) if header and header[2] == name]
+    same_rows = [number for number, header in enumerate(headers) if header and header["name"] == name]
     if name in SEVERAL:
-        return {number: f"[[{name}]]" for number in same}
-    *table, last = name.split(".")
-    return {row: "[" + ".".join([*table, f'"{AGAIN * (same.index(row) + 1)}{last}"']) + "]"}
+        return dict.fromkeys(same_rows, f"[[{name}]]")
+
+    # Each repetition gets one more mark, which makes its name unique.
+    marks = AGAIN * (same_rows.index(row) + 1)
+    parents, dot, last_part = name.rpartition(".")
+    return {row: f'[{parents}{dot}"{marks}{last_part}"]'}
 
 
 def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
@@ -315,17 +336,23 @@ def _repair_line(line: str, diagnostic: Diagnostic) -> str | None:
         return str(diagnostic.facts["right"])
     if diagnostic.error_name not in (*_SINGLE_LINE_ERRORS, "duplicate_key") or not _is_self_contained_toml_line(line):
         return None
-    if diagnostic.error_name in ("invalid_escape_sequence", "typographic_quotes") and is_toml_statement(
-        right := str(diagnostic.facts["right"])
-    ):
-        return right
-    if pair := _PAIR.match(line) or (
-        _NO_EQUALS.match(line) if diagnostic.error_name == "missing_equals_sign" else None
-    ):
-        return "" if diagnostic.error_name == "duplicate_key" else f"{pair[1]} = {BROKEN.isoformat()}"
-    return "" if diagnostic.error_name == "missing_equals_sign" else None
+    if diagnostic.error_name in ("invalid_escape_sequence", "typographic_quotes"):
+        corrected = str(diagnostic.facts["right"])
+        if is_toml_statement(corrected):
+            return corrected
+
+    # The value is lost. Its key stays, so that it is not also reported as missing.
+    pair = _PAIR.match(line)
+    if diagnostic.error_name == "missing_equals_sign":
+        pair = pair or _NO_EQUALS.match(line)
+        if pair is None:
+            return ""
+    if pair is None:
+        return None
+    return "" if diagnostic.error_name == "duplicate_key" else f"{pair[1]} = {BROKEN.isoformat()}"
 
 
 def _is_self_contained_toml_line(line: str) -> bool:
     """Return whether a line has balanced brackets and braces and no multi-line string delimiter."""
-    return not any(line.count(a) != line.count(b) for a, b in ("[]", "{}")) and '"""' not in line and "'''" not in line
+    is_balanced = line.count("[") == line.count("]") and line.count("{") == line.count("}")
+    return is_balanced and '"""' not in line and "'''" not in line

@@ -52,7 +52,8 @@ class SourceFolder(ABC):
             if name == "..":
                 resolved.pop()
             elif stat.S_ISLNK(self._get_mode_and_size(here)[0]):
-                target, links = self._read_link(here), links + 1
+                target = self._read_link(here)
+                links += 1
                 if target.startswith("/") or links > _MAX_LINKS:
                     raise InvalidValue("source_outside_folder")
                 remaining[:0] = target.split("/")

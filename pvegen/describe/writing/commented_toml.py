@@ -30,14 +30,17 @@ def _format_table(path: Path, header: str, data: Mapping[str, Any], notes: Notes
         yield from ("", header)
     yield from (_format_comment(note) for note in notes.get(path, ()))
     yield from (_format_key(name, value) for name, value in values.items())
+
     for name, value in inner.items():
-        full = ".".join(part for part in (*path, name) if isinstance(part, str))
+        full = format_table_name((*path, name))
         if isinstance(value, dict):
             yield from _format_table((*path, name), f"[{full}]", value, notes)
             continue
         for number, item in enumerate(value):
             yield from _format_table((*path, name, number), f"[[{full}]]", item, notes)
         yield from _format_comment_paragraph(notes.get((*path, name), ()))
+
+    # A nested table can have notes although it has no data.
     for place, lines in notes.items():
         if place[:-1] == path and place and isinstance(place[-1], str) and place[-1] not in inner:
             yield from _format_comment_paragraph(lines)
@@ -55,15 +58,18 @@ def _format_key(name: str, value: Any) -> str:
 
 def _spell_name(path: Path, name: str) -> str:
     """Return the documented spelling of a key. A name that the user chose, such as that of a sysctl, is unchanged."""
+    if "-" not in name:
+        return name
     table = format_table_name(path)
-    return (
-        spell_key(name) if "-" in name and any(header.strip("[]") == table for header, _, _ in list_tables()) else name
-    )
+    has_declared_keys = any(header.strip("[]") == table for header, _, _ in list_tables())
+    return spell_key(name) if has_declared_keys else name
 
 
 def _format_comment_paragraph(lines: Iterable[str]) -> Iterator[str]:
     """Yield a blank line followed by the lines as comments, or nothing if there are no lines."""
-    yield from ("", *map(_format_comment, lines)) if lines else ()
+    if lines:
+        yield ""
+        yield from map(_format_comment, lines)
 
 
 def _format_comment(text: str) -> str:

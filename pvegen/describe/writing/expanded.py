@@ -1,6 +1,9 @@
 """Expands a description with all derived values, for `pvegen show`. The result builds the same scripts.
 
 Facts that have no key, such as the run order and the /etc/hosts entries, become comments.
+
+An interface's `lowers` are its ports, members or parent; the last `further_ports` of them come from the key `ports`.
+A node's `base` is its main bridge or the interface in its place, and `main` is the interface with its address.
 """
 
 from __future__ import annotations
@@ -40,30 +43,31 @@ def expand_description(view: View, targets: Targets | None = None) -> ExpandedDe
 
     `targets` defaults to the built-in targets.
     """
-    stated = view.description
+    description = view.description
     expanded = ExpandedDescription()
     # These tables get derived values or comments. All others are shown as written.
-    own: dict[str, Callable[[], Any]] = {
+    expanders: dict[str, Callable[[], Any]] = {
         "cluster": lambda: _expand_cluster(expanded, view, targets or get_builtin_targets()),
         "network": lambda: _expand_network(expanded, view),
         "time": lambda: _expand_time_table(expanded, view),
         "link": lambda: [
-            _merge_derived_values(link, [("number", n)])
-            for link, n in zip(stated.link, assign_link_numbers(stated), strict=True)
+            _merge_derived_values(link, [("number", number)])
+            for link, number in zip(description.link, assign_link_numbers(description), strict=True)
         ],
         "node": lambda: [_expand_node(expanded, view, node) for node in view.nodes],
         # Without management networks, the firewall is not managed.
         "firewall": lambda: (
-            _dump_explicit_values(stated.firewall)
-            if stated.firewall.management or stated.firewall.enable is False
+            _dump_explicit_values(description.firewall)
+            if description.firewall.management or description.firewall.enable is False
             else {}
         ),
     }
+
     expanded.add_comment((), "stays")
-    for name in stated.KEYS:
-        data = own[name]() if name in own else _dump_explicit_values(getattr(stated, name))
+    for name in description.KEYS:
+        data = expanders[name]() if name in expanders else _dump_explicit_values(getattr(description, name))
         # An empty [sysctl] or [values] is a host table.
-        if data or name == "time" or getattr(stated, name) == {}:
+        if data or name == "time" or getattr(description, name) == {}:
             expanded.data[name] = data
     return expanded
 
@@ -78,7 +82,7 @@ def _dump_explicit_values(value: object) -> Any:
         }
         return _dump_scalar_values(value) | {name: tables for name, tables in inner.items() if tables}
     if isinstance(value, tuple):
-        return [_dump_explicit_values(one) for one in value]
+        return [_dump_explicit_values(item) for item in value]
     return to_plain_value(value)
 
 
@@ -97,8 +101,8 @@ def _dump_scalar_values(table: Table) -> dict[str, Any]:
 
 def _merge_derived_values(table: Table, derived: Iterable[tuple[str, object]]) -> dict[str, Any]:
     """Return a table's values merged with derived ones, in the key order of the model."""
-    found = _dump_scalar_values(table) | _to_toml_values(derived)
-    return {name: found[name] for name in table.KEYS if name in found}
+    values = _dump_scalar_values(table) | _to_toml_values(derived)
+    return {name: values[name] for name in table.KEYS if name in values}
 
 
 def _to_toml_values(pairs: Iterable[tuple[str, object]]) -> dict[str, Any]:
@@ -145,6 +149,7 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
     _add_node_role_comments(expanded, view, node)
     main_keys = _list_main_interface_keys(node) if node.manages_main_bridge else []
     data = _merge_derived_values(node.node, [("hosts_address", node.host_address), ("joins", node.member), *main_keys])
+
     for kind, name in (("bond", "bond"), ("vlan", "vlan"), ("bridge", "bridge"), ("nic", "interface")):
         tables = [interface for interface in node.interfaces if interface.kind == kind and interface.is_table]
         if kind == "vlan":
@@ -153,10 +158,9 @@ def _expand_node(expanded: ExpandedDescription, view: View, node: NodeView) -> d
         for number, interface in enumerate(tables):
             data.setdefault(name, []).append(_expand_interface(interface))
             _add_interface_usage_comments(expanded, (*node.path, name, number), node, interface)
-    if found := [
-        _dump_scalar_values(route) for _, route in list_static_routes(view.description, node.index, node.interfaces)
-    ]:
-        data["route"] = found
+
+    if routes := list_static_routes(view.description, node.index, node.interfaces):
+        data["route"] = [_dump_scalar_values(route) for _, route in routes]
     data |= {kind: _dump_explicit_values(pools) for kind in POOL_KINDS if (pools := getattr(node.node, kind))}
     if list_acme_domains(node.node):
         acme = node.node.acme
@@ -187,10 +191,10 @@ def _list_main_interface_keys(node: NodeView) -> list[tuple[str, object]]:
 def _list_main_bridge_keys(node: NodeView) -> list[tuple[str, object]]:
     """Return the keys and values that describe a node's main bridge."""
     bridge = node.base
-    first = len(bridge.lowers) - bridge.further_ports
+    ports_start = len(bridge.lowers) - bridge.further_ports
     return [
-        ("nic", bridge.lowers[0] if first else None),
-        ("ports", bridge.lowers[first:]),
+        ("nic", bridge.lowers[0] if ports_start else None),
+        ("ports", bridge.lowers[ports_start:]),
         ("bridge_name", bridge.name),
         *_filter_explicit_keys(bridge, vlan_aware=bridge.vlan_aware, vlans=bridge.vlans),
     ]
@@ -208,9 +212,10 @@ def _add_node_role_comments(expanded: ExpandedDescription, view: View, node: Nod
     if node.joined_by:
         expanded.add_comment(here, "joined", nodes=", ".join(node.joined_by))
     if view.is_cluster:
-        for number, address in [(link.number, link.address) for link in node.links] or [(0, node.host_address)]:
-            if address:
-                expanded.add_comment(here, "link", number=number, address=address)
+        for link in node.links:
+            expanded.add_comment(here, "link", number=link.number, address=link.address)
+        if not node.links and node.host_address:
+            expanded.add_comment(here, "link", number=0, address=node.host_address)
         chosen = [name for name in ("nodeid", "votes") if getattr(node.node, name) is None]
         if chosen:
             expanded.add_comment(here, "chosen", keys=", ".join(chosen))
@@ -235,9 +240,9 @@ def _add_interface_usage_comments(
 
 def _expand_interface(interface: Interface) -> dict[str, Any]:
     """Return the TOML table, with derived values, for a bond, a VLAN, an additional bridge or a plain NIC."""
-    first = len(interface.lowers) - interface.further_ports
-    lower = interface.lowers[0] if first else None
-    own: dict[str, list[tuple[str, object]]] = {
+    ports_start = len(interface.lowers) - interface.further_ports
+    lower = interface.lowers[0] if ports_start else None
+    pairs_by_kind: dict[str, list[tuple[str, object]]] = {
         "nic": [("name", interface.name)],
         "bond": [
             ("name", interface.name),
@@ -248,16 +253,17 @@ def _expand_interface(interface: Interface) -> dict[str, Any]:
             ),
         ],
         "vlan": [("parent", lower), ("id", interface.vlan_id), ("name", interface.name)],
-        "bridge": [("name", interface.name), ("port", lower), ("ports", interface.lowers[first:])],
+        "bridge": [("name", interface.name), ("port", lower), ("ports", interface.lowers[ports_start:])],
     }
-    found = own[interface.kind]
+
+    pairs = pairs_by_kind[interface.kind]
     if not interface.own:
-        found += [(name, getattr(interface, name)) for name in ("address", "address6", "addresses")]
-    found.append(("mtu", interface.mtu))
+        pairs += [(name, getattr(interface, name)) for name in ("address", "address6", "addresses")]
+    pairs.append(("mtu", interface.mtu))
     if interface.kind == "bridge":
-        found += [(name, getattr(interface, name) or None) for name in ("masquerade", "routed")]
-        found += _filter_explicit_keys(interface, vlan_aware=interface.vlan_aware, vlans=interface.vlans)
-    return _to_toml_values(found)
+        pairs += [(name, getattr(interface, name) or None) for name in ("masquerade", "routed")]
+        pairs += _filter_explicit_keys(interface, vlan_aware=interface.vlan_aware, vlans=interface.vlans)
+    return _to_toml_values(pairs)
 
 
 def _filter_explicit_keys(interface: Interface, **values: object) -> list[tuple[str, object]]:

@@ -16,20 +16,20 @@ def build_json_schema(targets: Targets | None = None) -> dict[str, Any]:
 
     `targets` defaults to the built-in targets.
     """
-    made = {
+    schema = {
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "pvegen: description of a Proxmox VE cluster",
         **_build_table_schema(Description),
     }
-    made["properties"]["cluster"]["properties"]["target"]["enum"] = (targets or get_builtin_targets()).list_names()
-    return made
+    schema["properties"]["cluster"]["properties"]["target"]["enum"] = (targets or get_builtin_targets()).list_names()
+    return schema
 
 
 def _build_table_schema(kind: type[Table]) -> dict[str, Any]:
     """Return a table's schema. Editors offer the documented spelling of each key, and accept the others."""
     keys = {spell_key(name): key for name, key in kind.KEYS.items()}
     required = [name for name, key in keys.items() if key.default is REQUIRED]
-    found: dict[str, Any] = {
+    schema: dict[str, Any] = {
         "type": "object",
         "description": (kind.__doc__ or "").strip(),
         "properties": {name: _build_key_schema(key) for name, key in keys.items()},
@@ -38,11 +38,12 @@ def _build_table_schema(kind: type[Table]) -> dict[str, Any]:
         },
         "additionalProperties": False,
     }
-    found["required"] = [name for name in required if "_" not in name]
-    found["allOf"] = [
+    # A required key with an underscore can have either spelling.
+    schema["required"] = [name for name in required if "_" not in name]
+    schema["allOf"] = [
         {"anyOf": [{"required": [name]}, {"required": [name.replace("_", "-")]}]} for name in required if "_" in name
     ]
-    return {name: value for name, value in found.items() if value not in ([], {})}
+    return {name: value for name, value in schema.items() if value not in ([], {})}
 
 
 def _build_key_schema(key: Key) -> dict[str, Any]:
@@ -52,10 +53,10 @@ def _build_key_schema(key: Key) -> dict[str, Any]:
             return inner | {"description": key.doc}
         least = {"minItems": 1} if key.default is REQUIRED else {}
         return {"type": "array", "description": key.doc, "items": inner, **least}
-    found = _build_value_schema(key.kind) | {"description": key.doc}
+    schema = _build_value_schema(key.kind) | {"description": key.doc}
     if key.default is not REQUIRED and key.default is not None:
-        found["default"] = list(key.default) if isinstance(key.default, tuple) else key.default
-    return found | {"examples": [key.parse_example()]}
+        schema["default"] = list(key.default) if isinstance(key.default, tuple) else key.default
+    return schema | {"examples": [key.parse_example()]}
 
 
 def _build_value_schema(kind: Kind | ListOf | MapOf) -> dict[str, Any]:

@@ -38,8 +38,11 @@ class InitAnswers:
         self._given = given
 
     def __getitem__(self, name: str) -> str:
-        if self._given.get(name, "").strip() or (name in self._given and name not in _NETWORK_ANSWERS):
-            return self._given[name].strip()
+        answer = self._given.get(name, "").strip()
+        # An empty answer counts too, except that an empty gateway or NIC gets its default.
+        if answer or (name in self._given and name not in _NETWORK_ANSWERS):
+            return answer
+
         if name in _NETWORK_ANSWERS and not self.manages_main_bridge:
             return ""
         if name == "gateway":
@@ -71,34 +74,41 @@ class InitAnswers:
         for diagnostic in loaded.diagnostics:
             if not diagnostic.is_warning:
                 entry = texts.get_diagnostic_texts(diagnostic.code)
+                message = " ".join(texts.format_diagnostic(text, diagnostic) for text in (entry.what, entry.do))
                 # Line numbers mean nothing at a prompt.
-                return re.sub(
-                    r" \(line \d+\)",
-                    "",
-                    " ".join(texts.format_diagnostic(text, diagnostic) for text in (entry.what, entry.do)),
-                )
+                return re.sub(r" \(line \d+\)", "", message)
         return None
 
     def list_nodes(self) -> list[tuple[str, str]]:
-        """Return the name and CIDR address of each node. Raises UserError for an invalid answer."""
-        stated = self._split_node_name_and_address()
-        if len(stated) == 1 and stated[0].isdecimal() and 1 <= int(stated[0][:4]) <= _MAX_NODES:
-            stated = [f"pve{number}" for number in range(1, int(stated[0]) + 1)]
-        found = [word.partition("=")[::2] for word in stated]
-        if not found or any(not name or name.isdecimal() for name, _ in found):
-            raise catalogue.make_user_error("init", "node", value=self["nodes"])
-        length = self._derive_network().prefixlen
-        free = self._allocate_addresses({address.partition("/")[0] for _, address in found}, len(found))
-        return [(name, _add_prefix_length(address or next(free), length)) for name, address in found]
+        """Return the name and CIDR address of each node. Raises UserError for an invalid answer.
 
-    def _split_node_name_and_address(self) -> list[str]:
+        The answer is a number of nodes, or a list of NAME and NAME=ADDRESS.
+        """
+        words = self._split_nodes_answer()
+        is_count = len(words) == 1 and words[0].isdecimal() and 1 <= int(words[0][:4]) <= _MAX_NODES
+        if is_count:
+            words = [f"pve{number}" for number in range(1, int(words[0]) + 1)]
+
+        nodes = []
+        for word in words:
+            name, _, address = word.partition("=")
+            nodes.append((name, address))
+        if not nodes or any(not name or name.isdecimal() for name, _ in nodes):
+            raise catalogue.make_user_error("init", "node", value=self["nodes"])
+
+        length = self._derive_network().prefixlen
+        taken = {address.partition("/")[0] for _, address in nodes}
+        free = self._allocate_addresses(taken, len(nodes))
+        return [(name, _add_prefix_length(address or next(free), length)) for name, address in nodes]
+
+    def _split_nodes_answer(self) -> list[str]:
         return [word for word in re.split(r"[,;\s]+", self["nodes"]) if word]
 
     def _derive_network(self) -> ipaddress.IPv4Network:
         """Return the nodes' subnet: the one given to `pvegen init`, or else the subnet of the first node address."""
         stated = self["network"]
         if "network" not in self._given:
-            addresses = (word.partition("=")[2] for word in self._split_node_name_and_address())
+            addresses = (word.partition("=")[2] for word in self._split_nodes_answer())
             stated = next((_add_prefix_length(address, 24) for address in addresses if address), stated)
         try:
             network = ipaddress.IPv4Network(stated, strict=False)
@@ -126,30 +136,33 @@ def _add_prefix_length(address: str, length: int) -> str:
 
 def render_starter_description(answers: InitAnswers, file: str = DEFAULT) -> str:
     """Return the text of the description, with explanatory comments. Raises UserError for an unusable answer."""
-    words = catalogue.load_catalogue().get_message_section("init")
-    known = get_builtin_targets()
-    title = known.load(answers["target"]).title if answers["target"] in known.list_names() else ""
-    facts = {
+    templates = catalogue.load_catalogue().get_message_section("init")
+    targets = get_builtin_targets()
+    title = targets.load(answers["target"]).title if answers["target"] in targets.list_names() else ""
+    values = {
         name: format_toml_value(answers[name]) for name in ("target", "name", "domain", "timezone", "gateway", "nic")
     }
     nodes = [
-        words["file_node"].format(name=format_toml_value(name), address=format_toml_value(at))
-        for name, at in answers.list_nodes()
+        templates["file_node"].format(name=format_toml_value(name), address=format_toml_value(address))
+        for name, address in answers.list_nodes()
     ]
-    width = max(map(len, ("target" + facts["target"], "name" + facts["name"]))) + 3
+
+    # The padding aligns the comments after the keys `name` and `target`.
+    width = max(map(len, ("target" + values["target"], "name" + values["name"]))) + 3
     form = "managed" if answers.manages_main_bridge else "existing"
-    head = words["file"].format(
-        **facts,
-        network=words[f"file_{form}_network"].format(**facts),
-        timezone_line=words["file_timezone" if answers["timezone"] else "file_no_timezone"].format(**facts),
+    head = templates["file"].format(
+        **values,
+        network=templates[f"file_{form}_network"].format(**values),
+        timezone_line=templates["file_timezone" if answers["timezone"] else "file_no_timezone"].format(**values),
         plain=escape_unprintable(answers["name"]),
         title=title,
         argument=format_file_argument(file),
-        name_pad=" " * (width - len("name" + facts["name"])),
-        target_pad=" " * (width - len("target" + facts["target"])),
+        name_pad=" " * (width - len("name" + values["name"])),
+        target_pad=" " * (width - len("target" + values["target"])),
     )
+
     server = format_toml_value(answers["gateway"] or "ntp.example.org")
-    more = words["file_more"].format(gateway=server, link=words[f"file_{form}_link"])
+    more = templates["file_more"].format(gateway=server, link=templates[f"file_{form}_link"])
     return "".join([head, *nodes, more]).lstrip("\n")
 
 
