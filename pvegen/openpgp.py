@@ -11,6 +11,7 @@ _BEGIN, _END = "-----BEGIN PGP PUBLIC KEY BLOCK-----", "-----END PGP PUBLIC KEY 
 _PUBLIC_KEY, _USER_ID = 6, 13
 # Signature, public key, trust, user ID, public subkey and user attribute. Secret keys have other tags.
 _PUBLIC_TAGS = {2, _PUBLIC_KEY, 12, _USER_ID, 14, 17}
+_MAX_HEADER_SIZE = 6
 
 
 def armor_public_keys(data: bytes) -> str | None:
@@ -23,12 +24,14 @@ def armor_public_keys(data: bytes) -> str | None:
     if tags[:1] != [_PUBLIC_KEY] or not _PUBLIC_TAGS.issuperset(tags):
         return None
     checksum = base64.b64encode(_compute_crc24(packets).to_bytes(3, "big")).decode()
-    return "\n".join([_BEGIN, "", *re.findall(".{1,64}", base64.b64encode(packets).decode()), f"={checksum}", _END, ""])
+    base64_lines = re.findall(".{1,64}", base64.b64encode(packets).decode())
+    return "\n".join([_BEGIN, "", *base64_lines, f"={checksum}", _END, ""])
 
 
 def convert_to_binary(data: bytes) -> bytes:
     """Return the packets of a binary or ASCII-armored file."""
-    return data if data[:1] >= b"\x80" else _remove_armor(data)
+    is_binary = data[:1] >= b"\x80"  # a packet starts with a set high bit
+    return data if is_binary else _remove_armor(data)
 
 
 def list_fingerprints(data: bytes) -> list[str]:
@@ -39,7 +42,7 @@ def list_fingerprints(data: bytes) -> list[str]:
 def find_mail_domain(data: bytes) -> str:
     """Return the one domain of the email addresses in such a file, or "" if there is none or several."""
     user_ids = [body.decode("latin-1") for tag, body in _list_packets(convert_to_binary(data)) if tag == _USER_ID]
-    domains = {found[1].lower() for text in user_ids if (found := re.search(r"@([A-Za-z0-9.-]+)>?$", text))}
+    domains = {address[1].lower() for text in user_ids if (address := re.search(r"@([A-Za-z0-9.-]+)>?$", text))}
     return domains.pop() if len(domains) == 1 else ""
 
 
@@ -52,32 +55,44 @@ def _compute_fingerprint(key: bytes) -> str:
 
 def _remove_armor(data: bytes) -> bytes:
     """Return the packets of all armored blocks, without their headers and checksums."""
-    blocks = re.findall(f"{_BEGIN}(.*?){_END}", data.decode("latin-1"), re.DOTALL)
-    return b"".join(
-        base64.b64decode("".join(re.findall(r"(?m)^[ \t]*([A-Za-z0-9+/]+=*)[ \t\r]*$", block))) for block in blocks
-    )
+    packets = []
+    for block in re.findall(f"{_BEGIN}(.*?){_END}", data.decode("latin-1"), re.DOTALL):
+        base64_lines = re.findall(r"(?m)^[ \t]*([A-Za-z0-9+/]+=*)[ \t\r]*$", block)
+        packets.append(base64.b64decode("".join(base64_lines)))
+    return b"".join(packets)
 
 
 def _list_packets(packets: bytes) -> Iterator[tuple[int, bytes]]:
     """Yield each packet's tag and body. Raises ValueError or IndexError if the data is truncated or not OpenPGP."""
-    at = 0
-    while at < len(packets):
-        first, second = packets[at], packets[at + 1]
-        if first < 0x80 or (first < 0xC0 and first & 3 == 3) or (first >= 0xC0 and 224 <= second < 255):
-            raise ValueError("not a packet with a definite length")
-        if first < 0xC0:
-            header = 1 + (1 << (first & 3))
-            length = int.from_bytes(packets[at + 1 : at + header], "big")
-        elif second < 192:
-            header, length = 2, second
-        elif second < 224:
-            header, length = 3, ((second - 192) << 8) + packets[at + 2] + 192
-        else:
-            header, length = 6, int.from_bytes(packets[at + 2 : at + 6], "big")
-        at += header + length
-        if at > len(packets):
+    position = 0
+    while position < len(packets):
+        tag, header_size, body_size = _parse_packet_header(packets[position : position + _MAX_HEADER_SIZE])
+        body_start = position + header_size
+        position = body_start + body_size
+        if position > len(packets):
             raise ValueError("truncated packet")
-        yield (first & 0x3F if first >= 0xC0 else first >> 2 & 0x0F), packets[at - length : at]
+        yield tag, packets[body_start:position]
+
+
+def _parse_packet_header(header: bytes) -> tuple[int, int, int]:
+    """Return a packet's tag, the size of its header, and that of its body (section 4.2)."""
+    first, second = header[0], header[1]
+    if first >= 0xC0:
+        # The current format has the bits 11TTTTTT. The second byte selects a length of one, two or five bytes.
+        tag = first & 0x3F
+        if second < 192:
+            return tag, 2, second
+        if second < 224:
+            return tag, 3, ((second - 192) << 8) + header[2] + 192
+        if second == 255:
+            return tag, 6, int.from_bytes(header[2:6], "big")
+    elif first >= 0x80:
+        # The legacy format has the bits 10TTTTLL. LL selects a length of one, two or four bytes.
+        tag, length_type = (first >> 2) & 0x0F, first & 0x03
+        if length_type != 3:
+            header_size = 1 + 2**length_type
+            return tag, header_size, int.from_bytes(header[1:header_size], "big")
+    raise ValueError("not a packet with a definite length")
 
 
 def _compute_crc24(data: bytes) -> int:

@@ -1,4 +1,8 @@
-"""Edits a TOML text at the positions of its syntax tree, so that all other bytes stay as they are."""
+"""Edits a TOML text at the positions of its syntax tree, so that all other bytes stay as they are.
+
+A path names a value, as in ("node", 0, "name"). A section is a table with a header; its syntax node has the children
+bracket, key, bracket and pairs. A pair has the children key, "=" and value. An element is a pair or an array's item.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,7 @@ class TomlEditor:
 
     def __init__(self, text: str) -> None:
         self._lacks_last_newline = not text.endswith("\n")
-        self._data = text.encode() + b"\n" * self._lacks_last_newline
+        self._data = (text.removesuffix("\n") + "\n").encode()
         self._replacements: list[tuple[int, int, bytes]] = []
         self._index()
 
@@ -61,11 +65,16 @@ class TomlEditor:
         """
         for path, edit in edits.items():
             if section := self._sections.get(_normalize(path)):
-                start, end, prefix = self._find_line_start(section.start_byte), self._find_section_end(section), ""
+                start, end = self._find_line_start(section.start_byte), self._find_section_end(section)
+                prefix = ""
             else:
-                (start, end), prefix = self._values[_normalize(path)].byte_range, "table = "
+                # An inline table needs a key to be a document of its own.
+                start, end = self._values[_normalize(path)].byte_range
+                prefix = "table = "
+
             editor = TomlEditor(prefix + self._data[start:end].decode())
-            edit(editor, next(iter(editor._sections), ("table",)))
+            path_in_editor = next(iter(editor._sections), ("table",))
+            edit(editor, path_in_editor)
             self._replace(start, end, editor.text.removeprefix(prefix).encode())
         self._commit()
 
@@ -93,7 +102,7 @@ class TomlEditor:
         sections = [path for path in self._sections if not wanted.isdisjoint(_list_prefixes(path))]
         values = [path for path in wanted & self._values.keys() if wanted.isdisjoint(_list_prefixes(path[:-1]))]
         # From last to first, the remaining paths stay valid if the text must be parsed in between.
-        for path in sorted([*sections, *values], key=lambda one: self._get_table(one).start_byte, reverse=True):
+        for path in sorted([*sections, *values], key=lambda deleted: self._get_table(deleted).start_byte, reverse=True):
             if path in self._sections:
                 self._delete_section(self._sections[path])
             else:
@@ -106,10 +115,11 @@ class TomlEditor:
         They must have no nested tables.
         """
         spans = {path: self._list_movable_spans(_normalize(path)) for path in sources}
+        # Comments move only if every table has a place for them.
         count = min(map(len, spans.values()), default=0)
         for place, source in sources.items():
-            for (start, end), moved in zip(spans[place][:count], spans[source], strict=False):
-                self._replace(start, end, self._data[slice(*moved)])
+            for (start, end), (source_start, source_end) in zip(spans[place][:count], spans[source], strict=False):
+                self._replace(start, end, self._data[source_start:source_end])
         self._commit()
 
     # --- The index
@@ -117,15 +127,21 @@ class TomlEditor:
     def _index(self) -> None:
         self._root = parse_syntax_tree(self._data.decode())
         self._sections: dict[Path, Node] = {}
-        self._last_sections: dict[Path, Node] = {}
+        self._last_sections: dict[Path, Node] = {}  # the last section at or below each path
         self._pairs: dict[Path, Node] = {}
         self._values: dict[Path, Node] = {}
         self._index_contents((), self._root)
+
+        # A header such as [node.ssh] refers to the last entry of the array "node".
         last_index: dict[Path, int] = {}
-        for section in (one for one in self._root.children if one.type in ("table", "table_array_element")):
+        for section in self._root.children:
+            if section.type not in ("table", "table_array_element"):
+                continue
             path: Path = ()
             for name in _read_key(section.children[1]):
-                path = (*path, last_index[path], name) if path in last_index else (*path, name)
+                if path in last_index:
+                    path = (*path, last_index[path])
+                path = (*path, name)
             if section.type == "table_array_element":
                 last_index[path] = last_index.get(path, -1) + 1
                 path = (*path, last_index[path])
@@ -145,7 +161,7 @@ class TomlEditor:
     def _find_written_table(self, path: Path) -> Path:
         """Return the nearest table above a path that has a header or braces, or else the root."""
         above = (path[:length] for length in range(len(path) - 1, 0, -1))
-        return next((one for one in above if one in self._sections or one in self._values), ())
+        return next((table for table in above if table in self._sections or table in self._values), ())
 
     def _get_table(self, path: Path) -> Node:
         return self._sections.get(path) or self._values.get(path) or self._root
@@ -154,9 +170,10 @@ class TomlEditor:
 
     def _add_pair(self, path: Path, value: Any) -> None:
         owner = self._find_written_table(path)
-        pairs = [one for one, pair in self._pairs.items() if pair.parent == self._get_table(owner)]
-        siblings = [self._pairs[one] for one in pairs if one[: len(path) - 1] == path[:-1]]
+        owner_keys = [key for key, pair in self._pairs.items() if pair.parent == self._get_table(owner)]
+        siblings = [self._pairs[key] for key in owner_keys if key[: len(path) - 1] == path[:-1]]
         line = _format_pair(path[len(owner) :], value)
+
         if owner in self._values:
             self._append_elements(self._values[owner], [line])
         elif owner == path[:-1] or siblings:
@@ -180,20 +197,29 @@ class TomlEditor:
 
     def _insert_sections(self, array: Path, index: int, tables: Iterable[Mapping[str, Any]]) -> None:
         neighbour = self._sections.get((*array, max(index - 1, 0)))
-        indents = [self._get_indent(one) for one in (neighbour, *_list_elements(neighbour))] if neighbour else [""]
-        header = f"{indents[0]}[[{_format_key(array)}]]\n"
-        text = "\n".join(
-            header + "".join(f"{indents[-1]}{_format_pair((key,), value)}\n" for key, value in table.items())
-            for table in tables
-        )
-        if neighbour and not index:
+        header_indent = pair_indent = ""
+        if neighbour:
+            header_indent = self._get_indent(neighbour)
+            pairs = _list_elements(neighbour)
+            pair_indent = self._get_indent(pairs[-1]) if pairs else header_indent
+
+        sections = []
+        for table in tables:
+            lines = [f"{pair_indent}{_format_pair((key,), value)}\n" for key, value in table.items()]
+            sections.append(f"{header_indent}[[{_format_key(array)}]]\n" + "".join(lines))
+        text = "\n".join(sections)
+
+        if index:
+            self._insert(self._find_end_of_sections((*array, index - 1)), f"\n{text}")
+        elif neighbour:
             self._insert(self._find_comments_above(neighbour), f"{text}\n")
         else:
-            self._insert(self._find_end_of_sections((*array, index - 1) if index else array[:-1]), f"\n{text}")
+            self._insert(self._find_end_of_sections(array[:-1]), f"\n{text}")
 
     def _delete_section(self, section: Node) -> None:
         start, end = self._find_line_start(section.start_byte), self._find_section_end(section)
-        if self._data.endswith(b"\n\n", 0, start) and self._data[end : end + 1] in (b"\n", b""):
+        is_between_blank_lines = self._data.endswith(b"\n\n", 0, start) and self._data[end : end + 1] in (b"\n", b"")
+        if is_between_blank_lines:
             start -= 1
         self._replace(start, end, b"")
 
@@ -263,16 +289,19 @@ class TomlEditor:
         return ",\n".join(indent + text for text in texts)
 
     def _delete_within_line(self, node: Node) -> None:
+        """Delete an element with the comma after it, or else with the one before it. Comments in between stay."""
         assert node.parent
         start, end = node.byte_range
-        earlier = [one for one in node.parent.children if one.type == "," and one.start_byte < start]
+        earlier_commas = [child for child in node.parent.children if child.type == "," and child.start_byte < start]
         if comma := _find_comma(node):
             rest = self._data[comma.end_byte :].lstrip(b" \t")
             if rest.startswith(b"\n"):
                 start = len(self._data[:start].rstrip(b" \t"))
             self._replace(start, len(self._data) - len(rest), self._data[end : comma.start_byte].lstrip(b" \t"))
-        elif earlier:
-            self._replace(earlier[-1].start_byte, end, self._data[earlier[-1].end_byte : start].rstrip(b" \t"))
+        elif earlier_commas:
+            self._replace(
+                earlier_commas[-1].start_byte, end, self._data[earlier_commas[-1].end_byte : start].rstrip(b" \t")
+            )
         else:
             self._replace(start, end, b"")
 
@@ -289,7 +318,9 @@ class TomlEditor:
         start, end = node.byte_range
         if gap := _ALIGNED_COMMENT.match(self._data, end):
             end = gap.end()
-            text = f"{text}  ".ljust(len(self._data[start:end].decode()) if len(gap[0]) > 2 else 0)
+            old_width = len(self._data[start:end].decode())
+            is_aligned = len(gap[0]) > 2
+            text = f"{text}  ".ljust(old_width if is_aligned else 0)
         self._replace(start, end, text.encode())
 
     def _find_line_start(self, position: int) -> int:
@@ -312,7 +343,7 @@ class TomlEditor:
         if not self._replacements:
             return
         parts, position = [], 0
-        for start, end, data in sorted(self._replacements, key=lambda one: one[:2]):
+        for start, end, data in sorted(self._replacements, key=lambda replacement: replacement[:2]):
             parts += [self._data[position:start], data]
             position = end
         self._data = b"".join([*parts, self._data[position:]])

@@ -9,7 +9,9 @@ import tree_sitter_toml
 from tree_sitter import Language, Node, Parser
 
 Path = tuple[str | int, ...]
+"""The keys and array indexes that lead to a value, such as ("node", 0, "name")."""
 Span = tuple[int, int, int, int]
+"""The row and column of a start, and those of the end."""
 Index = dict[Path, tuple[Span, Span]]
 
 _KEYS = frozenset({"bare_key", "quoted_key", "dotted_key"})
@@ -31,19 +33,23 @@ def find_repeated_key(text: str) -> tuple[Path, Span, Span] | None:
     Return (its key path, the position of the repetition, the position of the original).
     """
     indexer = _PositionIndexer()
-    found = indexer.build_index(text)
-    return next(((path, again, found[path][0]) for path, again in indexer.repeats), None)
+    index = indexer.build_index(text)
+    if not indexer.repeats:
+        return None
+    path, repetition = indexer.repeats[0]
+    original, _ = index[path]
+    return path, repetition, original
 
 
 def collect_comments(text: str) -> dict[int, str]:
     """Return the comments of a TOML text, indexed by row."""
-    found, todo = {}, [parse_syntax_tree(text)]
+    comments, todo = {}, [parse_syntax_tree(text)]
     while todo:
         node = todo.pop()
         if node.type == "comment":
-            found[node.start_point[0]] = (node.text or b"").decode()
+            comments[node.start_point[0]] = (node.text or b"").decode()
         todo += node.children
-    return found
+    return comments
 
 
 def parse_syntax_tree(text: str) -> Node:
@@ -52,12 +58,12 @@ def parse_syntax_tree(text: str) -> Node:
 
 
 class _PositionIndexer:
-    """Walks the syntax tree once, collecting positions in `found` and duplicate keys in `repeats`."""
+    """Walks the syntax tree once, collecting positions in `index` and duplicate keys in `repeats`."""
 
     def __init__(self) -> None:
-        self.found: Index = {}
+        self.index: Index = {}
         self.repeats: list[tuple[Path, Span]] = []
-        self._lengths: dict[Path, int] = {}
+        self._array_lengths: dict[Path, int] = {}
         self._headers: set[Path] = set()
         self._values: set[Path] = set()
 
@@ -66,37 +72,39 @@ class _PositionIndexer:
             if child.type == "pair":
                 self._record_key_value_positions([((), child)])
             elif child.type in _HEADERS:
-                here = self._record_header_position(child)
-                self._record_key_value_positions([(here, pair) for pair in child.children if pair.type == "pair"])
-        return self.found
+                path = self._record_header_position(child)
+                self._record_key_value_positions([(path, pair) for pair in child.children if pair.type == "pair"])
+        return self.index
 
     def _record_header_position(self, table: Node) -> Path:
         """Record the position of a [table] or [[table]] header, and return the table's path."""
-        key = next((c for c in table.children if c.type in _KEYS), None)
-        closing = next((c for c in table.children if c.type in ("]", "]]")), None)
+        key = next((child for child in table.children if child.type in _KEYS), None)
+        closing = next((child for child in table.children if child.type in ("]", "]]")), None)
         if key is None:
             return ("",)
         header = (*table.start_point, *(closing or key).end_point)
+
         parts = list(split_dotted_key(key))
-        here: Path = ()
+        path: Path = ()
         for position, (name, node) in enumerate(parts):
-            here = (*here, name)
-            last = position == len(parts) - 1
-            self.found.setdefault(here, (_get_span(node), header))
-            if last and here in self._values:
-                self.repeats.append((here, header))
-            if last and table.type == "table_array_element":
-                number = self._lengths.get(here, 0)
-                self._lengths[here] = number + 1
-                here = (*here, number)
-                self.found[here] = (_get_span(node), header)
-            elif here in self._lengths and not last:
-                here = (*here, self._lengths[here] - 1)
+            path = (*path, name)
+            is_last = position == len(parts) - 1
+            self.index.setdefault(path, (_get_span(node), header))
+            if is_last and path in self._values:
+                self.repeats.append((path, header))
+            if is_last and table.type == "table_array_element":
+                number = self._array_lengths.get(path, 0)
+                self._array_lengths[path] = number + 1
+                path = (*path, number)
+                self.index[path] = (_get_span(node), header)
+            elif path in self._array_lengths and not is_last:
+                path = (*path, self._array_lengths[path] - 1)
+
         if table.type == "table":
-            if here in self._headers:
-                self.repeats.append((here, header))
-            self._headers.add(here)
-        return here
+            if path in self._headers:
+                self.repeats.append((path, header))
+            self._headers.add(path)
+        return path
 
     def _record_key_value_positions(self, pairs: list[tuple[Path, Node]]) -> None:
         """Record the positions of TOML key/value pairs and their nested values.
@@ -105,39 +113,39 @@ class _PositionIndexer:
         """
         todo = list(reversed(pairs))
         while todo:
-            here, pair = todo.pop()
-            children = [c for c in pair.children if c.is_named and c.type != "comment"]
+            path, pair = todo.pop()
+            children = [child for child in pair.children if child.is_named and child.type != "comment"]
             if len(children) < 2 or children[0].type not in _KEYS:
                 continue
             key, value = children[:2]
             names = list(split_dotted_key(key))
             for name, node in names[:-1]:
-                here = (*here, name)
-                self.found.setdefault(here, (_get_span(node), _get_span(node)))
+                path = (*path, name)
+                self.index.setdefault(path, (_get_span(node), _get_span(node)))
             name, node = names[-1]
-            here = (*here, name)
-            if here in self.found:
-                self.repeats.append((here, _get_span(node)))
-            self.found.setdefault(here, (_get_span(node), _get_span(value)))
-            self._values.add(here)
-            todo.extend(reversed(self._record_value_positions(here, value)))
+            path = (*path, name)
+            if path in self.index:
+                self.repeats.append((path, _get_span(node)))
+            self.index.setdefault(path, (_get_span(node), _get_span(value)))
+            self._values.add(path)
+            todo.extend(reversed(self._record_value_positions(path, value)))
 
-    def _record_value_positions(self, here: Path, value: Node) -> list[tuple[Path, Node]]:
+    def _record_value_positions(self, path: Path, value: Node) -> list[tuple[Path, Node]]:
         """Record the positions of a TOML array's items.
 
         Return the key/value pairs of inline tables, which the caller must record.
         """
         pairs: list[tuple[Path, Node]] = []
-        todo = [(here, value)]
+        todo = [(path, value)]
         while todo:
-            here, value = todo.pop()
+            path, value = todo.pop()
             if value.type == "inline_table":
-                pairs += [(here, child) for child in value.children if child.type == "pair"]
+                pairs += [(path, child) for child in value.children if child.type == "pair"]
             elif value.type == "array":
-                items = [c for c in value.children if c.is_named and c.type != "comment"]
+                items = [child for child in value.children if child.is_named and child.type != "comment"]
                 for number, item in enumerate(items):
-                    self.found[(*here, number)] = (_get_span(item), _get_span(item))
-                    todo.append(((*here, number), item))
+                    self.index[(*path, number)] = (_get_span(item), _get_span(item))
+                    todo.append(((*path, number), item))
         return pairs
 
 
@@ -151,7 +159,7 @@ def split_dotted_key(key: Node) -> Iterator[tuple[str, Node]]:
     while stack:
         node = stack.pop()
         if node.type == "dotted_key":
-            stack.extend(reversed([c for c in node.children if c.type in _KEYS]))
+            stack.extend(reversed([child for child in node.children if child.type in _KEYS]))
         else:
             yield _unquote_key(node), node
 

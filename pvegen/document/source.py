@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 Path = tuple[str | int, ...]
+"""The keys and array indexes that lead to a value, such as ("node", 0, "name")."""
 
 
 class Place(NamedTuple):
@@ -82,9 +83,11 @@ class Source:
             if not path:
                 return Place(1, 1, 1, 1)
             path, part, inside = path[:-1], "value", None
+
         key, value = self._positions[path]
-        if part == "value" and value[0] + 1 in self._repaired:
-            return self._repaired[value[0] + 1]
+        value_row, _, _, _ = value
+        if part == "value" and value_row + 1 in self._repaired:
+            return self._repaired[value_row + 1]
         place = self._convert_span_to_place(key if part == "key" else value)
         return place if inside is None else self._narrow_to_substring(place, inside)
 
@@ -94,10 +97,8 @@ class Source:
 
     def get_written_key(self, path: Path) -> str:
         """Return the last key of a path, with `-` or `_` as the text has it."""
-        meant, written = (
-            next((part for part in reversed(one) if isinstance(part, str)), "")
-            for one in (path, self._find_written_path(path))
-        )
+        meant = _get_last_key(path)
+        written = _get_last_key(self._find_written_path(path))
         return written if written.replace("-", "_") == meant.replace("-", "_") else meant
 
     def add_path_alias(self, meant: Path, table: Path, *parts: str | int) -> None:
@@ -111,9 +112,11 @@ class Source:
         return self._resolve_path_alias(path)
 
     def _resolve_path_alias(self, path: Path) -> Path:
-        for length in range(len(path), 0, -1) if self._aliases else ():
-            if found := self._aliases.get(path[:length]):
-                table, parts = found
+        if not self._aliases:
+            return path
+        for length in range(len(path), 0, -1):
+            if path[:length] in self._aliases:
+                table, parts = self._aliases[path[:length]]
                 return (*self._resolve_path_alias(table), *parts, *path[length:])
         return path
 
@@ -183,3 +186,7 @@ class MergedSource(Source):
 
     def _find_written_path(self, path: Path) -> Path:
         return self.find_origin(path).path
+
+
+def _get_last_key(path: Path) -> str:
+    return next((part for part in reversed(path) if isinstance(part, str)), "")

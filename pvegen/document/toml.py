@@ -63,10 +63,12 @@ def format_toml_value(value: str | int | bool) -> str:
 def parse_toml(text: str) -> dict[str, Any]:
     """Parse TOML 1.0. Raises ValueError or RecursionError, like tomllib."""
     data = tomllib.loads(text)
-    if _ACCEPTS_TOML_1_1 and (found := find_toml_1_1_syntax(text)):
-        why, at = found
-        line = text.count("\n", 0, at) + 1
-        raise ValueError(f"{why} (at line {line}, column {at - text.rfind(chr(10), 0, at)})")
+    new_syntax = find_toml_1_1_syntax(text) if _ACCEPTS_TOML_1_1 else None
+    if new_syntax:
+        message, offset = new_syntax
+        line = text.count("\n", 0, offset) + 1
+        column = offset - text.rfind("\n", 0, offset)
+        raise ValueError(f"{message} (at line {line}, column {column})")
     return data
 
 
@@ -79,21 +81,31 @@ def is_toml_statement(line: str) -> bool:
 
 
 def find_toml_1_1_syntax(text: str) -> tuple[str, int] | None:
-    """Return the error message and offset of the first construct that requires TOML 1.1, or None."""
-    inside: list[str] = []
-    before = ""
+    """Return the error message and offset of the first construct that requires TOML 1.1, or None.
+
+    These are the escapes for "e" and "x", a time without seconds, and a line break or a last comma in an inline table.
+    """
+    open_brackets: list[str] = []
+    previous = ""
     for token in re.finditer(_TOKEN, text, re.VERBOSE | re.DOTALL):
-        kind, at = token.lastgroup or "", token.start()
-        in_table = bool(inside) and inside[-1] == "{"
-        if kind == "text" and (escape := next((e for e in re.finditer(r"(?s)\\(.)", token[0]) if e[1] in "ex"), None)):
-            return "Unescaped '\\' in a string", at + escape.start()
+        kind, offset = token.lastgroup, token.start()
+        if kind == "text":
+            for escape in re.finditer(r"(?s)\\(.)", token[0]):
+                if escape[1] in "ex":
+                    return "Unescaped '\\' in a string", offset + escape.start()
         if kind == "time":
-            return "Invalid value", at
-        if in_table and (kind in ("line", "comment") or (token[0] == "}" and before == ",")):
-            return ("Invalid initial character for a key part" if before in "{," else "Unclosed inline table"), at
+            return "Invalid value", offset
+
+        is_in_inline_table = open_brackets[-1:] == ["{"]
+        has_trailing_comma = token[0] == "}" and previous == ","
+        if is_in_inline_table and (kind in ("line", "comment") or has_trailing_comma):
+            if previous in ("{", ","):
+                return "Invalid initial character for a key part", offset
+            return "Unclosed inline table", offset
+
         if kind == "open":
-            inside.append(token[0])
-        elif kind == "close" and inside:
-            inside.pop()
-        before = token[0]
+            open_brackets.append(token[0])
+        elif kind == "close" and open_brackets:
+            open_brackets.pop()
+        previous = token[0]
     return None

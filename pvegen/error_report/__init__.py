@@ -17,7 +17,7 @@ FORMATS = ("text", "json", "github", "sarif")
 
 
 class Finding(NamedTuple):
-    """An error or warning that is ready to be printed, with its position, message and source line."""
+    """An error or warning that is ready to be printed. `what` states the problem, and `do` the fix."""
 
     diagnostic: Diagnostic
     place: Place | None
@@ -68,9 +68,11 @@ def render_report(
         # Several descriptions can include the same file. It is counted once, and so is each of its errors.
         main, *included = source.list_files()
         sources += [main, *(file for file in included if file.name not in by_file)]
-        by_file |= {file.name: by_file.get(file.name, []) for file in (main, *included)}
+        for file in (main, *included):
+            by_file.setdefault(file.name, [])
         for diagnostic in diagnostics:
             by_file.setdefault(diagnostic.source.name, []).append(diagnostic)
+
     findings = [finding for diagnostics in by_file.values() for finding in _collect_findings(texts, diagnostics)]
     module = import_module(f"pvegen.error_report.{form}")
     rendered: str = module.render(Report(findings, sources, strict, colour), texts)
@@ -79,7 +81,7 @@ def render_report(
 
 def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[Finding]:
     """Formats the diagnostics of one file, removes duplicates, and sorts them by position."""
-    found: dict[tuple[Place, str, str], Finding] = {}
+    findings: dict[tuple[Place, str, str], Finding] = {}
     for original in diagnostics:
         from pvegen.error_report.credentials import hide_credentials
 
@@ -94,8 +96,8 @@ def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[F
             texts.format_diagnostic(entry.do, diagnostic),
             source_line,
         )
-        found.setdefault((finding.place or Place(0, 0, 0, 0), diagnostic.code, finding.what), finding)
-    return [found[key] for key in sorted(found)]
+        findings.setdefault((finding.place or Place(0, 0, 0, 0), diagnostic.code, finding.what), finding)
+    return [findings[key] for key in sorted(findings)]
 
 
 def _locate_diagnostic(diagnostic: Diagnostic) -> Place | None:

@@ -20,6 +20,7 @@ _REST = r"[\s\[\"']*([^\s\[\"'](?:.*[^\]\"',\s])?)"
 
 
 def _list_webhook_keys() -> list[str]:
+    """Return the options of notification targets that never leave a node, such as a webhook's headers."""
     return list(load_declaration()["files"]["notifications.cfg"]["never"])
 
 
@@ -36,13 +37,17 @@ def hide_credentials(diagnostic: Diagnostic, place: Place) -> tuple[Diagnostic, 
     """Return a diagnostic and its source line, both with asterisks in place of credentials. Columns stay the same."""
     lines = diagnostic.source.lines
     is_webhook_value = "webhook" in diagnostic.path and not set(diagnostic.path).isdisjoint(_list_webhook_keys())
-    line, credentials = _mask_line(lines[place.line - 1] if place.line <= len(lines) else "", is_webhook_value)
+    source_line = lines[place.line - 1] if place.line <= len(lines) else ""
+    line, credentials = _mask_line(source_line, is_webhook_value)
     if diagnostic.error_name == "private_key_in_file" and diagnostic.path[-1] == "content":
         line = line[: place.column] + "*" * len(line[place.column :])
+
     facts = {name: _mask_message_value(value, credentials) for name, value in diagnostic.facts.items()}
     # These differ from the source text if the value has escape sequences, or was split into words.
-    if is_webhook_value:
-        facts |= {name: mask for name, mask in (("value", "***"), ("items", '"***"')) if name in facts}
+    if is_webhook_value and "value" in facts:
+        facts["value"] = "***"
+    if is_webhook_value and "items" in facts:
+        facts["items"] = '"***"'
     return replace(diagnostic, facts=facts), line
 
 

@@ -45,13 +45,12 @@ def _build_sarif_rule(entry: Entry) -> dict[str, object]:
 
 
 def _build_sarif_results(findings: list[Finding], codes: list[str]) -> list[dict[str, object]]:
-    results, known = [], cache(compute_line_fingerprints)
+    compute_fingerprints = cache(compute_line_fingerprints)
+    results = []
     for finding in findings:
-        place, file = (
-            finding.place or _START,
-            convert_path_to_uri(make_relative_to_repository(finding.diagnostic.source.name)),
-        )
-        fingerprints = known(finding.diagnostic.source.text or "")
+        place = finding.place or _START
+        file = convert_path_to_uri(make_relative_to_repository(finding.diagnostic.source.name))
+        fingerprints = compute_fingerprints(finding.diagnostic.source.text or "")
         region = {
             "startLine": place.line,
             "startColumn": place.column,

@@ -55,13 +55,17 @@ def _format_source_excerpt(line: str, place: Place, severity: str, paint: _Colou
     start = place.column - 1
     end = place.end_column - 1 if place.end_line == place.line else len(line)
     line, start, end = _crop_long_line(line, start, max(end, start + 1))
+
     shown, columns = compute_terminal_line_layout(line)
-    width = max(columns[min(end, len(line))] - columns[start], 1) if start < len(line) else 1
+    first_column = columns[min(start, len(line))]
+    end_column = columns[min(end, len(line))]
+    carets = "^" * max(end_column - first_column, 1)
+
     number = str(place.line)
     gutter = " " * len(number)
     return [
         paint("gutter", f"  {number} |") + f" {shown}".rstrip(),
-        paint("gutter", f"  {gutter} |") + " " * (columns[min(start, len(line))] + 1) + paint(severity, "^" * width),
+        paint("gutter", f"  {gutter} |") + " " * (first_column + 1) + paint(severity, carets),
     ]
 
 
@@ -103,15 +107,18 @@ def _measure_character_width(character: str) -> int:
 def _format_summary(report: Report, texts: Catalogue) -> str:
     counts = [texts.format_count("errors", report.errors)] if report.errors else []
     counts += [texts.format_count("warnings", report.warnings)] if report.warnings else []
+
     names = [escape_unprintable(source.name) for source in report.sources]
     # An included file that cannot be parsed is known only from its errors.
     names += {escape_unprintable(finding.diagnostic.source.name) for finding in report.findings} - set(names)
     where = names[0] if len(names) == 1 else texts.format_count("files", len(names))
     if not counts:
         return str(texts.get_message_section("report")["fine"].format(where=where)) + "\n"
+
     lines = [texts.get_message_section("report")["summary"].format(counts=", ".join(counts), where=where)]
     if report.strict and not report.errors:
         lines.append(texts.get_message_section("report")["strict"])
+    # The example for `pvegen explain` is the first error, or else the first warning.
     code = min(report.findings, key=lambda finding: finding.diagnostic.is_warning).diagnostic.code
     lines.append(texts.get_message_section("report")["more"].format(code=code))
     return "\n".join(lines) + "\n"

@@ -69,17 +69,19 @@ class Catalogue:
 
     def _merge_message_table(self, files: str, name: str) -> dict[str, Any]:
         """Returns a message table merged from all folders, so that untranslated messages fall back to English."""
-        found: dict[str, Any] = {}
+        merged: dict[str, Any] = {}
         for folder in reversed(self._folders):
-            found |= read_message_files(folder, files).get(name, {})
-        return found
+            merged |= read_message_files(folder, files).get(name, {})
+        return merged
 
     def format_count(self, name: str, number: int) -> str:
         """Formats a number with the correct singular or plural noun, such as "3 errors"."""
         import gettext
 
         report = self.get_message_section("report")
-        return str(report[name][gettext.c2py(report["plural"])(number)].format(n=number))
+        choose_plural_form = gettext.c2py(report["plural"])
+        template = report[name][choose_plural_form(number)]
+        return str(template.format(n=number))
 
     def format_diagnostic(self, template: str, diagnostic: Diagnostic) -> str:
         """Fills the placeholders of a message template with the values of a diagnostic."""
@@ -112,7 +114,8 @@ def _truncate_value(value: object) -> str:
     except ValueError:  # the integer has more digits than Python converts
         text = hex(value)[:_MAX_VALUE_LENGTH] if isinstance(value, int) else "?"
     if mapped := getattr(value, "ipv4_mapped", None):  # Python before 3.13 formats these addresses differently
-        text = f"::ffff:{mapped}{''.join(text.partition('/')[1:])}"
+        _, slash, prefix_length = text.partition("/")
+        text = f"::ffff:{mapped}{slash}{prefix_length}"
     return text if len(text) <= _MAX_VALUE_LENGTH else text[: _MAX_VALUE_LENGTH - 3] + "..."
 
 
@@ -133,13 +136,14 @@ def format_message(topic: str, text: str, /, **facts: object) -> str:
 
     Unprintable characters in the values are escaped. An OSError is shown as its `strerror`.
     """
-    values = {
-        name: _escape_multiline_text(fact)
-        if isinstance(fact, VerbatimText)
-        else escape_unprintable(str(getattr(fact, "strerror", None) or fact))
-        for name, fact in facts.items()
-    }
+    values = {name: _escape_message_value(fact) for name, fact in facts.items()}
     return str(load_catalogue().get_message_section(topic)[text].format(**values)).strip("\n")
+
+
+def _escape_message_value(value: object) -> str:
+    if isinstance(value, VerbatimText):
+        return _escape_multiline_text(value)
+    return escape_unprintable(str(getattr(value, "strerror", None) or value))
 
 
 def format_suggestion(word: str, known: Sequence[str], likeness: float = 0.6) -> str:

@@ -23,6 +23,7 @@ class Diagnostic:
     - `path`: the TOML key that it concerns.
     - `part`: what to underline: "key", "value", or "file" for the whole file.
     - `inside`: a character range within a string value.
+    - `facts`: the values for the placeholders of its message.
     - `place`: the position, if the text is not valid TOML and therefore has no keys.
     """
 

@@ -47,7 +47,9 @@ def run_with_error_handling(call: Callable[[Sequence[str]], int], arguments: Seq
         # Characters that the terminal's encoding lacks must not cause a traceback. Redirected output (TOML, JSON,
         # shell) is UTF-8 with Unix line endings on every platform.
         form = {} if stream.isatty() else {"encoding": "utf-8", "newline": "\n"}
-        getattr(stream, "reconfigure", lambda **_: None)(errors="backslashreplace", **form)
+        if hasattr(stream, "reconfigure"):
+            stream.reconfigure(errors="backslashreplace", **form)
+
     try:
         code = call(arguments)
         sys.stdout.flush()

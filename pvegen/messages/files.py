@@ -30,7 +30,8 @@ def read_message_files(folder: str, files: str) -> dict[str, Any]:
     for path in paths:
         with open(path, "rb") as stream:
             source += stream.read() + b"\n"
-    return parse_toml_cached(f"{os.path.basename(folder)}-{files.rstrip('-*')}", source)
+    cache_name = f"{os.path.basename(folder)}-{files.rstrip('-*')}"
+    return parse_toml_cached(cache_name, source)
 
 
 @cache
@@ -43,6 +44,7 @@ def read_table_messages(topic: str) -> dict[str, Any]:
 def _parse_table_messages() -> list[dict[str, Any]]:
     files = []
     for path in list_table_files("messages.toml"):
+        table_name = os.path.basename(os.path.dirname(path))
         with open(path, "rb") as stream:
-            files.append(parse_toml_cached(f"{os.path.basename(os.path.dirname(path))}-messages", stream.read()))
+            files.append(parse_toml_cached(f"{table_name}-messages", stream.read()))
     return files

@@ -68,15 +68,18 @@ _SUBJECTS = {
 def render_messages_page() -> str:
     """Returns the generated part of docs/reference/messages.md: each script failure with its fix, by subject."""
     renderer = Renderer()
-    format_text, known = ScriptMessages(renderer, {}), renderer.messages.fields
+    format_text = ScriptMessages(renderer, {})
+    all_keys = renderer.messages.fields.keys()
     lines = []
-    for subject, names in sorted(_group_messages_by_subject().items()):
-        rows = [
-            f"| {escape_markdown(format_text(message + FAILED if message + FAILED in known else message))} "
-            f"| {escape_markdown(format_text(name))} |"
-            for name in sorted(names)
-            if name.endswith(DO) and (message := name.removesuffix(DO)) in known and message not in _NOT_FAULTS
-        ]
+    for subject, keys in sorted(_group_messages_by_subject().items()):
+        rows = []
+        # For a condition KEY, the failure text is KEY_failed or else KEY itself, and the advice is KEY_do.
+        for advice_key in sorted(key for key in keys if key.endswith(DO)):
+            key = advice_key.removesuffix(DO)
+            if key not in all_keys or key in _NOT_FAULTS:
+                continue
+            failure_key = key + FAILED if key + FAILED in all_keys else key
+            rows.append(f"| {escape_markdown(format_text(failure_key))} | {escape_markdown(format_text(advice_key))} |")
         if rows:
             lines += [f"## {subject}", "", "| Message | What to do |", "|---|---|", *rows, ""]
     return "\n".join(lines)

@@ -50,7 +50,8 @@ def render_deleted_keys_page() -> str:
 
 def _list_top_level_tables() -> Iterator[tuple[str, str, str, list[str]]]:
     """Yields the name, the header, the purpose and the lines about the keys of each top-level table."""
-    for name, group in groupby(list_tables()[1:], key=lambda table: table[0].strip("[]").partition(".")[0]):
+    _root, *tables = list_tables()
+    for name, group in groupby(tables, key=_get_top_level_name):
         (header, kind, doc), *subtables = group
         lines = _render_key_rows(kind)
         for inner_header, inner_kind, inner_doc in subtables:
@@ -59,6 +60,11 @@ def _list_top_level_tables() -> Iterator[tuple[str, str, str, list[str]]]:
     for name, key in Description.KEYS.items():
         if isinstance(key.kind, MapOf):
             yield name, f"[{name}]", key.doc, [f"Type: {describe_type(key.kind)}.", ""]
+
+
+def _get_top_level_name(table: tuple[str, type[Table], str]) -> str:
+    header, _, _ = table
+    return header.strip("[]").partition(".")[0]
 
 
 def _render_key_rows(table: type[Table]) -> list[str]:

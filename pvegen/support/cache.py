@@ -86,9 +86,8 @@ def _find_cache_folder() -> str | None:
     """Returns the cache folder, creating it if needed, or None if no private folder is available."""
     base = os.environ.get("XDG_CACHE_HOME", "")
     if not os.path.isabs(base):
-        base = (None if _HAS_UNIX_OWNERS else os.environ.get("LOCALAPPDATA")) or os.path.join(
-            os.path.expanduser("~"), ".cache"
-        )
+        windows_folder = None if _HAS_UNIX_OWNERS else os.environ.get("LOCALAPPDATA")
+        base = windows_folder or os.path.join(os.path.expanduser("~"), ".cache")
     folder = os.path.join(base, "pvegen", "templates")
     if not os.path.isabs(folder):
         return None

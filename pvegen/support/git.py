@@ -30,9 +30,9 @@ def run_git(folder: Path, *arguments: str, stdin: bytes = b"") -> subprocess.Com
 
 def read_git_output(folder: Path, *arguments: str) -> str:
     """Returns the output of a git command. Raises OSError or subprocess.SubprocessError if it fails."""
-    done = run_git(folder, *arguments)
-    done.check_returncode()
-    return os.fsdecode(done.stdout)
+    result = run_git(folder, *arguments)
+    result.check_returncode()
+    return os.fsdecode(result.stdout)
 
 
 def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
@@ -44,18 +44,23 @@ def read_committed_folder(folder: Path, revision: str) -> dict[str, bytes]:
     base = next(parent for parent in (folder, *folder.parents) if parent.is_dir())
     tree = f"{revision}:./{'/'.join(folder.relative_to(base).parts)}"
     listing = run_git(base, "ls-tree", "-r", "-z", "--full-tree", "--end-of-options", tree).stdout
+
     # Each entry is "MODE TYPE ID<tab>PATH".
-    entries = [
-        (*head.split(), path) for head, _, path in (entry.partition(b"\t") for entry in listing.split(b"\0")[:-1])
-    ]
-    blobs = {os.fsdecode(path): object_id for _, kind, object_id, path in entries if kind == b"blob"}
+    blob_ids = {}
+    for entry in listing.split(b"\0")[:-1]:
+        fields, _, raw_path = entry.partition(b"\t")
+        _, object_type, object_id = fields.split()
+        if object_type == b"blob":
+            blob_ids[os.fsdecode(raw_path)] = object_id
+
     # Each answer is "ID TYPE SIZE<newline>CONTENT<newline>", or "ID missing<newline>" in a partial clone.
-    answers = io.BytesIO(
-        run_git(base, "cat-file", "--batch", stdin=b"".join(one + b"\n" for one in blobs.values())).stdout
-    )
+    requests = b"".join(blob_id + b"\n" for blob_id in blob_ids.values())
+    answers = io.BytesIO(run_git(base, "cat-file", "--batch", stdin=requests).stdout)
     files = {}
-    for path in blobs:
-        if len(header := answers.readline().split()) != 3:
+    for path in blob_ids:
+        header = answers.readline().split()
+        if len(header) != 3:
             raise OSError(f"the content of {path} at {revision} is not in this clone")
-        files[path] = answers.read(int(header[2]) + 1)[:-1]
+        _, _, size = header
+        files[path] = answers.read(int(size) + 1)[:-1]
     return files

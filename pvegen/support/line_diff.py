@@ -21,7 +21,7 @@ class LineMatcher(SequenceMatcher[str]):
         """Return the runs of equal lines, and last an empty one at the end of both texts."""
         blocks: list[Match] = []
         for block in self._list_matches():
-            if blocks and (blocks[-1].a + blocks[-1].size, blocks[-1].b + blocks[-1].size) == (block.a, block.b):
+            if blocks and _is_adjacent(blocks[-1], block):
                 blocks[-1] = blocks[-1]._replace(size=blocks[-1].size + block.size)
             else:
                 blocks.append(block)
@@ -38,20 +38,32 @@ class LineMatcher(SequenceMatcher[str]):
                 yield Match(old_start + block.a, new_start + block.b, block.size)
 
 
+def _is_adjacent(first: Match, second: Match) -> bool:
+    """In a match, `a` is the position in the old text, and `b` that in the new one."""
+    return first.a + first.size == second.a and first.b + first.size == second.b
+
+
 def _find_anchors(old: Sequence[str], new: Sequence[str]) -> list[tuple[int, int]]:
     """Return the positions in both texts of as many unique lines as keep their order (patience sorting)."""
     old_counts, new_counts = Counter(old), Counter(new)
     new_positions = {line: position for position, line in enumerate(new)}
-    # For each length, the last pair of the best run so far.
+
+    # A run is a series of (old position, new position) pairs in which both ascend. `tails[n]` ends the run of n + 1
+    # pairs that has the lowest last new position. `previous` links each pair to the one before it in its run.
     tails: list[tuple[int, int]] = []
     previous: dict[tuple[int, int], tuple[int, int]] = {}
-    for position, line in enumerate(old):
-        if old_counts[line] == new_counts[line] == 1:
-            pair = position, new_positions[line]
-            length = bisect_left(tails, pair[1], key=lambda tail: tail[1])
-            if length:
-                previous[pair] = tails[length - 1]
-            tails[length : length + 1] = [pair]
+    for old_position, line in enumerate(old):
+        if old_counts[line] != 1 or new_counts[line] != 1:
+            continue
+        pair = old_position, new_positions[line]
+        length = bisect_left(tails, new_positions[line], key=lambda tail: tail[1])
+        if length:
+            previous[pair] = tails[length - 1]
+        if length == len(tails):
+            tails.append(pair)
+        else:
+            tails[length] = pair
+
     anchors = tails[-1:]
     while anchors and anchors[-1] in previous:
         anchors.append(previous[anchors[-1]])
@@ -62,7 +74,8 @@ def format_unified_diff(old: Sequence[str], new: Sequence[str], name: str) -> It
     """Yield the lines of a unified diff between two versions of a file, neither of which is empty."""
     yield from (f"--- {name}", f"+++ {name}")
     for hunk in LineMatcher(old, new).get_grouped_opcodes():
-        (_, old_start, _, new_start, _), (_, _, old_end, _, new_end) = hunk[0], hunk[-1]
+        _, old_start, _, new_start, _ = hunk[0]
+        _, _, old_end, _, new_end = hunk[-1]
         yield f"@@ -{old_start + 1},{old_end - old_start} +{new_start + 1},{new_end - new_start} @@"
         for kind, old_start, old_end, new_start, new_end in hunk:
             if kind == "equal":

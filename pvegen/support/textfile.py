@@ -58,11 +58,17 @@ def encode_like(original: bytes, text: str) -> bytes:
     from pvegen.support.line_diff import LineMatcher
 
     old = decode_without_bom(original)
-    parts = re.split("((?<!\r)\r*\n)" if "\n" in old else "(\r)", old)
-    old_lines, old_ends, lines = parts[::2], parts[1::2], text.split("\n")
-    ends = [max(sorted(set(old_ends)), key=old_ends.count, default="\n")] * (len(lines) - 1)
-    for _, old_start, old_stop, start, stop in LineMatcher(old_lines[:-1], lines[:-1]).get_opcodes():
+    ending_pattern = "((?<!\r)\r*\n)" if "\n" in old else "(\r)"
+    lines_and_endings = re.split(ending_pattern, old)
+    old_lines, old_endings = lines_and_endings[::2], lines_and_endings[1::2]
+    usual_ending = max(sorted(set(old_endings)), key=old_endings.count, default="\n")
+
+    *lines, unterminated_line = text.split("\n")
+    endings = [usual_ending] * len(lines)
+    for _, old_start, old_stop, start, stop in LineMatcher(old_lines[:-1], lines).get_opcodes():
         size = min(old_stop - old_start, stop - start)
-        ends[start : start + size] = old_ends[old_start : old_start + size]
-    mark = next((mark for mark in (codecs.BOM_UTF8, *_UTF_16) if original.startswith(mark)), b"")
-    return mark + "".join(map(str.__add__, lines, [*ends, ""])).encode(_UTF_16.get(mark, "utf-8"))
+        endings[start : start + size] = old_endings[old_start : old_start + size]
+    new = "".join(line + ending for line, ending in zip(lines, endings, strict=True)) + unterminated_line
+
+    byte_order_mark = next((mark for mark in (codecs.BOM_UTF8, *_UTF_16) if original.startswith(mark)), b"")
+    return byte_order_mark + new.encode(_UTF_16.get(byte_order_mark, "utf-8"))

@@ -14,7 +14,6 @@ _PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|r
 # A command is in backticks, or it extends to the next punctuation mark that is followed by a space.
 _COMMAND = rf"`[^`]+`|(?:pvegen (?:run|update|secret)|sh \S+\.sh|(?<=[:;] )(?:{_PROGRAMS})) .*?(?=[;.,] |$)"
 _WORD = re.compile(rf"( *)((?:{_COMMAND})[^ ]*|[^ ]+)")
-_MARGIN = re.compile(r" *(?:- )?")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -50,8 +49,9 @@ def wrap_for_terminal(text: str, stream: TextIO | None = None) -> str:
         return text
     lines = []
     for line in text.split("\n"):
-        margin = found.end() if (found := _MARGIN.match(_COLOUR.sub("", line))) else 0
-        lines += wrap_line(line, width, rest=" " * (margin if found and "-" in found[0] else margin + 2))
+        plain_line = _COLOUR.sub("", line)
+        indent = len(plain_line) - len(plain_line.lstrip(" "))
+        lines += wrap_line(line, width, rest=" " * (indent + 2))
     return "\n".join(lines)
 
 

@@ -7,8 +7,9 @@ import tomllib
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from pvegen.compat.targets.added_facts import ADDED_FACTS
 from pvegen.support import textfile
-from pvegen.targets.facts import FILE, LATER, list_os_definition_files
+from pvegen.targets.facts import FILE, list_os_definition_files
 
 if TYPE_CHECKING:
     from pvegen.targets import sections
@@ -75,8 +76,8 @@ class Targets:
         """Return the definition of the supported OS with this name. Raises KeyError if the name is unknown."""
         if name not in self._loaded:
             data = tomllib.loads(self.read_text(name))
-            for (section, key), unknown in LATER.items():
-                data.setdefault(section, {}).setdefault(key, unknown)
+            for (section, key), default in ADDED_FACTS.items():
+                data.setdefault(section, {}).setdefault(key, default)
             self._loaded[name] = Target(name, data["title"], data)
         return self._loaded[name]
 
@@ -91,8 +92,11 @@ def _find_os_definition_files(folder: str) -> dict[str, str]:
 
 
 def _get_release_sort_key(name: str) -> tuple[str, int, str]:
-    digits = "".join(c for c in name.split("-")[1] if c.isdigit()) if "-" in name else ""
-    return (name.split("-")[0], int(digits or 0), name)
+    """Sort by number, so that alt-p9 precedes alt-p10."""
+    distribution, _, rest = name.partition("-")
+    release = rest.partition("-")[0]
+    digits = "".join(filter(str.isdigit, release))
+    return distribution, int(digits or 0), name
 
 
 @cache

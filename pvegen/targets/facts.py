@@ -20,18 +20,8 @@ FILE = ".toml"
 # The form of a target's name, which is the name of its file.
 NAME_PATTERN, MAX_NAME_LENGTH = "[a-z0-9][a-z0-9-]*", 40
 
-# Facts that were added in later pvegen versions, with the defaults for site files that lack them.
-LATER: dict[tuple[str, str], Any] = {
-    ("pve", "newest"): "", ("network", "any_nic"): True,
-    ("release", "answers_from"): "", ("release", "answer_keys"): "-", ("release", "pins_nics_from"): "",
-    ("packages", "form"): "", ("packages", "suite"): "", ("packages", "security"): "", ("packages", "components"): "",
-    ("packages", "key"): "", ("packages", "ceph"): [], ("packages", "ceph_by_key"): False,
-    ("network", "ifup"): "ifup", ("network", "addons"): "/usr/share/ifupdown2/addons",
-    ("services", "renewal_timer"): "pve-daily-update.timer", ("ssh", "signatures"): False,
-}  # fmt: skip
-
-_MARK = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")
-_PART = re.compile(rf";\s*(?=(?:{'|'.join(CONFIDENCES)})\b)")
+_BRACKETED_CITATIONS = re.compile(rf"\[((?:{'|'.join(CONFIDENCES)})\b[^\]]*)\]")
+_CITATION_SEPARATOR = re.compile(rf";\s*(?=(?:{'|'.join(CONFIDENCES)})\b)")
 
 
 def list_os_definition_files(folder: str) -> list[str]:
@@ -82,21 +72,30 @@ def parse_facts(text: str, data: dict[str, Any]) -> list[Fact]:
     """Return the properties in the definition file of a supported OS, given the file's text and its parsed TOML."""
     from pvegen.document import positions
 
-    places, comments = positions.index_key_positions(text), positions.collect_comments(text)
-    found = []
+    spans, comments = positions.index_key_positions(text), positions.collect_comments(text)
+    facts = []
     for section, table in data.items():
-        for key, value in table.items() if isinstance(table, dict) else ():
-            (first, *_), (_, _, last, _) = places.get((section, key), ((-1, 0, 0, 0), (0, 0, -1, 0)))
-            # A value can span several lines.
-            comment = " ".join(comments.get(row, "").lstrip("# ") for row in range(first, last + 1))
-            found.append(_parse_os_property(section, key, value, first + 1, comment))
-    return found
+        if not isinstance(table, dict):
+            continue
+        for key, value in table.items():
+            line, comment = 0, ""
+            if (section, key) in spans:
+                # A value can span several lines.
+                (first_row, _, _, _), (_, _, last_row, _) = spans[section, key]
+                line = first_row + 1
+                comment = " ".join(comments.get(row, "").lstrip("# ") for row in range(first_row, last_row + 1))
+            facts.append(_parse_os_property(section, key, value, line, comment))
+    return facts
 
 
 def _parse_os_property(section: str, key: str, value: Any, line: int, comment: str) -> Fact:
-    parts = [part.partition(":") for inner in _MARK.findall(comment) for part in _PART.split(inner)]
+    parts = [
+        part.partition(":")
+        for inner in _BRACKETED_CITATIONS.findall(comment)
+        for part in _CITATION_SEPARATOR.split(inner)
+    ]
     marks = tuple(Citation(confidence.strip(), source.strip()) for confidence, _, source in parts)
-    remark = " ".join(_MARK.sub("", comment).split()).strip(" ;,").replace(" ;", ";")
+    remark = " ".join(_BRACKETED_CITATIONS.sub("", comment).split()).strip(" ;,").replace(" ;", ";")
     return Fact(section, key, value, line, marks, remark)
 
 

@@ -10,22 +10,31 @@ from pvegen.targets import Targets
 
 def guess_target_name(name: str, targets: Targets) -> str | None:
     """Return the supported OS that the user probably meant by a name such as PVE-9, "ALT p10" or trixie, or None."""
-    known = {_normalize_name(target): target for target in targets.list_names()}
-    if (normalized := _normalize_name(name)) in known:
-        return known[normalized]
-    if (release := re.search(r"\d+", name)) is None:
-        words = set(re.findall(r"\w+", name.lower()))
-        titled = [
-            one for one in targets.list_names() if words <= set(re.findall(r"\w+", targets.load(one).title.lower()))
-        ]
-        return titled[0] if len(titled) == 1 else find_closest_match(name, targets.list_names())
+    names = targets.list_names()
+    by_normalized_name = {_normalize_name(target): target for target in names}
+    normalized = _normalize_name(name)
+    if normalized in by_normalized_name:
+        return by_normalized_name[normalized]
+
+    number = re.search(r"\d+", name)
+    if number is None:
+        by_title = [target for target in names if _split_words(name) <= _split_words(targets.load(target).title)]
+        return by_title[0] if len(by_title) == 1 else find_closest_match(name, names)
+
+    release = number[0]
     if "debian" in normalized:
-        systems = {target: targets.load(target).title.lower() for target in targets.list_names()}
-        return next((target for target, title in systems.items() if f"debian {release[0]} " in f"{title} "), None)
+        for target in names:
+            if f"debian {release} " in f"{targets.load(target).title.lower()} ":
+                return target
+        return None
+
     is_alt = re.search(r"alt|(?<![a-z])p\d", name.lower())
-    return known.get(f"altp{release[0]}" if is_alt else f"pve{release[0]}") or find_closest_match(
-        name, targets.list_names()
-    )
+    guess = f"altp{release}" if is_alt else f"pve{release}"
+    return by_normalized_name.get(guess) or find_closest_match(name, names)
+
+
+def _split_words(text: str) -> set[str]:
+    return set(re.findall(r"\w+", text.lower()))
 
 
 def _normalize_name(name: str) -> str:

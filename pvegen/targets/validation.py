@@ -1,4 +1,7 @@
-"""Validates a site's own target files."""
+"""Validates a site's own target files. Each describes one operating system, by keys that are called facts.
+
+An error is the text that follows the file's name in the report: ": MESSAGE" or ":LINE: MESSAGE".
+"""
 
 from __future__ import annotations
 
@@ -10,16 +13,15 @@ from datetime import date
 from functools import partial
 from typing import Any
 
+from pvegen.compat.targets.added_facts import ADDED_FACTS
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
 from pvegen.support import textfile
 from pvegen.targets import facts
 from pvegen.targets.facts import MAX_NAME_LENGTH, NAME_PATTERN
 
-_format_message, _make_error = (
-    partial(catalogue.format_message, "targets"),
-    partial(catalogue.make_user_error, "targets"),
-)
+_format_message = partial(catalogue.format_message, "targets")
+_make_error = partial(catalogue.make_user_error, "targets")
 
 # The types of facts. Each is also a message name in the catalogue. A tuple in SHAPE lists the allowed values.
 TEXT, WORDS, BOOLEAN, NUMBER, DATE, OPTION = "text", "words", "boolean", "number", "date", "option"
@@ -100,27 +102,27 @@ def validate_os_properties(text: str, data: dict[str, Any]) -> Iterator[str]:
     """Yield the errors in the properties of an OS definition file, given the file's text and its parsed TOML."""
     if not _has_required_type(TEXT, data.get("title")) or not data["title"]:
         yield ": " + _format_message("title")
+
     for section, keys in SHAPE.items():
         table = data.get(section)
-        if table is None and all((section, key) in facts.LATER for key in keys):
+        if table is None and all((section, key) in ADDED_FACTS for key in keys):
             continue
         if not isinstance(table, dict):
             yield ": " + _format_message("missing", name=f"[{section}]")
             continue
         for key in keys:
-            if key not in table and (section, key) not in facts.LATER:
+            if key not in table and (section, key) not in ADDED_FACTS:
                 yield ": " + _format_message("missing", name=f"[{section}] {key}")
+
     for name, value in data.items():
         if name not in SHAPE and name != "title":
-            yield ": " + _format_unknown_name(
-                f"[{name}]" if isinstance(value, dict) else name, name, {"title": TEXT, **SHAPE}
-            )
+            shown = f"[{name}]" if isinstance(value, dict) else name
+            yield ": " + _format_unknown_name(shown, name, {"title": TEXT, **SHAPE})
+
     for fact in facts.parse_facts(text, data):
         if fact.section in SHAPE:
-            yield from (
-                f":{fact.line}: {fault}"
-                for fault in (*_validate_os_property(fact), *_check_os_property_consistency(fact, data))
-            )
+            for fault in (*_validate_os_property(fact), *_check_os_property_consistency(fact, data)):
+                yield f":{fact.line}: {fault}"
 
 
 def _check_os_property_consistency(fact: facts.Fact, data: dict[str, Any]) -> Iterator[str]:
@@ -145,12 +147,13 @@ def _validate_os_property(fact: facts.Fact) -> Iterator[str]:
         yield _format_unknown_name(name, fact.key, SHAPE[fact.section])
         return
     if not _has_required_type(kind, fact.value):
-        text, value = "kind", facts.format_os_property_value(fact.value)
+        value = facts.format_os_property_value(fact.value)
         if isinstance(kind, tuple):
-            text, wanted = "choice", ", ".join(map(facts.format_os_property_value, kind))
+            choices = ", ".join(map(facts.format_os_property_value, kind))
+            yield _format_message("choice", name=name, value=value, wanted=choices)
         else:
-            wanted = _format_message(kind, services=", ".join(sorted(TIME_SERVICES)))
-        yield _format_message(text, name=name, value=value, wanted=wanted)
+            type_name = _format_message(kind, services=", ".join(sorted(TIME_SERVICES)))
+            yield _format_message("kind", name=name, value=value, wanted=type_name)
     if not fact.marks:
         yield _format_message("no_source", name=name)
 

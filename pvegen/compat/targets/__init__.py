@@ -1,0 +1,1 @@
+"""Target files that sites have written for earlier releases."""
