@@ -132,7 +132,7 @@ def _check_os_property_consistency(fact: facts.Fact, data: dict[str, Any]) -> It
     - VLAN-aware bridges are enabled with etcnet, where they would pass no VLANs.
     """
     name = fact.section, fact.key
-    listed = data["time"].get("services")
+    listed = data[fact.section].get("services")
     if name == ("time", "config") and _has_required_type(SERVICES, fact.value) and _has_required_type(WORDS, listed):
         for service in sorted(fact.value.keys() - set(listed)):
             yield _format_message("unlisted", name=service)

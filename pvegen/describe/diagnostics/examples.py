@@ -166,10 +166,9 @@ def _suggest_node_address(nodes: list[dict[str, Any]], network: dict[str, Any]) 
     taken = {address.ip for address in (*stated, *gateways)}
     last = stated[-1]
     free = last.ip
-    while free in taken:
+    while free in taken and free != last.network.broadcast_address:
         free += 1
-    inside = free in last.network and free != last.network.broadcast_address
-    return f"{free}/{last.network.prefixlen}" if inside else None
+    return None if free == last.network.broadcast_address else f"{free}/{last.network.prefixlen}"
 
 
 def _parse_ipv4_addresses(values: list[Any]) -> Iterator[ipaddress.IPv4Interface]:

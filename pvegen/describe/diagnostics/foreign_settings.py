@@ -127,7 +127,7 @@ def _maps_names_to_addresses(table: object) -> bool:
 
 
 def _convert_table_to_nodes(table_name: str, existing_nodes: list[Any], data: dict[str, Any]) -> ForeignSetting:
-    existing_names = {node.get("name") for node in existing_nodes if isinstance(node, dict)}
+    existing_names = {str(node.get("name")) for node in existing_nodes if isinstance(node, dict)}
     addresses = data.pop(table_name)
     new_nodes, tables = [], []
     for name, address in addresses.items():

@@ -128,7 +128,7 @@ def suggest_host_name(value: str, data: dict[str, Any]) -> str:
     For an IP address, return the name of the node that has it. `data` is the entire description.
     """
     if re.fullmatch(r"[0-9.]+(?:/[0-9]+)?|[0-9A-Fa-f:]*:[0-9A-Fa-f:]*", value):
-        nodes = [node for node in data.get("node") or () if isinstance(node, dict)]
+        nodes = _list_tables_in(data.get("node"))
         address = value.partition("/")[0]
         names = [node.get("name") for node in nodes if str(node.get("address")).partition("/")[0] == address]
         for name in names:
@@ -146,7 +146,12 @@ def iter_bond_names(path: Path, data: dict[str, Any]) -> Iterator[str]:
         tables += nodes[path[1] : path[1] + 1]
     for table in tables:
         bonds = table.get("bond") if isinstance(table, dict) else None
-        yield from (str(bond.get("name")) for bond in bonds or () if isinstance(bond, dict))
+        yield from (str(bond.get("name")) for bond in _list_tables_in(bonds))
+
+
+def _list_tables_in(value: object) -> list[dict[str, Any]]:
+    """Return the entries of an array of tables. A value of another type has none."""
+    return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 
 
 def split_into_list_items(kind: Kind, value: Any) -> list[str]:

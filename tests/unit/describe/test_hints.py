@@ -96,3 +96,16 @@ def test_a_table_that_cannot_be_exclusive_gets_the_reason() -> None:
 def test_a_disabled_root_login_is_never_corrected_to_another_choice(value: str) -> None:
     assert diagnose("ssh", f"root_login = {value}").code == "PVE159"
     assert diagnose("ssh", f"PermitRootLogin = {value}").facts["right"] == 'root_login = "no"'
+
+
+@pytest.mark.parametrize(
+    ("text", "error_name"),
+    [
+        ('[network]\nnic = ["eth0", "eth1"]\nbond = true', "several_nics_in_bridge"),
+        ('node = 3\n[[file]]\nnodes = ["10.0.0.1"]', "invalid_node_name"),
+        ('[nodes]\npve2 = "10.0.0.2"\n[[node]]\nname = ["pve1"]', "several_nodes_in_one_table"),
+        ('[[node]]\naddress = "255.255.255.255"\n[[node]]\nname = "pve2"', "missing_required_key"),
+    ],
+)
+def test_a_hint_tolerates_errors_in_the_other_keys_that_it_reads(text: str, error_name: str) -> None:
+    assert error_name in [error.error_name for error in load_description_text("t.toml", text).diagnostics]

@@ -326,6 +326,13 @@ def test_invalid_target_is_reported_with_file_line_and_key(
     assert len(reported) <= 2 or "[corosync]" in changes
 
 
+@pytest.mark.parametrize("section", validation.SHAPE)
+def test_a_section_that_is_no_table_is_reported_as_missing(section: str) -> None:
+    text = Targets().read_text("pve-9")
+    data = tomllib.loads(text) | {section: 1}
+    assert list(validation.validate_os_properties(text, data)) == [f": [{section}] is missing"]
+
+
 def test_all_target_errors_are_reported_together(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     write_custom_target(tmp_path, "Alt P12")
     write_custom_target(tmp_path, "pve-10", changes={"links": "", "bond": "bond = 1   # [tried]"})
