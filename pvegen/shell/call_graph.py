@@ -9,10 +9,12 @@ from collections.abc import Iterator
 _ENTRY_POINT = "main"
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
+# Two words without "|" between them are no pattern, but the last line of a command substitution.
+_CASE_PATTERN = r"[\w*-]+(?: *\| *[\w*-]+)* *\)"
 # Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
-_NO_NAME = re.compile(r"^\s*(?:#.*|[\w |*-]+\))|\$\{[^{}(]*\}", re.MULTILINE)
+_NO_NAME = re.compile(rf"^\s*(?:#.*|{_CASE_PATTERN})|\$\{{[^{{}}(]*\}}", re.MULTILINE)
 # Words in a function that are no calls: its name, "case" patterns, variable names, and values that are compared.
-_NO_CALL = re.compile(r"^\w+\(\)|^\s*[\w |*-]+\)|\$\w+|\b\w+=|= [\w-]+ \]", re.MULTILINE)
+_NO_CALL = re.compile(rf"^\w+\(\)|^\s*{_CASE_PATTERN}|\$\w+|\b\w+=|= [\w-]+ \]", re.MULTILINE)
 
 # The next token that matters in code, in double quotes and in a parameter expansion. Apostrophes and "#" are special
 # only in some of them. A "trap" command is quoted, but is code.
