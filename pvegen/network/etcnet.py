@@ -2,6 +2,7 @@
 
 An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it keeps the address that it has on the node.
 `stated` has the keys that the description sets explicitly. `facts` describes the target's version of etcnet.
+`own` marks the interface with the node's main address, and `ways` are static routes.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 The format is that of interfaces(5). snippets/network/README.md explains how a script merges them into the node's file.
 An interface's lowers are its ports, or the parent of a VLAN. `stated` has the keys that the description sets.
+`own` marks the interface with the node's main address, and `ways` are static routes.
 """
 
 from __future__ import annotations

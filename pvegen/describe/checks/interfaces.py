@@ -2,6 +2,7 @@
 
 An upper interface is a bridge, bond or VLAN. Its lowers are its ports, members or parent. A NIC has "interface" in its
 key path if it has a [[node.interface]] table; otherwise it is only mentioned as a lower.
+`main` marks the main bridge or the interface in its place, and `own` the interface with the node's main address.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 An upper interface is a bridge, bond or VLAN. Its lowers are its ports, members or parent. The base is the main bridge,
 or the interface in its place. The carrier has the node's main address: it is the base, or a VLAN on top of it.
+The base is marked as `main`, and the carrier as `own`. `ways` are static routes.
 `path` and `keys` record where the description sets an interface's values, so that errors can point there.
 """
 
