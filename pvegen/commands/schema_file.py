@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 from contextlib import suppress
 from pathlib import Path
 
 from pvegen.document.source import Source
 from pvegen.messages.errors import UserError
-from pvegen.support.git import run_git
 from pvegen.targets import Targets
 
 SCHEMA_FILE = "description.schema.json"
@@ -29,6 +27,8 @@ def refresh_schema_file(description: Source, targets: Targets) -> None:
     if first_line.split() != ["#:schema", SCHEMA_FILE] or not os.path.isfile(description.name):
         return
 
+    import subprocess
+
     from pvegen.bundle.file import write_atomically
 
     path = Path(description.name).absolute().with_name(SCHEMA_FILE)
@@ -43,6 +43,8 @@ def refresh_schema_file(description: Source, targets: Targets) -> None:
 
 def _is_untracked(path: Path) -> bool:
     """Returns whether a file is certainly not tracked. Git's refusal to read a repository does not show that."""
+    from pvegen.support.git import run_git
+
     if not any((folder / ".git").exists() for folder in path.resolve().parents):
         return True
     return run_git(path.parent, "ls-files", "--error-unmatch", path.name).returncode == _GIT_STATUS_FOR_UNTRACKED
