@@ -131,8 +131,9 @@ def list_link_endpoints(node: NodeView, *, alone: bool) -> list[tuple[int, Any, 
     """
     if alone:
         return []
-    stated = [(link.number, link.address, link.priority) for link in node.links]
-    return stated or [(0, node.host_address, None)]
+    if not node.links:
+        return [(0, node.host_address, None)]
+    return [(link.number, link.address, link.priority) for link in node.links]
 
 
 def _describe_corosync_links(node: NodeView, address: Any, interface: Interface, *, alone: bool) -> str:

@@ -10,7 +10,6 @@ import ipaddress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import count
-from typing import Any
 
 from pvegen.describe.derivation.interface_view import EXISTING, Interface
 from pvegen.describe.derivation.network import derive_interfaces
@@ -30,7 +29,7 @@ class Link:
     """A node's end of a corosync link: the link number, the node's address and an optional priority."""
 
     number: int
-    address: Any
+    address: IPAddress
     priority: int | None
 
 

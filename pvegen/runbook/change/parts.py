@@ -244,9 +244,9 @@ def _get_link_addresses(view: View, nodes: list[str]) -> dict[int, dict[str, str
     addresses: dict[int, dict[str, str]] = {}
     for node in view.nodes:
         if node.name in nodes:
-            described = [(link.number, link.address) for link in node.links]
-            for number, address in described or [(0, node.host_address)]:
-                addresses.setdefault(number, {})[node.name] = str(address)
+            described = [(link.number, str(link.address)) for link in node.links]
+            for number, address in described or [(0, str(node.host_address))]:
+                addresses.setdefault(number, {})[node.name] = address
     return addresses
 
 
