@@ -157,7 +157,7 @@ class Messages:
 
     def find_custom_file(self, name: str) -> str | None:
         """Returns the file in the custom snippets folder that overrides a message, if there is one."""
-        return self._of_site.get(name)
+        return self._custom_file_by_key.get(name)
 
     def _load_folder(self, folder: str, names: list[str], *, is_site: bool) -> None:
         """Adds the messages from the named files of one snippets folder."""
