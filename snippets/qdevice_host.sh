@@ -19,23 +19,27 @@ cluster={{ cluster | string }}
 address={{ address | string }}
 nodes={{ nodes | string }}
 
-number=0 failed=0
+check_count=0 failed=0
 
 # check CONDITION FAULT ADVICE COMMAND...: prints the result of the command, as text on a terminal and otherwise as TAP.
 check() {
-    what=$1 fault=$2 to_do=$3 number=$((number + 1))
+    result_text=$1 fault=$2 advice=$3 check_count=$((check_count + 1))
     shift 3
-    if "$@" >/dev/null 2>&1; then is=ok to_do=''; else is='not ok' what=$fault failed=$((failed + 1)); fi
+    if "$@" >/dev/null 2>&1; then
+        verdict=ok advice=''
+    else
+        verdict='not ok' result_text=$fault failed=$((failed + 1))
+    fi
     if [ ! -t 1 ]; then
-        printf '%s\n' "$is $number - $what${to_do:+
+        printf '%s\n' "$verdict $check_count - $result_text${advice:+
   ---
   help: |
-    $to_do
+    $advice
   ...}"
-    elif [ "$is" = ok ]; then
-        printf '  ok      %s\n' "$what"
+    elif [ "$verdict" = ok ]; then
+        printf '  ok      %s\n' "$result_text"
     else
-        printf '%s\n' "  FAILED  $what" "$to_do" | fold -s -w 70 | sed '2,$s/^/            /'
+        printf '%s\n' "  FAILED  $result_text" "$advice" | fold -s -w 70 | sed '2,$s/^/            /'
     fi
 }
 
@@ -106,7 +110,7 @@ main() {
         check "the QDevice votes for $cluster" "the QDevice does not vote for $cluster" \
             'To see whether it is set up, run on a node: pvecm status' is_voting
     fi
-    [ -t 1 ] || printf '1..%s\n' "$number"
+    [ -t 1 ] || printf '1..%s\n' "$check_count"
     [ "$failed" -eq 0 ] || exit "$status"
 }
 

@@ -1,4 +1,10 @@
 # --- The command line
+#   $call                                  check, plan, apply, verify or update
+#   $named_nodes, $only, $reviewed_report  the values of --node, --only and --plan, or empty
+#   $yes, $allows_removals, $updates_all   "yes" with --yes, --allow-removals and --all, or empty
+#   $overrides                             --take-back and --overwrite as given, each after a space
+#   $package_folder                        the DIR of update, or empty
+#   $folder, $own_command                  the folder of this script, and the command that starts it again
 
 parse_arguments() {
     call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''

@@ -1,5 +1,7 @@
 # --- Changes that need a node's own console
 
+supplied_nodes=''
+
 # find_console_node: sets $console_nodes to the nodes that this run cannot change, $console_node to the first of them,
 # and $driven_nodes to the nodes before it.
 find_console_node() {

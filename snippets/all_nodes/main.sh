@@ -1,9 +1,8 @@
 # --- The start and the end of a run
 
 main() {
-    reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit='' site_notice='' medium_folder='' medium_nodes='' keeps_medium=''
+    reached_nodes='' applied_nodes='' has_started='' console_node='' exposed_nodes='' has_changed_logins=''
+    is_interrupted='' is_other_site='' signed_commit='' site_notice='' medium_folder='' keeps_medium=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts

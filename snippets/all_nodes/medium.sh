@@ -2,6 +2,7 @@
 
 # $medium_folder is the medium of this run, if any. The nodes in $medium_nodes have it at this path.
 medium_copy=/var/cache/pvegen-medium
+medium_nodes=''
 
 # find_medium: prints the folder of the medium that is given, or beside the bundle. A full mirror does not count.
 find_medium() {

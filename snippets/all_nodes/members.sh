@@ -1,4 +1,9 @@
 # --- The nodes that take part
+#   $member_nodes    the running cluster, which consists of $described_members and $undescribed_members
+#   $selected_nodes  the described members that --node names; by default all of them
+#   $new_nodes       the nodes that would be selected, but have yet to join
+#   $reached_nodes   the selected nodes that have got their script, and still accept a login
+#   $other_nodes     NODE=ADDRESS for each member
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {

@@ -1,5 +1,7 @@
 # --- The progress line. It is overwritten in place, because a console cannot scroll back
 
+progress_width=''
+
 # follow_script NODE COMMAND [ARGUMENT...]: runs the node's script, saves its output, and shows its progress.
 follow_script() {
     run_script "$@" | tee "$results/$1.output" | show_progress "$1" "$2"

@@ -1,6 +1,8 @@
 # --- The report: a tar archive with the nodes' receipts, plans and package data, and the facts of one node. It never
 # has a log
 
+report_status='' # the exit status of write_report, once it has run
+
 writes_report() {
     is_word "$call" 'plan apply verify update'
 }

@@ -1,5 +1,7 @@
 # --- Secrets. Their values and new tokens are only in this shell's memory and in pipes
 
+offered_secrets='' # a run asks for each secret only once
+
 # offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
 offer_secrets() {

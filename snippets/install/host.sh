@@ -29,6 +29,16 @@ list_matching_nodes() {
     done
 }
 
+# list_description_obstacles: prints how the running network differs from that of the selected node.
+list_description_obstacles() {
+    differences=$(
+        list_address_differences "$described_prefix" "$described_gateway" &&
+            list_nic_differences "$described_nics" "$described_main_nics"
+    )
+    [ -z "$differences" ] ||
+        say "$differences" 'Describe the network as the server has it now. You can change it after the installation.'
+}
+
 require_supported_system() {
     system="$(cat /etc/debian_version 2>/dev/null) $(dpkg --print-architecture 2>/dev/null)"
     case $system in

@@ -1,4 +1,8 @@
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $wanted_medium and $stop_node.
+# read_arguments ARGUMENT...: sets $action and these variables, which are empty unless their argument is given:
+#   $off, $force     "yes"
+#   $source_dir      the directory of the medium
+#   $wanted_medium   the ID of the medium on the node that asks this one, see identify_medium
+#   $stop_node       the value of --node
 read_arguments() {
     action=status off='' force='' source_dir='' wanted_medium='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do

@@ -55,8 +55,8 @@ start_group() (
     while [ -n "$waiting_guests" ]; do
         wait_for 300 "the storages of $(say "$waiting_guests" | format_guests)" find_ready_guests "$waiting_guests" ||
             ready_guests=$waiting_guests
-        say "$ready_guests" | while read -r tool id; do
-            start_guest "$tool" "$id" </dev/null
+        say "$ready_guests" | while read -r ready_tool ready_id; do
+            start_guest "$ready_tool" "$ready_id" </dev/null
         done
         waiting_guests=$(say "$waiting_guests" | grep -v -x -F -e "$ready_guests")
     done

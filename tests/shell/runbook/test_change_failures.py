@@ -21,7 +21,8 @@ NO_QUORUM = Outcome(78, "", "There is no quorum")
 STEP_FAILED = "Step 1 failed"
 # Step 1 is requested on pve1, in a healthy cluster of two.
 STATE = f"""
-host=pve1 folder=. asked=1 anyway='' due='' undone='' open='' is_first_pass='' last_link_step=0 leaving_nodes=''
+host=pve1 folder=. asked=1 anyway='' due='' undone='' optional_commands=''
+is_first_pass='' last_link_step=0 leaving_nodes=''
 run_step() {{ step 1 0 pve1 result "$@"; }}
 {succeeding("has_quorum", "is_up", "sleep", "sh")}
 """

@@ -54,7 +54,7 @@ update_state() {
             if "is_done_$kind" "$@"; then
                 state=${skipped:-done}
             elif is_optional "$kind"; then
-                state=open open="${open:+$open, }sh $0 $number"
+                state=open optional_commands="${optional_commands:+$optional_commands, }sh $0 $number"
             else
                 state=DUE undone="$undone $number"
                 [ -n "$due" ] || due=$number due_on=$console
@@ -208,7 +208,7 @@ explain_quorum_conflicts() {
 
 # --- Main program
 
-asked=${1:-} anyway=${2:-} due='' due_on='' undone='' open='' blockers='' last_link_step=0 leaving_nodes=''
+asked=${1:-} anyway=${2:-} due='' due_on='' undone='' optional_commands='' blockers='' last_link_step=0 leaving_nodes=''
 host=$(uname -n) host=${host%%.*}
 case $0 in */*) folder=${0%/*} ;; *) folder=. ;; esac
 case $asked-$anyway in leaving-* | *- | *-anyway) ;; *) asked=wrong ;; esac
@@ -241,9 +241,9 @@ case $asked in
 esac
 steps
 [ -z "$asked" ] || refuse "There is no step $asked. See: sh $0"
-[ -z "$open" ] || printf '\n%s\n' "Open steps are optional, and can be run at any time: $open"
+[ -z "$optional_commands" ] || printf '\n%s\n' "Open steps are optional, and can be run at any time: $optional_commands"
 if [ -z "$due" ]; then
-    printf '\n%s\n' "All${open:+ required} steps are done. Now run pvegen apply, or continue with CHANGE.md."
+    printf '\n%s\n' "All${optional_commands:+ required} steps are done. Now run pvegen apply, or continue with CHANGE.md."
     echo "This script covers only this change: $subject. A later change needs its own change.sh."
     exit 0
 fi

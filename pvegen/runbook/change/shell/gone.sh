@@ -8,12 +8,12 @@ is_done_gone() {
 }
 list_blockers_gone() {
     [ "$1" = storage.cfg ] || return 0
-    for id do :; done
+    for storage_id in "$@"; do :; done # the last word of the command
     disks=$(list_guest_disks) || echo 'The configurations of the guests cannot be read. See: systemctl status pve-cluster'
-    users=$(printf '%s\n' "$disks" | awk -v id="$id" '
+    users=$(printf '%s\n' "$disks" | awk -v id="$storage_id" '
         index($6, id ":") == 1 && !seen[$3]++ { print "/etc/pve/nodes/" $1 "/" $2 "/" $3 ".conf" }')
     [ -z "$users" ] || printf "%s\n" "These guests have disks on the storage:" "$users"
-    explain_unsaved_keys "$id"
+    explain_unsaved_keys "$storage_id"
 }
 do_gone() {
     shift 2
