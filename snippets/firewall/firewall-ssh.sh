@@ -2,9 +2,10 @@
 # Whether the firewall lets logins reach sshd. Proxmox VE opens only port 22 for the management networks.
 # CHAPTER firewall-ssh {{ digest }}
 
-# need_open_ssh_port: requires that the firewall in effect does not block the ports that sshd has with $sshd_candidates.
+# need_open_ssh_port: requires that the firewall in effect does not block the ports that sshd will listen on.
+# $sshd_candidates has the new files of sshd.
 need_open_ssh_port() {
-    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    is_testing_changes || return 0
     if [ "$(get_firewall_option cluster enable)" != 1 ]; then return 0; fi
     present_ports=$(list_sshd_ports)
     next_ports=$(with_preview "$sshd_candidates" list_sshd_ports)
@@ -13,9 +14,9 @@ need_open_ssh_port() {
         if has_open_port "$ssh_client" "$next_ports"; then continue; fi
         # A login that works against the rules takes a way that they do not show.
         if ! has_open_port "$ssh_client" "$present_ports"; then continue; fi
-        set -- "${next_ports%%"$line_break"*}" "$ssh_client"
-        if [ "$2" = '*' ]; then set -- "$1" NETWORK; fi
-        need_failed {{ fault("firewall.blocks_ssh", port=v("$1")) }} {{ m("firewall.blocks_ssh_do", port=v("$1"), source=v("$2")) }}
+        blocked_ssh_port=${next_ports%%"$line_break"*} advised_source=$ssh_client
+        if [ "$ssh_client" = '*' ]; then advised_source=NETWORK; fi
+        need_failed {{ fault("firewall.blocks_ssh", port=v("$blocked_ssh_port")) }} {{ m("firewall.blocks_ssh_do", port=v("$blocked_ssh_port"), source=v("$advised_source")) }}
         return 0
     done
 }

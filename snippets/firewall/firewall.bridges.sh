@@ -1,4 +1,6 @@
 # --- The members on which the firewall turns on bridge filtering. See the chapter bridge-filter
+# With it, the guests' packets meet foreign rules, such as Docker's. The "merged" files are cluster.fw and host.fw as
+# this run would write them. With "unless-off", a firewall that was disabled manually stays disabled.
 
 # need_guests_not_cut_off [unless-off]: requires that foreign rules let the guests' traffic pass on those members.
 need_guests_not_cut_off() {
@@ -25,7 +27,9 @@ judge_merged_bridges() {
     if [ -n "$(list_firewall_records "change node/$1")" ]; then
         merged_nftables=$(list_firewall_records "text node/$1" | sed -n 's/^[[:blank:]]*nftables: *\([01]\).*/\1/p')
     fi
-    if [ "$new_enable" = 1 ] || [ "$present_nftables-${merged_nftables:-0}" = 1-0 ]; then
+    is_leaving_nftables=''
+    if [ "$present_nftables" = 1 ] && [ "${merged_nftables:-0}" = 0 ]; then is_leaving_nftables=yes; fi
+    if [ "$new_enable" = 1 ] || [ -n "$is_leaving_nftables" ]; then
         judge_guest_bridges "$1" '4 6' "$merged_nftables"
     fi
 }

@@ -1,9 +1,16 @@
 # --- State-changing functions of the firewall
+# A change "on trial" is reverted unless it is kept in time. A systemd service on each member, the "guard", does that.
+# The script and the guards communicate through files in $firewall_trial, a directory in /etc/pve:
+#   1. The script stages old.FILE and new.FILE, and creates "pending". Each guard answers with before.NODE.
+#   2. The script installs the new files, and creates "written". Each guard answers with loaded.NODE or error.NODE.
+#   3. If a new login must confirm the change, the script creates "ready".
+#   4. "pending" is renamed to "kept" or to "reverting". Only one of these renames can succeed.
+# $run_output is the message that a failure shows, so it is set before the commands that can fail.
 
 # change_firewall: replaces the changed files, on trial unless the firewall is disabled afterwards.
 change_firewall() {
     record_firewall_objects # only now can new objects be distinguished from found ones
-    if [ "${new_enable:-$enabled}" = 1 ]; then
+    if is_merged_firewall_enabled; then
         try_firewall
     else
         stage_firewall_files && install_firewall_files && rm -r "$firewall_trial"
@@ -45,7 +52,7 @@ stage_firewall_files() {
 
 # install_firewall_files: moves the staged files into place, unless somebody has edited the firewall since the merge.
 install_firewall_files() {
-    if [ "$(print_firewall_checksum)" != "$firewall_checksum" ]; then
+    if is_firewall_edited_since_merge; then
         rm -rf "$firewall_trial"
         run_output={{ m("firewall.edited") }}
         return 1
@@ -76,6 +83,7 @@ try_firewall() {
             return 0
         fi
     fi
+    # After a confirmation, "pending" is gone. This then does nothing, and the merged files stay.
     mv "$firewall_trial/pending" "$firewall_trial/reverting" 2>/dev/null
     if ! wait_for {{ m("firewall.reverted") }} 120 is_firewall_trial_over; then
         run_output={{ m("firewall.not_reverted") }}
@@ -144,7 +152,7 @@ start_firewall_guards() {
         ssh_to "$other" "$start_guard" >/dev/null 2>&1
         case $? in
             0) guarded_nodes="$guarded_nodes ${other%%=*}" ;;
-            255) unguarded_nodes="$unguarded_nodes ${other%%=*}" ;;
+            255) unguarded_nodes="$unguarded_nodes ${other%%=*}" ;; # ssh has failed
             *) return 1 ;;
         esac
     done
@@ -195,6 +203,7 @@ keep_firewall() {
     fi
     for other in $other_nodes; do
         if [ ! -e "$firewall_trial/loaded.${other%%=*}" ]; then continue; fi
+        # The member must accept a login, and have quorum: only then is /etc/pve writable.
         ssh_to "$other" 'find /etc/pve/local -prune -perm -200 | grep -q .' >/dev/null 2>&1 ||
             end_call 1 {{ m("firewall.cut_off", node=v("${other%%=*}")) }}
     done

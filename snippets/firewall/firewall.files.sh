@@ -1,4 +1,7 @@
 # --- Reading the firewall's files, and merging the described lines into them
+# A FILE is "cluster" or "node/NAME". In the input of the merge, a line with "@" is a directive, ">" marks a present
+# line, "?" a line of a file that is not merged, and all others are described lines (firewall/model.awk). The output has
+# records "KIND VALUE", such as "text FILE LINE" for the new content and "change FILE LINE" for a difference.
 
 {!# Other scripts have this in their network code. #!}
 {% if manager == "none" %}
@@ -41,6 +44,17 @@ merge_firewall() {
         awk -v IsRemoving="$is_removing" -v VitalPorts="$vital_ports" -v LocalNetwork="$(get_detected_network)" \
             "$awk_addresses$awk_firewall_model$awk_checksum$awk_firewall_merge") ||
         stop {{ m("firewall.unreadable") }}
+}
+
+# is_merged_firewall_enabled: returns whether the firewall is enabled after this run. $new_enable is the option "enable"
+# if the run changes it, and $enabled is its present value.
+is_merged_firewall_enabled() {
+    [ "${new_enable:-${enabled:-}}" = 1 ]
+}
+
+# is_firewall_edited_since_merge: returns whether the files differ from those that merge_firewall has read.
+is_firewall_edited_since_merge() {
+    [ "$(print_firewall_checksum)" != "$firewall_checksum" ]
 }
 
 # print_firewall_checksum: prints a checksum of the present files of the cluster and all nodes.
@@ -89,8 +103,12 @@ print_other_firewall_files() {
 # list_managed_firewall_files: prints the files that this script merges, on one line. It must run in a subshell.
 list_managed_firewall_files() {
     look_member
-    printf '%s' cluster ${firewall_lines:+" node/$node"}
-    for other in ${firewall_lines:+${makes:+$other_nodes}}; do
+    printf cluster
+    if [ -z "${firewall_lines:-}" ]; then return 0; fi
+    printf ' %s' "node/$node"
+    # Only the node that changes the cluster's objects also merges the files of the other members.
+    if [ -z "${makes:-}" ]; then return 0; fi
+    for other in $other_nodes; do
         if is_word "${other%%=*}" "$member_nodes"; then printf ' %s' "node/${other%%=*}"; fi
     done
 }

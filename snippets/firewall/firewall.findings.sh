@@ -1,4 +1,6 @@
 # --- Reports on undescribed firewall objects and options
+# The findings are records of the last merge (firewall/merge.awk). $maker is the first node, which changes the cluster's
+# objects. If $is_removing is set, the change itself has reported the removals.
 
 # report_firewall_findings: reports the undescribed objects that are still there.
 report_firewall_findings() {
@@ -18,9 +20,9 @@ report_firewall_findings() {
 # report_firewall_removal NAME: reports an object that only a plan of the first node removes.
 report_firewall_removal() {
     if defer_for_upgrade "$1"; then return 0; fi
-    set -- "$1" {{ m("exclusive.by_plan", maker=v("$maker")) }}
+    firewall_removal_advice={{ m("exclusive.by_plan", maker=v("$maker")) }}
     if [ "$call" = verify ]; then
-        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("exclusive.undescribed_do", removal=v("$2")) }}
+        failed {{ fault("exclusive.undescribed", thing=v("$1")) }} help {{ m("exclusive.undescribed_do", removal=v("$firewall_removal_advice")) }}
     elif [ "$node" != "$maker" ]; then
         point ok "$1" {{ m("exclusive.of_other", maker=v("$maker")) }}
         others_changes=$((others_changes + 1))
@@ -62,7 +64,7 @@ report_preceding_rule() {
 
 # verify_firewall_is_effective: fails if an option that the description omits leaves this node unfiltered.
 verify_firewall_is_effective() {
-    if [ "$enabled$new_enable" = 0 ]; then
+    if [ "$enabled" = 0 ] && [ -z "$new_enable" ]; then
         failed {{ fault("firewall.disabled") }} help {{ m("firewall.option_do", wanted="enable = true", found="enable = false", table="[firewall]") }}
     fi
     if is_undescribed_option cluster policy_in ACCEPT; then
@@ -75,6 +77,8 @@ verify_firewall_is_effective() {
 
 # is_undescribed_option FILE OPTION VALUE: returns whether the option has that value, and the description omits it.
 is_undescribed_option() {
-    [ "$(get_firewall_option "$1" "$2")" = "$3" ] && printf '%s' "$firewall_lines" |
-        awk -v file="$1" -v option="$2:" '$1 == "@file" { at = $2 } at == file && $1 == option { exit 1 }'
+    [ "$(get_firewall_option "$1" "$2")" = "$3" ] || return 1
+    printf '%s' "$firewall_lines" | awk -v file="$1" -v option="$2:" '
+        $1 == "@file" { current_file = $2 }
+        current_file == file && $1 == option { exit 1 }'
 }

@@ -14,8 +14,8 @@ has_loaded_rules() {
     actual=$(sh -c "$(print_firewall_probe)" 2>&1 </dev/null)
 }
 
-# print_firewall_probe: prints a program that asks a node's daemon. The guard of a trial runs it too. Its output and
-# exit status are those of firewall/loaded.awk.
+# print_firewall_probe: prints a program that asks a node's daemon. The guard of a trial runs it too. It prints the
+# errors, and exits with 0 if all rules are loaded, with 1 if a described rule was skipped, and otherwise with 2.
 print_firewall_probe() {
     # Neither text contains a single quote: parse_rule accepts none.
     printf "program='%s'\nrules='%s'\n" "$awk_firewall_loaded" "$(list_firewall_records rule | sed 's/^/@rule /')"

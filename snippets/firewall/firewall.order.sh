@@ -1,10 +1,14 @@
 # --- How a change affects the ports that the groups pvegen and pvegen-allow open
+# These security groups hold the described ports: pvegen precedes the cluster's rules, and pvegen-allow follows them.
+# The comparison of the present files with the merged ones, which this run would write, prints:
+#   blocks NAME RULES  the named rule now takes effect before these rules of the groups; "yields" if it no longer does
+#   closes RULE        a needed port is blocked, and this rule would keep it open
 
 # shellcheck disable=SC2016 # awk text
 awk_firewall_order={{ awk("firewall/order") }}
 
-# need_open_ssh_and_acme_ports NODES [unless-off]: requires that no rule begins to block an allowed port of sshd or
-# ACME. NODES lists those whose description has the HTTP challenge.
+# need_open_ssh_and_acme_ports NODES [unless-off]: requires that no rule begins to block an allowed port of sshd, or
+# port 80 on the NODES, if any, that use ACME's HTTP challenge.
 need_open_ssh_and_acme_ports() {
     need {{ check("firewall.needed_ports") }} {{ m("firewall.needed_ports_do") }} keeps_needed_ports_open "$@"
 }
@@ -33,16 +37,17 @@ list_sshd_ports() {
 
 # warn_of_rule_order: names each rule that begins or ceases to block a port of the two groups with the merged files.
 warn_of_rule_order() {
-    if [ "$call" = verify ] || [ "${new_enable:-${enabled:-}}" != 1 ]; then return 0; fi
+    if [ "$call" = verify ] || ! is_merged_firewall_enabled; then return 0; fi
     for_each_line warn_of_rule_effect "$(compare_rule_order '' | grep -e '^blocks ' -e '^yields ')"
 }
 
 # warn_of_rule_effect LINE: warns of a line "blocks" or "yields" of firewall/order.awk.
 warn_of_rule_effect() {
-    set -- "${1%% *}" "${1#* }"
-    case $1 in
-        blocks) note_warning {{ m("firewall.blocks_allowed", rule=v("${2%% *}"), ports=v("${2#* }")) }} ;;
-        yields) note_warning {{ m("firewall.yields", rule=v("${2%% *}"), ports=v("${2#* }")) }} ;;
+    rule_and_ports=${1#* }
+    preceding_rule=${rule_and_ports%% *} affected_ports=${rule_and_ports#* }
+    case ${1%% *} in
+        blocks) note_warning {{ m("firewall.blocks_allowed", rule=v("$preceding_rule"), ports=v("$affected_ports")) }} ;;
+        yields) note_warning {{ m("firewall.yields", rule=v("$preceding_rule"), ports=v("$affected_ports")) }} ;;
     esac
 }
 

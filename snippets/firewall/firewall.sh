@@ -1,6 +1,10 @@
 # ---------------------------------------------------------------------------
 # The firewall of the cluster and its nodes. The described lines are merged into cluster.fw and host.fw, and all files
 # are replaced together: Proxmox VE's commands would pass through states that nobody has described.
+# merge_firewall computes the new files in memory, and list_firewall_records reads its result. The shared state:
+#   $enabled      the present value of the option "enable": 1, 0, or empty if it is unset
+#   $new_enable   the value that the merge gives that option; empty if it stays as it is
+#   $is_removing  1 if the merge also removes undescribed objects. Only $maker, the first node, does that, by a plan
 # CHAPTER firewall {{ digest }}
 
 # The described lines that want_firewall applies. See firewall/model.awk below.
@@ -28,7 +32,8 @@ want_last_ports() {
     want_firewall_lines '[group pvegen-allow]' "$@" @complete
 }
 
-# want_only_ports RULE...: ensures that both security groups have only described rules, and "pvegen" has these.
+# want_only_ports RULE...: ensures that the security group "pvegen" has exactly these rules, and "pvegen-allow" has only
+# described ones.
 want_only_ports() {
     want_firewall_lines '[group pvegen-allow]' @complete
     if [ "$#" != 0 ] || [ -n "$(print_section firewall/cluster.fw '[group pvegen]')" ]; then
@@ -47,7 +52,7 @@ want_firewall() {
         reconcile_firewall "$@"
         if [ "$call" = apply ]; then record_firewall_objects; fi
         report_firewall_findings
-        if [ "$call $1" = 'verify 1' ]; then verify_firewall_is_effective; fi
+        if [ "$call" = verify ] && [ "$1" = 1 ]; then verify_firewall_is_effective; fi
         read_firewall_state
         if [ "$enabled" = 1 ] && [ -n "$firewall_lines" ]; then report_enabled_firewall; fi
     else
@@ -71,7 +76,7 @@ reconcile_firewall() {
     thing=firewall new_enable=$1 is_removing=''
     if [ "${enabled:-0}" = "$1" ]; then
         new_enable=''
-    elif [ "${2:-}$enabled" = unless-off0 ]; then
+    elif [ "${2:-}" = unless-off ] && [ "$enabled" = 0 ]; then
         new_enable=''
         if [ "$call" != verify ]; then point ok "$thing" {{ m("firewall.left") }}; fi
     fi
@@ -81,7 +86,7 @@ reconcile_firewall() {
         same "$thing"
     elif ! is_firewall_changed_here; then
         is_removing=''
-    elif [ "$call-$only" = apply- ] && needs_firewall_trial && ! can_confirm_firewall; then
+    elif [ "$call" = apply ] && [ -z "$only" ] && needs_firewall_trial && ! can_confirm_firewall; then
         postpone_firewall_trial
     else
         request_firewall_change
@@ -90,7 +95,7 @@ reconcile_firewall() {
 
 # may_remove_firewall_objects: returns whether this run plans or makes the removal of exclusive and deleted objects.
 may_remove_firewall_objects() {
-    [ "$node" = "$maker" ] && [ -n "$is_planning$plan_from" ] && ! is_step_deferred
+    [ "$node" = "$maker" ] && uses_plan && ! is_step_deferred
 }
 
 # is_firewall_changed_here: returns whether this run handles the differences. Any node may change its own host.fw, but
@@ -122,13 +127,16 @@ postpone_firewall_trial() {
 request_firewall_change() {
     if [ -n "$is_removing" ]; then for_each_line request_firewall_removal "$(list_firewall_records undescribed)"; fi
     warn_of_rule_order
+    firewall_action={{ m("firewall.to_write") }}
+    if [ "$new_enable" = 1 ]; then firewall_action={{ m("firewall.to_try") }}; fi
+    if [ -z "$new_enable" ] && needs_firewall_trial; then firewall_action={{ m("firewall.to_try_rules") }}; fi
+    # "$@" is the failure that verify reports.
     case $new_enable in
-        0) set -- {{ fault("firewall.enabled") }} "$thing" {{ m("firewall.to_write") }} ;;
-        1) set -- {{ fault("firewall.disabled") }} "$thing" {{ m("firewall.to_try") }} ;;
-        *) set -- {{ fault("firewall.differs") }} "$thing" {{ m("firewall.to_write") }} ;;
+        0) set -- {{ fault("firewall.enabled") }} ;;
+        1) set -- {{ fault("firewall.disabled") }} ;;
+        *) set -- {{ fault("firewall.differs") }} ;;
     esac
-    if [ -z "$new_enable" ] && needs_firewall_trial; then set -- "$1" "$2" "$3" "$4" {{ m("firewall.to_try_rules") }}; fi
-    differs "$@" "$(print_firewall_difference)" change_firewall
+    differs "$@" "$thing" "$firewall_action" "$(print_firewall_difference)" change_firewall
 }
 
 # print_firewall_difference: prints the changed lines, and their side effects.
@@ -137,7 +145,7 @@ print_firewall_difference() {
     list_firewall_records shadowed | while read -r shadowed_rule; do
         printf '%s\n' {{ m("firewall.shadowed", rule=v("$shadowed_rule")) }}
     done
-    if [ "$call" = verify ] || [ "${new_enable:-${enabled:-}}" != 1 ]; then return 0; fi
+    if [ "$call" = verify ] || ! is_merged_firewall_enabled; then return 0; fi
     print_management_access merged
     if [ "$new_enable" = 1 ]; then print_dormant_guests; fi
 }
@@ -169,7 +177,7 @@ describe_change_firewall() {
 
 # plan_own_firewall: adds this node's host.fw to the plan of a node that has yet to join.
 plan_own_firewall() {
-    if [ -z "$is_planning" ]; then return 0; fi
+    is_making_plan || return 0
     thing=firewall new_enable='' is_removing=''
     merge_firewall
     firewall_records=$(printf '%s\n' "$firewall_records" | grep -e "^change node/$node " -e '^risky' -e '^text ')

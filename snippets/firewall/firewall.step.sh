@@ -26,5 +26,8 @@ step_firewall() {
 {% endfor %}
     # Until the change is confirmed, it is kept in /etc/pve/pvegen-firewall, /etc/pvegen-firewall.sh and
     # /etc/systemd/system/pvegen-firewall.service.
+{% if is_new %}
+    # With "unless-off", a firewall that was disabled manually stays disabled.
+{% endif %}
     want_firewall {{ enable }}{{ " unless-off" | sh if is_new }}
 }

@@ -1,5 +1,8 @@
 # --- Which connections the firewall lets pass. A trial tests only logins: established connections continue, and routes
-# expire after it has ended
+# expire after it has ended.
+#   flow     a needed connection: "IN|OUT NODES INTERFACE PEER PROTOCOL PORTS", where "*" is any or unknown
+#   verdict  "blocked FILE RULE" if none of a flow passes, "limited FILE RULE" if some may not. RULE would accept it
+# The "merged" files are those that this run would write. With "unless-off", a manually disabled firewall stays off.
 
 # shellcheck disable=SC2016 # awk text
 awk_firewall_flows={{ awk("firewall/flows") }}
@@ -22,7 +25,8 @@ keeps_no_ceph() {
     if [ "${enabled:-}" = 1 ]; then keeps_flows_open "$(list_ceph_peer_flows)"; fi
 }
 
-# need_overlays_not_blocked DESCRIBED [unless-off]: requires that the firewall cannot block VXLAN or a routing protocol.
+# need_overlays_not_blocked DESCRIBED [unless-off]: requires that the firewall cannot block VXLAN or a routing protocol;
+# DESCRIBED lists the SDN objects, if any, whose peers the description sets.
 need_overlays_not_blocked() {
     need {{ check("firewall.overlay") }} {{ m("firewall.overlay_do") }} keeps_overlays_open "$@"
 }
@@ -39,6 +43,7 @@ keeps_flows_open() {
     if [ -z "$1" ] || ! merge_enabled_firewall "${2:-}"; then return 0; fi
     actual=$(judge_flows merged "$1")
     if [ -n "$actual" ] && [ -z "$new_enable" ]; then
+        # A flow that is blocked now may also become limited.
         known_verdicts=$(judge_flows present "$1" | sed 'p; s/^blocked/limited/')
         actual=$(printf '%s\n' "$actual" | grep -v -x -F -e "$known_verdicts")
     fi
@@ -62,7 +67,8 @@ merge_enabled_firewall() {
 # will_enable_firewall 0|1 [unless-off]: returns whether this script will enable the firewall. See want_firewall.
 will_enable_firewall() {
     read_firewall_state
-    [ "$makes-$1" = yes-1 ] && [ "$enabled" != 1 ] && [ "${2:-}$enabled" != unless-off0 ]
+    if [ "${2:-}" = unless-off ] && [ "$enabled" = 0 ]; then return 1; fi
+    [ "$makes" = yes ] && [ "$1" = 1 ] && [ "$enabled" != 1 ]
 }
 
 # verify_open_traffic: fails if Ceph's daemons could not connect again. Blocked overlay traffic is only named: it may
@@ -97,6 +103,7 @@ judge_flows() {
 # list_ceph_flows: prints the connections of the Ceph in ceph.conf, in the format of firewall/overlays.awk.
 list_ceph_flows() {
     if [ ! -s /etc/pve/ceph.conf ]; then return 0; fi
+    # The records are "SECTION KEY VALUE". Monitors listen on 3300 and 6789, and the other daemons on 6800 to 7300.
     read_ceph_conf | awk '
         function print_flows(peer, ports) { print "IN * *", peer, "tcp", ports "\nOUT * *", peer, "tcp", ports }
         function print_public_flows(peer) {
@@ -127,9 +134,11 @@ list_ceph_peer_flows() {
         function cut_port(endpoint) { return sub(/:[0-9]+$/, "", endpoint) ? endpoint : "" }
         function get_port(endpoint) { return substr(endpoint, length(cut_port(endpoint)) + 2) + 0 }
         $1 == "socket" {
-            print_flow("IN", cut_port($5), get_port($4))
-            print_flow("OUT", cut_port($5), get_port($5))
+            own_end = $4; peer_end = $5
+            print_flow("IN", cut_port(peer_end), get_port(own_end))
+            print_flow("OUT", cut_port(peer_end), get_port(peer_end))
         }
+        # A monitor is an address, or like [v2:ADDRESS:3300/0,v1:ADDRESS:6789/0]. Host names are skipped.
         $2 == "mon_host" {
             gsub(/[,;]|\[?v[12]:/, " ")
             for (i = 3; i <= NF; i++) {
@@ -159,10 +168,11 @@ list_overlay_flows() {
 # get_detected_network: prints the subnet that Proxmox VE trusts unless the alias local_network exists. It is
 # that of "pve-firewall localnet", which needs a second to load. The address follows remote_node_ip in PVE::Cluster.
 get_detected_network() {
-    set -- "$(get_member_address "$node")"
-    set -- "${1:-$(getent ahosts "$node" | awk '$1 !~ /^(127[.]|::1$)/ { print $1; exit }')}"
-    if [ -z "$1" ]; then return 0; fi
-    cat /proc/net/route /proc/net/ipv6_route 2>/dev/null | awk -v Address="$1" "$awk_addresses$awk_local_network"
+    detected_address=$(get_member_address "$node")
+    detected_address=${detected_address:-$(getent ahosts "$node" | awk '$1 !~ /^(127[.]|::1$)/ { print $1; exit }')}
+    if [ -z "$detected_address" ]; then return 0; fi
+    cat /proc/net/route /proc/net/ipv6_route 2>/dev/null |
+        awk -v Address="$detected_address" "$awk_addresses$awk_local_network"
 }
 
 # print_management_access present|merged: prints who can reach SSH and the web interface with that version of the files.

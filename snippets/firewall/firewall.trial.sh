@@ -14,10 +14,9 @@ is_firewall_trial_over() {
     [ ! -e "$firewall_trial/pending" ] && [ ! -e "$firewall_trial/reverting" ]
 }
 
-# needs_firewall_trial: returns whether the merged files can lock somebody out. $new_enable is the firewall's option
-# "enable" if this run sets it, and $enabled is its present value. merge.awk prints the record "risky".
+# needs_firewall_trial: returns whether the merged files can lock somebody out, which merge.awk calls "risky".
 needs_firewall_trial() {
-    [ "${new_enable:-${enabled:-}}" = 1 ] || return 1
+    is_merged_firewall_enabled || return 1
     printf '%s\n' "$firewall_records" 2>/dev/null | grep -q -x -e risky
 }
 

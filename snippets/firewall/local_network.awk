@@ -1,6 +1,7 @@
 # Prints the network of the first route that contains Address, as local_network in PVE::Firewall does. It reads
 # /proc/net/route and /proc/net/ipv6_route. Routes shorter than /8, and the IPv6 default route, do not count.
 
+# An IPv4 route has its destination in column 2 and its mask in column 8. An IPv6 route starts with both.
 NF == 11 && $1 != "Iface" && parse_netmask(format_kernel_ipv4($8)) >= 8 {
     consider_route(format_kernel_ipv4($2) "/" parse_netmask(format_kernel_ipv4($8)))
 }

@@ -22,6 +22,7 @@ $1 == "link" && $3 !~ /^(vxlan|vrfvx)_/ && find_word_after($0, "dstport") != "" 
     TunnelPeers[$3] = find_word_after($0, "remote")
 }
 $1 == "fdb" && $4 in TunnelPort { TunnelPeers[$4] = TunnelPeers[$4] " " find_word_after($0, "dst") }
+# The columns after the tag are two queue lengths, the local end and the peer.
 $1 == "socket" && ($4 ~ /:179$/ || $5 ~ /:179$/) {
     sub(/(%[^:]*)?:[0-9]+$/, "", $5)
     gsub(/\[|\]|::ffff:/, "", $5)

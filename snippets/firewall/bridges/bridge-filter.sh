@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
 # filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
+# A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
+# already, or is "unclear". The line "unread NODE" means that the node's rules could not be read.
 # CHAPTER bridge-filter {{ digest }}
 
 # shellcheck disable=SC2016 # awk text
@@ -16,7 +18,7 @@ need_open_bridges() {
 
 # need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
 need_open_bridges_for_sysctl() {
-    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    is_testing_changes || return 0
     if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
     need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
 }
