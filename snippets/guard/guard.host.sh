@@ -1,5 +1,7 @@
 # --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
-# step's files, and at the end of the step.
+# step's files, and at the end of the step. A condition, such as "the node boots", gives $verdicts on its subjects, such
+# as the boot entries. If one gets worse, the step's files are put back from the journal, $state_dir/journal. That has
+# the earlier files below saved/, the list "files" of changed paths, and the list "trees" of paths saved as a whole.
 #   $guarded_step         the step whose journal is open
 #   $has_unjudged_files   set if the step has written a file since the conditions were judged
 #   $latest_change        the change in progress; guard_path empties it, because a file can be put back
