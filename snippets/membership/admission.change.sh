@@ -1,3 +1,6 @@
+# --- State-changing functions of "admit" and "close". Their files are in /run: $admission is a copy of sshd_config that
+# allows root's password, the drop-in $admission_unit makes sshd read it, and the script $admission_ends undoes both.
+
 # call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
@@ -9,6 +12,7 @@ call_admit() {
     (umask 077 && print_admitting_config <"$sshd_config" >"$admission") || cannot_write "$admission"
     shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop {{ m("admit.forbidden", found=v("$shut_out")) }} {{ m("admit.forbidden_do") }}; fi
+
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
     cat >"$admission_ends" <<END || stop_without_close_script
@@ -24,6 +28,7 @@ fi
 END
     systemd-run --unit=pvegen-close --on-active="${open_minutes}m" --timer-property=AccuracySec=1s \
         /bin/sh "$admission_ends" >/dev/null 2>&1 || stop {{ m("admit.no_timer") }}
+
     sshd_starts=$(systemctl cat "$sshd_unit" | sed -n 's/^ExecStart=//p' | tail -n 1)
     mkdir -p "${admission_unit%/*}" || cannot_write "$admission_unit"
     printf '[Service]\nExecStart=\nExecStart=%s -f %s\n' "$sshd_starts" "$admission" >"$admission_unit" ||

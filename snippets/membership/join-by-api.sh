@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Joining through the API. The member is identified by its certificate, and its root password is entered once.
+# $member_print is the fingerprint to expect: that of --fingerprint, or else $stated_print, that of the description.
+# A failed test sets $wrong to the fault and $wrong_do to the fix. The chapter "joining" lists the member's state lines.
 # CHAPTER join-by-api {{ digest }}
 
 # want_joined_by_api ADDRESS MEMBER FINGERPRINT [OPTION...]: ensures that this node is in the cluster, by joining
@@ -98,7 +100,7 @@ ask_by_api() {
         if ! member_state_matches '^corosync.conf'; then echo quorum-unread; fi
         list_member_quorum_facts
     )
-    login=$(get_member_value login)
+    login=$(get_member_value login) # an HTTP status, "second-factor" or "-"
     answer=out
     case $login in
         200) answer=in ;;
@@ -120,18 +122,19 @@ ask_by_api() {
 ask_api() {
     # shellcheck disable=SC2016 # for perl
     with_password timeout 100 perl -MPVE::APIClient::LWP -e '
-        my ($purpose, $host, $print, $node, $member_name) = @ARGV;
+        my ($purpose, $host, $fingerprint, $node, $member_name) = @ARGV;
         chomp(my $password = <STDIN>);
         my $api = PVE::APIClient::LWP->new(username => "root\@pam", password => $password, host => $host,
-            cached_fingerprints => { $print => 1 }, timeout => 35); # pveproxy waits 30 s for the system report
+            cached_fingerprints => { $fingerprint => 1 }, timeout => 35); # pveproxy waits 30 s for the system report
         my $login = eval { $api->login() };
-        my ($failed, $since) = ($@, time);
+        my ($error, $login_time) = ($@, time);
         # Newer clients prompt for a second factor themselves, on a terminal.
-        my $second = $failed =~ /TFA|U2F/ || $login && $login->{NeedTFA};
-        if ($failed || $second) {
-            print "login ", ($second ? "second-factor" : ref $failed && $failed->{code} || "-"), "\n";
+        my $needs_second_factor = $error =~ /TFA|U2F/ || $login && $login->{NeedTFA};
+        if ($error || $needs_second_factor) {
+            print "login ", ($needs_second_factor ? "second-factor" : ref $error && $error->{code} || "-"), "\n";
             exit;
         }
+        # The lock is a group whose comment names its holder. Creating it fails if it exists.
         if ($purpose ne "look") {
             eval { $api->post("access/groups", { groupid => "pvegen-join", comment => $node }) } if $purpose eq "lock";
             my $holder = eval { $api->get("access/groups/pvegen-join")->{comment} } // "";
@@ -168,6 +171,6 @@ ask_api() {
         # Without the report, only a running QDevice daemon shows (status in PVE::API2::ClusterConfig).
         print "qdevice yes\n" if !$conf && eval { $api->get("cluster/config/qdevice")->{Model} };
         # The ticket contains the time, in hexadecimal seconds since 1970: "PVE:root@pam:6745A3F0::...".
-        print "time ", hex((split /:/, $login->{ticket})[2]) + time - $since, "\nlogin 200\n"' "$1" "$join_address" \
-        "$member_print" "$node" "$join_member" 2>/dev/null
+        print "time ", hex((split /:/, $login->{ticket})[2]) + time - $login_time, "\nlogin 200\n"' \
+        "$1" "$join_address" "$member_print" "$node" "$join_member" 2>/dev/null
 }

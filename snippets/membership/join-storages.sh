@@ -6,9 +6,9 @@
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
 warn_of_storages_at_risk() {
-    for storage_id in $(list_installer_storages); do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        note "also: "{{ m("join.storage_at_risk", id=v("$storage_id"), member=v("$join_member")) }}
+    for local_storage in $(list_installer_storages); do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        note "also: "{{ m("join.storage_at_risk", id=v("$local_storage"), member=v("$join_member")) }}
     done
 }
 
@@ -16,21 +16,21 @@ warn_of_storages_at_risk() {
 # without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
 warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
-    for storage_id in $own_storages; do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(get_member_value "storage $storage_id")
+    for local_storage in $own_storages; do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        storage_nodes=$(get_member_value "storage $local_storage")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
-            ,,) advise_keeping_storage "$storage_id" {{ m("join.storage_lost", id=v("$storage_id")) }} ;;
-            *) note "also: "{{ m("join.storage_restricted", id=v("$storage_id"), nodes=v("$storage_nodes,$node")) }} ;;
+            ,,) advise_keeping_storage "$local_storage" {{ m("join.storage_lost", id=v("$local_storage")) }} ;;
+            *) note "also: "{{ m("join.storage_restricted", id=v("$local_storage"), nodes=v("$storage_nodes,$node")) }} ;;
         esac
     done
-    for storage_id in local-lvm local-zfs local-btrfs; do
-        if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+    for local_storage in local-lvm local-zfs local-btrfs; do
+        if is_word "$local_storage" "$own_storages ${described_storages:-}"; then continue; fi
+        if [ "$(get_member_value "storage $local_storage")" != - ]; then continue; fi
         storage_nodes=$(get_member_value members |
             parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
-        note "also: "{{ m("join.storage_foreign", id=v("$storage_id"), nodes=v("$storage_nodes")) }}
+        note "also: "{{ m("join.storage_foreign", id=v("$local_storage"), nodes=v("$storage_nodes")) }}
     done
     show
 }

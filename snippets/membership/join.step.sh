@@ -14,6 +14,7 @@ step_join() {
     # This node's address and corosync link numbers are compared with the member's data before the join.
     own_address={{ (own_address or "") | string }} own_links={{ link_numbers | string }}
 {% if storages %}
+    # These storages are described, so the join does not warn that it may remove them.
     described_storages={{ storages | string }}
 {% endif %}
 {% if by_api %}
@@ -26,6 +27,9 @@ step_join() {
     # During the join, /root/.ssh/authorized_keys.pvegen and /root/.ssh/authorized_keys2 keep root's keys valid.
 {% if by_api %}
     # The lock is the empty user group pvegen-join.
+{% if not fingerprint %}
+    # The description has no fingerprint of the member's certificate (''), so the option --fingerprint must give it.
+{% endif %}
     want_joined_by_api {{ address }} {{ member }} {{ fingerprint | string }}{{ ' ' | sh if options }}{{ options }}
 {% else %}
     # The lock is /etc/pve/priv/pvegen-join on the member.

@@ -1,10 +1,12 @@
 # --- State-changing functions of a join, on this node and on the member
+# The member is $join_member at $join_address. ask_member sets $answer to the result of root's key login there; "out"
+# means denied. judge_member sets $wrong and $wrong_do, a fault and its fix. $undo is called if the run ends early.
 
 # join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
-    if [ "$answer-$trust" = out-password ]; then send_key; fi
+    if [ "$answer" = out ] && [ "$trust" = password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
     stop_for_unsafe_links
     warn_of_storage_changes
@@ -48,6 +50,7 @@ send_key() {
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
+    # The command takes over this node's own lock, or an expired one. It prints the holder of any other, and fails.
     if holder=$(ssh_to "$join_address" "
         cd /etc/pve/priv || exit
         if grep -q -x $node pvegen-join/node || [ -n \"\$(find pvegen-join -prune -mmin +$minutes)\" ]; then
@@ -58,7 +61,8 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
+        # Any output now comes from the member's login scripts. The member would add this node, and rsync would then
+        # fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop {{ m("join.prints", member=v("$join_member")) }} {{ m("join.prints_do", member=v("$join_member"), text=v("$holder")) }}; fi
         return 0
     fi

@@ -1,5 +1,7 @@
 # --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
 # packets are then dropped, a single member loses quorum, and HA fences it.
+# This node joins through $join_member, whose state get_member_value reads. The test runs among the requirements, and
+# again just before the join. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
@@ -97,9 +99,10 @@ can_test_links() {
 # has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
 has_custom_ports() {
     printf '%s' "$corosync_options" | awk '
-        $2 == "linknumber" { link = $3 }
-        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
-        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        { key = $2; value = $3 }
+        key == "linknumber" { link = value }
+        key == "mcastport" && value != 5405 + link { is_custom = 1 }
+        key == "knet_transport" && value == "sctp" { is_custom = 1 }
         END { exit !is_custom }'
 }
 
@@ -112,8 +115,13 @@ is_first_link_ready() {
     ip -o address show | grep -q -F -e " $first_link_address/"
 }
 
+# remember_network_change: records, among the requirements, that this run changes the network. Its links may then need
+# time to come up.
+remember_network_change() {
+    if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+}
+
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
-# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
     if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
         announce {{ m("join.links_wait", seconds=45) }}
@@ -201,11 +209,11 @@ test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
-    link_states=''
+    peer_link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
         if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
-        link_states="$link_states $link_state"
+        peer_link_states="$peer_link_states $link_state"
         case $link_state in
             blocked) link_text={{ m("join.link", member=v("$1"), theirs=v("$member_end"), node=v("$node"), ours=v("$own_end"), port=v("$link_port")) }} ;;
             down-here) link_text={{ m("join.link_down", number=v("$link_number"), address=v("$own_end"), node=v("$node")) }} ;;
@@ -218,13 +226,15 @@ test_links_of() {
     done <<END
 $link_lines
 END
-    # Among the requirements, an untested link may still pass after the earlier steps.
-    case $phase$link_states in
+    case $peer_link_states in
         *passed*) peer_verdict=passed ;;
-        need*untested*) peer_verdict=untested ;;
         *blocked* | *down*) peer_verdict=blocked ;;
         *) peer_verdict=untested ;;
     esac
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    if [ "$phase" = need ] && [ "$peer_verdict" = blocked ] && is_word untested "$peer_link_states"; then
+        peer_verdict=untested
+    fi
 }
 
 # get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or

@@ -1,4 +1,6 @@
 # --- Running "pvecm add", which waits for quorum without a limit (finish_join in PVE::Cluster::Setup)
+# A watcher runs beside it for as long as $join_pid_file exists. The join's state is "fine", "waiting" (this node has no
+# quorum), "member-frozen" (the member has none) or "removed". $wrong and $wrong_do are the fault and its fix.
 
 # run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
 # time has run out while this node waits for quorum.

@@ -1,4 +1,6 @@
 # --- The member's quorum and HA during a join
+# This node joins through $join_member, by the $join_method ssh or api. get_member_value KEY prints a part of the state
+# that the member has reported. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
 does_quorum_need_this_node() {
@@ -28,7 +30,7 @@ judge_quorum_options() {
 # watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
 # (work and shutdown_request in PVE::HA::LRM).
 has_member_active_ha() {
-    ha_facts=$(read_member_ha) || return 0
+    ha_facts=$(read_member_ha) || return 0 # an unknown state counts as active
     case $ha_facts in *'/disarm/state disarmed'*) return 1 ;; esac
     if is_member_ha_master; then return 0; fi
     case $ha_facts in

@@ -1,5 +1,13 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
+# A failed test sets $wrong to the fault, and $wrong_do to the fix. $trust is "keys" if the description has the nodes'
+# SSH keys, or "password". $member_said holds the member's state, in these lines:
+#   time SECONDS, version VERSION, members JSON     its clock, its pve-manager, and its /etc/pve/.members
+#   ringNUMBER ADDRESS, link NODE NUMBER ADDRESS    the corosync links; "custom-ports" unless they use the default ones
+#   votes SUM, qdevice yes, quorum-conflict TEXT    the quorum, and each option that would not fit after the join
+#   storage ID NODES                                a storage of the installer
+#   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
+#   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
 # CHAPTER joining {{ digest }}
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
@@ -10,7 +18,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
-        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+        remember_network_change
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -89,13 +97,19 @@ need_member() {
 
 # need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
 need_acceptable_answer() {
-    # This run may still install a host key from the description.
-    if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
+    if may_login_work_later || judge_member; then
         point ok "$step: "{{ m("join.answers", member=v("$join_member")) }}
         if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
+}
+
+# may_login_work_later: returns whether the login has failed for lack of a key that this run may still install: root's
+# own, or a host key from the description.
+may_login_work_later() {
+    if [ "$answer" = out ]; then return 0; fi
+    [ "$answer" = other ] && [ "$trust" = keys ]
 }
 
 # has_own_address: returns whether an interface has the described address of this node.
@@ -108,8 +122,7 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
+        # The text of the member's files is replaced by the state lines that follow from it.
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             get_member_value corosync.conf | {
@@ -173,18 +186,11 @@ judge_member() {
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(get_member_value time)
-    seconds=$(($(date +%s) - ${seconds:-0}))
+    time_there=$(get_member_value time)
+    join_clock_offset=$(($(date +%s) - ${time_there:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
-    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
-        $1 == "members" {
-            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
-            }
-        }')
+    member_facts=$(list_membership_facts)
+
     wrong=''
     if ! is_word same-cluster "$member_facts"; then
         wrong={{ m("join.other_cluster", member=v("$join_member"), cluster=v("$cluster")) }} wrong_do={{ m("join.other_cluster_do", member=v("$join_member")) }}
@@ -210,8 +216,8 @@ judge_member() {
         wrong={{ m("join.qdevice", member=v("$join_member")) }} wrong_do={{ m("join.qdevice_do", member=v("$join_member")) }}
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong={{ m("join.versions", member=v("$join_member"), theirs=v("$version_there"), ours=v("$pve_version")) }} wrong_do={{ m("join.versions_do") }}
-    elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong={{ m("join.clock", seconds=v("${seconds#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do", again=v("$again")) }}
+    elif [ "${join_clock_offset#-}" -gt "$limit_clock" ]; then
+        wrong={{ m("join.clock", seconds=v("${join_clock_offset#-}"), member=v("$join_member")) }} wrong_do={{ m("join.clock_do", again=v("$again")) }}
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong={{ m("join.copy", member=v("$join_member")) }} wrong_do={{ m("join.copy_do", dir=v("$ssh_dir"), unit=v("$sshd_unit")) }}
     else
@@ -221,6 +227,21 @@ judge_member() {
         judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
+}
+
+# list_membership_facts: prints those of these words that hold for the member's cluster: same-cluster, quorum,
+# offline-member, and "listed" and "listed-online" if it already has a node with this node's name.
+list_membership_facts() {
+    printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }'
 }
 
 # find_unresolved_link: prints a host name that the member's corosync.conf has as a link address, and that this node

@@ -1,4 +1,5 @@
-# --- Cluster membership, the node's certificate and the web interface
+# --- Cluster membership, and pmxcfs, the file system of /etc/pve. $cluster and $other_nodes are as described;
+# $member_cluster and $member_nodes are what corosync.conf has now.
 
 # pmxcfs_is_up: returns whether /etc/pve is mounted.
 pmxcfs_is_up() {
@@ -70,6 +71,7 @@ need_own_cluster() {
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
+        # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
@@ -84,8 +86,8 @@ report_other_cluster() {
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then
-        set -- {{ m("cluster.grown", nodes=v("$member_nodes")) }}
-        need_failed {{ fault("need.newest", found=v("$1")) }} {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
+        grown_cluster_text={{ m("cluster.grown", nodes=v("$member_nodes")) }}
+        need_failed {{ fault("need.newest", found=v("$grown_cluster_text")) }} {{ m("need.newest_do", state=v("$state_dir"), again=v("$again"), part=v("$repeated_options")) }}
     else
         need_failed {{ fault("cluster.more_members", node=v("$node"), nodes=v("$member_nodes")) }} {{ m("cluster.more_members_do") }}
     fi

@@ -1,17 +1,20 @@
 # ---------------------------------------------------------------------------
-# Cluster membership: root logins between the nodes, corosync connections, and quorum.
+# Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
+# A test sets $actual to the value that it has found, which is shown if it fails.
 # CHAPTER membership {{ digest }}
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
-    before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
+    # These are the steps before the one that --only or --from names. Without either option there are none.
+    skipped_step_names=${step_names%%"$only$from"*}
+    before_pvecm need_failed "$skipped_step_names" "${1:-}"
 }
 
 # before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
 # permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
-    if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
+    if is_word names "$2" && ! is_node_name_resolved "${3:-}"; then
         too_early={{ m("cluster.names_first", node=v("$node"), found=v("$actual")) }}
     elif is_word root-login "$2" && [ "$(root_login)" != yes ] &&
         ! grep -q -F -x -e "# BEGIN pvegen $cluster: root login" "$sshd_config"; then
@@ -20,6 +23,13 @@ before_pvecm() {
         return 0
     fi
     "$1" "$too_early" {{ m("cluster.steps_first_do", again=v("$again")) }}
+}
+
+# is_node_name_resolved ADDRESS: returns whether the node's name resolves to an address of its own, which must be this
+# one unless it is empty.
+is_node_name_resolved() {
+    resolves_to_own "$node" || return 1
+    [ -z "$1" ] || [ "$actual" = "$1" ]
 }
 
 # predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
@@ -52,7 +62,7 @@ in_quorum() {
 expect_quorum() {
     need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
-    if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
+    if is_verifying && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect {{ check("cluster.in_quorum", node=v("$node"), cluster=v("$cluster")) }} "$limit_quorum" \
         {{ m("cluster.in_quorum_do") }}" $removed_do" in_quorum
     if [ "$phase" = need ] || ! is_member; then return 0; fi

@@ -90,9 +90,9 @@ expect_open_api_port() {
 # filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
 is_api_port_rejected() {
     ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
-        { gsub(/[][]/, "", $4) }
-        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
-        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        { endpoint = $4; gsub(/[][]/, "", endpoint) }
+        endpoint == address ":8006" || endpoint == "*:8006" || endpoint == ":::8006" { is_listening = 1 }
+        endpoint == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
         END { exit !is_listening }' || return 1
     # pveproxy may have started since the first attempt.
     [ "$(get_port_state "$2" 8006)" = closed ]

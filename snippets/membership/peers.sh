@@ -1,27 +1,30 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
+# That login prints two lines: "pvegen", which ssh_to sends as the console ticket, and "pvegen-facts TIME KEY-CHECKSUM
+# API-STATUS". $compared_peers lists the peers whose facts have arrived, and one further list exists for each fault.
 # CHAPTER peers {{ digest }}
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
 # migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
     find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
-        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        verified_peer=${other%%=*} verified_address=${other#*=}
+        if ! is_word "$verified_peer" "$online_members"; then continue; fi
         name_to_ssh "$other"
-        expect {{ check("ssh.reaches", name=v("${other%%=*}")) }} 0 \
-            {{ m("ssh.reaches_do", address=v("${other#*=}"), options=v("$ssh_options")) }} can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then
-            explain_failed_login "${other%%=*}" "${other#*=}"
+        expect {{ check("ssh.reaches", name=v("$verified_peer")) }} 0 \
+            {{ m("ssh.reaches_do", address=v("$verified_address"), options=v("$ssh_options")) }} can_log_in "$other"
+        if ! is_word "$verified_peer" "$compared_peers"; then
+            explain_failed_login "$verified_peer" "$verified_address"
             continue
         fi
-        expect_open_api_port "${other%%=*}" "${other#*=}"
+        expect_open_api_port "$verified_peer" "$verified_address"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
@@ -59,6 +62,7 @@ can_log_in() {
         compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"
     fi
     actual=${actual%"$line_break"}
+    # No line may follow the facts, and only the ticket may precede them.
     case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
     [ "$actual" = pvegen ]
 }

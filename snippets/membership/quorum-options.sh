@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
+# CONFLICTS are lines "FILE:LINE: OPTION: VALUE (EFFECT)", one for each option that does not fit the cluster.
 # CHAPTER quorum-options {{ digest }}
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
@@ -10,7 +11,9 @@ report_quorum_conflicts() {
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people --fault "$3" "$4" "$5" {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
+    conflict_id=$3 conflict_text=$4 conflict_condition=$5
+    leave_to_people --fault "$conflict_id" "$conflict_text" "$conflict_condition" \
+        {{ m("quorum.options_todo") }} "$quorum_advice" test -z "$actual"
 }
 
 # warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
-# Root login over SSH.
+# Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
+# $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
 # CHAPTER root-login {{ digest }}
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
@@ -25,12 +26,15 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
-# manual task. If the login's method is unknown, a cluster is not held up.
+# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
+# a manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
-    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
-    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
+    case $root_login_method in
+        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
+        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
+    esac
     if [ "$phase" != want ]; then return 1; fi
     leave_access {{ fault("ssh.root_password_needed", policy=v("$1")) }} {{ m("login.password_do") }}
 }
@@ -47,7 +51,7 @@ want_root_login() {
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
-    if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
+    if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
     else
         # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
@@ -60,6 +64,7 @@ END
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
     shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
+    # The advice ends with a Match block for the addresses of the other nodes.
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need {{ check("ssh.root_let_in") }} {{ m("ssh.root_let_in_do", found=v("$shut_out"), path=v("$sshd_config"), unit=v("$sshd_unit")) }}"
 Match User root Address $root_from

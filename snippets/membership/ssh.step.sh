@@ -6,7 +6,7 @@ step_ssh() {
     want_block {{ sshd_config }} environment first \
         grep -q -E -e 'LC_(PVE_|[*])' {{ sshd_config }} {{ "AcceptEnv LC_PVE_TICKET\n" | heredoc }}
     settle {{ unit }} systemctl reload-or-restart {{ unit }}
-    on_change ''
+    on_change '' # the client's configuration needs no reload
     want_block {{ ssh_config }} environment first \
         grep -q -E -e 'LC_(PVE_|[*])' {{ ssh_config }} {{ "SendEnv LC_PVE_TICKET\n" | heredoc }}
 {% endif %}

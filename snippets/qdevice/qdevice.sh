@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # The QDevice: an external host that adds a vote. pvecm sets it up on all nodes at once.
+# $device is its described address, and $device_now the one in corosync.conf. The node $device_maker runs the setup.
 # CHAPTER qdevice {{ digest }}
 
 # want_device NODE ADDRESS [--force]: ensures that the cluster uses the QDevice at this address. The script of NODE, the
@@ -15,6 +16,7 @@ want_device() {
         return 0
     fi
     look_member
+    # The setup waits for the described nodes that have not joined. In check, this node's pending join counts as done.
     outsiders=''
     for other in "$node" $other_nodes; do
         if ! is_word "${other%%=*}" "$member_nodes${new_membership:+ $node}"; then outsiders="${outsiders:+$outsiders, }${other%%=*}"; fi
@@ -39,7 +41,7 @@ want_device() {
         report_qdevice_task {{ m("qdevice.by_hand", command=v("pvecm qdevice setup $*")) }}
     fi
     # An unreachable QDevice must not block apply. verify reports it.
-    if [ "$call" = verify ] && has_qdevice || [ -n "$device_made" ]; then
+    if { [ "$call" = verify ] && has_qdevice; } || [ -n "$device_made" ]; then
         expect {{ check("qdevice.votes") }} 30 {{ m("qdevice.votes_do", address=v("$device")) }} has_qdevice_vote
     fi
 }
@@ -80,5 +82,6 @@ has_qdevice() {
 # has_qdevice_vote: returns whether this node is connected to the QDevice ("A", alive) and gets its vote.
 has_qdevice_vote() {
     actual=$(corosync-quorumtool -siH 2>&1 | sed '1,/^Membership/d')
+    # The last two records are "own VOTES FLAGS" and "qdevice VOTES".
     case $(printf '%s\n' "$actual" | parse_votes) in *' A,V,'*'qdevice '[1-9]*) ;; *) return 1 ;; esac
 }
