@@ -4,7 +4,7 @@
 
 # expect_bond_ports: fails verify if a bond port has no link. The bond still works, but has lost its redundancy.
 expect_bond_ports() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     expect {{ check("net.bond_ports") }} 0 {{ m("net.bond_ports_do") }} within 5 have_bond_ports_link
 }
 

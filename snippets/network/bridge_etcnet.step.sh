@@ -1,3 +1,4 @@
+{!# "made" lists the described bonds and VLANs, and "uppers" the described bridges and bonds. #!}
 step_bridge() {
     need_etcnet
     need_unix_line_endings

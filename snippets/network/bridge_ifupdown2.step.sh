@@ -1,3 +1,4 @@
+{!# "made" lists the described bonds and VLANs, and "uppers" the described bridges and bonds. #!}
 step_bridge() {
 {% for existing in existing_addresses %}
     need_address_elsewhere {{ existing }} {{ configured }}
@@ -50,6 +51,7 @@ step_bridge() {
 {% endif %}
 {% if nameservers %}
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf {{ nameservers | join(" ") | string }} {{ search | string }} {{ domain }}
 {% endif %}
 {% include 'steps/bridge/reached.sh' %}
@@ -59,7 +61,7 @@ step_bridge() {
     want_units {{ ("present" if boot_units | length > 1 else "required") | sh }} boot {{ boot_units }}
 }
 
-# Settings for applying the network.
+# Settings for applying the network. An empty path of ifup or of its add-ons stands for the default.
 network_ifup={{ ifup | string }} network_addons={{ addons | string }}
 {% include 'steps/bridge/state.sh' %}
 {% for parent in vlan_parents | default([]) %}

@@ -4,7 +4,7 @@
 
 # expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
 expect_carriers() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     for carrier_nic in "$@"; do
         # expect_bond_ports reports a bond port. The kernel cannot tell for a NIC that is down (carrier_show in
         # net-sysfs.c), which is a difference from the described network instead.

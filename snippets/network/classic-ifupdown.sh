@@ -24,13 +24,21 @@ need_brings_up() {
 # a command that fails in an earlier stanza, and does not count the interface as up (do_interface in its main.c).
 need_last_stanza_reached() {
     if [ "$phase" = want ] || [ -z "$is_classic" ]; then return 0; fi
-    for taker in $(printf '%s\n' "$network_lacks" | sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' | sort -u); do
-        for named in "$taker" $(new_network moves | sed -n "s/:$taker\$//p"); do
-            if [ ! -e "/sys/class/net/$named" ] || ifquery --state | grep -q -e "^$named="; then continue; fi
-            if ! what_boots | grep -q -e " dev $named\$" || ! ifquery "$named" | grep -q -e 'up: '; then continue; fi
-            need_failed {{ fault("net.classic_stops", nic=v("$named")) }} {{ m("net.classic_stops_do", nic=v("$named")) }}
+    # The interfaces that get an IPv6 address count, and those whose addresses move to them ("OLD:NEW").
+    ipv6_receivers=$(printf '%s\n' "$network_lacks" |
+        sed -n 's/^ip address add [^ ]*:[^ ]* dev \([^ ]*\).*/\1/p' | sort -u)
+    for ipv6_receiver in $ipv6_receivers; do
+        for started_nic in "$ipv6_receiver" $(new_network moves | sed -n "s/:$ipv6_receiver\$//p"); do
+            if ! has_failed_hook "$started_nic"; then continue; fi
+            need_failed {{ fault("net.classic_stops", nic=v("$started_nic")) }} {{ m("net.classic_stops_do", nic=v("$started_nic")) }}
         done
     done
+}
+
+# has_failed_hook INTERFACE: returns whether it exists and has an "up" command for the boot, but does not count as up.
+has_failed_hook() {
+    if [ ! -e "/sys/class/net/$1" ] || ifquery --state | grep -q -e "^$1="; then return 1; fi
+    what_boots | grep -q -e " dev $1\$" && ifquery "$1" | grep -q -e 'up: '
 }
 
 # plan_classic_commands: prints the commands of change_by_classic, for a plan.

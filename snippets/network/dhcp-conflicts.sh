@@ -5,7 +5,7 @@
 # need_leases_alone: requires that no interface gets a described address beside a DHCP lease. The lease would be
 # dropped, or the boot would wait for one that never comes.
 need_leases_alone() {
-    if [ "$phase" = want ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    if [ "$phase" = want ] || ! does_network_differ; then return 0; fi
     leased=$(print_leased_interfaces)
     [ -z "$leased" ] || need_failed {{ fault("net.leased", name=v("$leased")) }} {{ m("net.leased_do") }}
 }

@@ -15,8 +15,8 @@ need_address() {
         {{ m("address.found", found=v("${present_addresses:--}")) }}" $address_advice" is_word "$1" "$present_addresses"
 }
 
-# need_address_elsewhere ADDRESS INTERFACE...: requires that none of these interfaces has the address. The script
-# configures them, and could move or replace it.
+# need_address_elsewhere ADDRESS INTERFACE...: requires that the address is on none of these described interfaces. The
+# script could move or replace it.
 need_address_elsewhere() {
     if [ "$phase" = want ]; then return 0; fi
     existing_address=$1 address_holder=''
@@ -34,9 +34,10 @@ expect_network_at_boot() {
     if [ "$phase" != want ]; then return 0; fi
     installed_manager='' actual=''
     for network_service in "$@"; do
-        require_unit_state "$network_service"
+        require_unit_state "$network_service" # sets $unit, and its UnitFileState $unit_file and LoadState $unit_load
         # netplan's generator enables systemd-networkd at each boot.
-        case $unit:$unit_file in *:enabled | systemd-networkd:enabled-runtime) return 0 ;; esac
+        if [ "$unit" = systemd-networkd ] && [ "$unit_file" = enabled-runtime ]; then return 0; fi
+        if [ "$unit_file" = enabled ]; then return 0; fi
         if [ "$unit_load" != not-found ]; then installed_manager=${installed_manager:-$unit}; fi
     done
     installed_manager=${installed_manager:-$1}

@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
+# resolvconf, if it is installed, generates /etc/resolv.conf from one record for each interface. Only a network change
+# renews a record, and $servers_lack tells it that one is outdated. A failed test shows $actual.
 # CHAPTER nameservers {{ digest }}
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
@@ -76,8 +78,12 @@ expect_search_domains() {
 # uses_search_domains DOMAINS: returns whether the last "search" or "domain" line of /etc/resolv.conf has them all.
 uses_search_domains() {
     awk -v domains="$1" '
-        /^(search|domain)[ \t]/ { $1 = ""; found = tolower($0) " "; gsub(/[.] /, " ", found) }
-        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(found, " " domain[i] " ")) exit 1 }
+        /^(search|domain)[ \t]/ {
+            $1 = ""
+            listed = tolower($0) " "
+            gsub(/[.] /, " ", listed) # a final dot makes no difference
+        }
+        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(listed, " " domain[i] " ")) exit 1 }
     ' "$(existing /etc/resolv.conf)"
 }
 
@@ -86,7 +92,7 @@ prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
-# prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf.
+# prepare_resolvconf_order INTERFACE SERVERS: makes the network change put these DNS servers first in resolvconf.
 prepare_resolvconf_order() {
     if ! has_resolvconf || [ -z "$(list_nameservers_before "$2")" ]; then return 0; fi
     if [ -n "$(read_resolvconf_record "$1" | list_preceding_nameservers "$2")" ]; then servers_lack=yes; fi

@@ -1,6 +1,7 @@
-# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+# need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS.
 need_interface() {
-    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    if [ "$phase" != need ]; then return 0; fi
+    nics=$(cd /sys/class/net && echo *) || return 0
     need {{ check("need.nic", nic=v("$1")) }} {{ m("need.nic_do", nics=v("$nics")) }} test -d "/sys/class/net/$1"
     [ ! -d "/sys/class/net/$1/wireless" ] || need {{ check("need.nic_wired", nic=v("$1")) }} {{ m("need.nic_wired_do") }} false
     need_free "$1" "$2"

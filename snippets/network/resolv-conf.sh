@@ -11,7 +11,7 @@ want_resolv_conf() {
     fi
     resolver_generator=$(print_resolver_generator)
     if [ -z "$resolver_generator" ]; then
-        provide network "$step"
+        provide network "$step" # tells the requirements of later steps that the network will change
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
         need_failed {{ fault("net.resolver_generated", found=v("$resolver_generator")) }} {{ m("net.resolver_generated_do") }} \
@@ -55,7 +55,9 @@ print_resolv_conf() {
         /^(search|domain)[ \t]/ { own_search = $0; next }
         !/^nameserver[ \t]/ { rest = rest $0 "\n" }
         END {
-            print (search != "" ? "search " search : own_search != "" ? own_search : "search " domain)
+            if (search != "") print "search " search
+            else if (own_search != "") print own_search
+            else print "search " domain
             count = split(servers, server, " ")
             for (i = 1; i <= count; i++) print "nameserver", server[i]
             printf "%s", rest

@@ -10,6 +10,7 @@ want_resolver() {
         return 0
     fi
     resolver_file=/etc/net/ifaces/$1/resolv.conf
+    # In check, a pending network change may set the servers by itself. A plan then lists this change as conditional.
     if [ -n "$is_network_reloaded" ]; then
         conditionally differs /etc/resolv.conf {{ m("net.resolver") }} '' pass_on_name_servers "$1" "$resolver_file"
         return 0
@@ -35,8 +36,9 @@ name_servers() {
 
 # lacks_servers: prints "yes" unless /etc/resolv.conf lists the described DNS servers first.
 lacks_servers() {
+    described_dns_servers=$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')
     case $(name_servers /etc/resolv.conf) in
-        "$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')"*) ;;
+        "$described_dns_servers"*) ;;
         *) echo yes ;;
     esac
 }

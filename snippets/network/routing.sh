@@ -7,18 +7,24 @@
 want_command() {
     if ! is_checkable_command "$@"; then stop {{ m("net.command_unknown", command=v("$*")) }} {{ m("net.command_unknown_do") }}; fi
     if [ "$phase" != want ]; then return 0; fi
-    if is_command_in_effect "$@" 2>/dev/null; then is_done=yes; else is_done=''; fi
-    # A network reload has the same effect, except for etcnet's iptables hook, which is written only afterwards.
-    if [ -n "$is_done" ] ||
-        { [ -n "$is_network_reloaded" ] && [ "$1 ${network_unit:+etcnet}" != 'iptables etcnet' ]; }; then
-        if [ -n "$is_done" ]; then same "$*"; fi
-        if is_word network "${network_differs:-}" || [ -n "$is_network_reloaded" ]; then
-            conditionally differs "$*" {{ m("net.command_how") }} '' run network "$@"
-        fi
-    else
+    if is_command_in_effect "$@" 2>/dev/null; then
+        same "$*"
+    elif ! will_network_change_run "$1"; then
         differs {{ fault("net.command_missing", command=v("$*")) }} \
             "$*" {{ m("net.command_how") }} '' run network "$@"
+        return
     fi
+    # The command may still be needed after a network change, so a plan lists it as conditional.
+    if is_word network "${network_differs:-}" || [ -n "$is_network_reloaded" ]; then
+        conditionally differs "$*" {{ m("net.command_how") }} '' run network "$@"
+    fi
+}
+
+# will_network_change_run PROGRAM: returns whether check has found a pending network change that runs the program too.
+will_network_change_run() {
+    # Only etcnet has $network_unit. Its iptables hook is written after the change.
+    if [ "$1" = iptables ] && [ -n "${network_unit:-}" ]; then return 1; fi
+    [ -n "$is_network_reloaded" ]
 }
 
 # is_checkable_command COMMAND...: returns whether is_command_in_effect has a read-only test for the command.

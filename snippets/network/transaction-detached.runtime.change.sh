@@ -1,4 +1,8 @@
 # --- Network change: the part that systemd runs, which outlives the run, its terminal and the login
+# Its state is in the directory $switch, whose files are listed where that variable is set. One file marks the stage:
+# is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored. old/ and new/ hold the network files.
+# State lines are "ip" and "sysctl" commands: "before" has the old network, "state" the described one, and "carried"
+# the undescribed lines that must survive. systemd runs network-back after network-try, however that has ended.
 
 # switch_part: runs the part of the network change that systemd has started the script for, with output to the log.
 switch_part() {

@@ -1,10 +1,13 @@
 # --- Network change: preparing the transaction
+# It fills the directory $switch, from which systemd tries the new network and, if its test fails, restores the old one.
+# The files are listed where that variable is set. The marker is-for-now or is-for-reboot comes last, so an incomplete
+# directory is never used. The store, $state_dir, keeps what a later rollback needs.
 
 # prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
 # space and the network works. The new network has SECONDS to pass its test.
 prepare_network_change() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It must be the same one that was checked at the start.
+    # systemd runs a copy of this script. It must be the same one that was checked at the start. Line 2 has its digest.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop {{ m("switch.replaced", file=v("$script_file")) }} {{ m("switch.replaced_do") }}

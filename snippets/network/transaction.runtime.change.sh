@@ -8,7 +8,7 @@
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
 #   directories  those of their directories that we create or have created; each is removed with its last file
-#   before       the running network before the change, as state lines
+#   before       the running network before the change, as state lines: the commands that would create it
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards
 #   filters      the firewall rules before the change
@@ -142,6 +142,7 @@ restore_resolver() {
 
 # roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
 # all of the files or none: with only some of them, two interfaces could have the same address.
+# The "first" version of a file is its original in the store, into which later manual edits are merged.
 roll_back_network() {
     for restored_path in $1; do
         if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi

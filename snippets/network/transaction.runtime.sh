@@ -1,25 +1,40 @@
 # --- Network change: whether one is needed, and what its test requires
+# A network change, or "switch", is reverted unless it passes a test. Its files are in the directory $switch.
+# $network_state has the described network as state lines: the commands that would create it. The requirements set:
+#   $network_lacks    the state lines that are not in effect; "all" in a rollback
+#   $network_differs  the services of the files that differ: "network" if they need a network change
+#   $servers_lack     "yes" if resolvconf needs a network change to get the described DNS servers
+#   $guests           the running guests that a change would disconnect
+#   $own_now          the address that the node's name resolves to before the change
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
     if [ "$phase" = need ]; then need_switchable_network; else want_switched_network; fi
 }
 
-# need_switchable_network: finds what differs, and requires that a network change is safe if anything does. Sets
-# $network_lacks to the missing running state, $network_differs to the services of the files that differ, and $guests to
-# the running guests that a change would disconnect.
+# need_switchable_network: finds what differs, and requires that a network change is safe if anything does.
 need_switchable_network() {
     network_lacks=$(list_missing_network_state)
     own_now=$(getent ahosts "$node")
     own_now=${own_now%% *}
-    network_files
+    network_files # compares the files, and adds to $touched
     network_differs=$touched
-    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
+    if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
-    if [ -n "$network_differs$network_lacks" ]; then
+    if does_network_differ; then
         need_nothing_lost
         need_safe_network_change
     fi
+}
+
+# does_network_differ: returns whether a file or a state line is not as described.
+does_network_differ() {
+    [ -n "${network_differs:-}" ] || [ -n "$network_lacks" ]
+}
+
+# does_running_network_differ: returns whether a state line or a DNS server is not in effect.
+does_running_network_differ() {
+    [ -n "$network_lacks" ] || [ -n "${servers_lack:-}" ]
 }
 
 # want_switched_network: reports or corrects the differences that need_switchable_network has found.
@@ -29,7 +44,7 @@ want_switched_network() {
     # work for name servers, which take effect only through one.
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != apply ]; then network_files; fi # in apply, switch_over writes them
         if [ "$call" != verify ]; then differs {{ m("net.running") }} {{ m("switch.how") }} "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
         # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
@@ -55,6 +70,7 @@ predict_network() {
         print_running_state
     } | awk '
         $1 == "leaving" { is_leaving[$2] }
+        # The line is "ip address add ADDRESS[/PREFIX] ...".
         $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
             printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
         }')
@@ -76,7 +92,7 @@ need_safe_network_change() {
         need {{ check("switch.no_file") }} {{ m("switch.no_file_do") }} test -f "$script_file"
     fi
     guests=$(print_affected_guests)
-    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if does_running_network_differ && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed {{ fault("net.guests", guests=v("$guests")) }} {{ m("net.guests_do", again=v("$again")) }}
     fi
 }
@@ -99,11 +115,11 @@ need_ports_stay() {
         holder=$(readlink "/sys/class/net/$port/master")
         if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
             # A restart can also take the port of an undescribed bridge, which may have the node's address.
-            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            if [ -z "$holder" ] || ! does_network_differ; then continue; fi
             goes_down "${holder##*/}" || continue
         fi
         why={{ m("net.dormant", port=v("$port"), upper=v("$upper")) }}
-        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        if is_word "$call" 'check apply' && ! does_network_differ; then note "also: $why" && continue; fi
         need_failed {{ fault("net.dormant", port=v("$port"), upper=v("$upper")) }} {{ m("net.dormant_do", upper=v("$upper")) }}
     done
 }
@@ -179,12 +195,11 @@ print_created_interfaces() {
 }
 
 # print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways that are not in $silent_gateways, and whichever of the other nodes, the login address and the present gateway
-# answer now.
+# gateways that were not silent before, and whichever of the other nodes and the login address answer now. Without such
+# a gateway, the present one is tried too.
 print_test_addresses() {
     gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" |
-        awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")' | grep . ||
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | omit_silent_gateways | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # A rollback may return to another network, in which none of the present addresses answers.
     if [ "$call" = rollback ]; then

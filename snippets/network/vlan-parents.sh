@@ -2,8 +2,8 @@
 # VLANs of a node without "nic". Their parent may be a port of an undescribed bridge, and then stays in that bridge.
 # CHAPTER vlan-parents {{ digest }}
 
-# need_vlan_parent NAME UPPERS MTU: requires a wired NIC that is free, or a port of any bridge or of UPPERS. A bridge
-# port must already have the MTU, unless that is empty: the bridge would inherit a new one.
+# need_vlan_parent NAME UPPERS MTU: requires a wired NIC that is free, or a port of any bridge or of UPPERS; a bridge
+# port must already have the MTU, unless that is empty. The bridge would inherit a new one.
 need_vlan_parent() {
     if [ "$phase" != need ]; then return 0; fi
     parent_bridge=$(get_bridge_of_port "$1")

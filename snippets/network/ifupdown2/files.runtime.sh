@@ -1,14 +1,18 @@
 # --- ifupdown only: the desired state of its files, and the effects of a network change
+# "new_network whole" prints the file with the description merged in, or "unclear: LINE" for each line that it cannot
+# edit safely. A STATE is a list of "ip" commands; $network_lacks has the described ones that are not in effect.
+# $switch/old and $switch/new hold the files before and after a change. $is_classic is set without ifupdown2.
 
 # need_no_pending_interfaces: requires that the web interface has no pending network changes.
 need_no_pending_interfaces() {
     need {{ check("net.no_new") }} {{ m("net.no_new_do") }} test ! -e /etc/network/interfaces.new
 }
 
-# check_pending_interfaces: requires that only if switch_network has found something to change, and otherwise warns.
+# check_pending_interfaces: warns of pending network changes in the web interface, and refuses to change the network
+# while there are any.
 check_pending_interfaces() {
     if [ "$phase" = need ]; then
-        if [ "$call" != verify ] && [ -n "$network_differs$network_lacks" ]; then need_no_pending_interfaces; fi
+        if [ "$call" != verify ] && does_network_differ; then need_no_pending_interfaces; fi
     elif [ -e /etc/network/interfaces.new ]; then
         note_warning {{ m("net.no_new_failed") }}'. '{{ m("net.no_new_do") }}
     fi
@@ -25,17 +29,19 @@ need_several_vlan_aware_bridges() {
 # default: it is added only with a new interface, or with a new option just above it.
 want_interfaces() {
     # check changes nothing, so the result from its precondition phase is still valid.
-    if [ "$call-$phase" != check-want ]; then
+    if ! is_checking; then
         described_lines=$(cat)
-        if [ "$call" = check ]; then known_sources=$(sourced_files); fi
+        if [ "$call" = check ]; then remember_sourced_files; fi
+        # The x preserves trailing newlines. want_content reports a content without it as a failure.
         interfaces=$(new_network whole && printf x) || interfaces=''
     fi
-    [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)
+    if [ "$phase" != want ]; then elsewhere=$(stanzas_elsewhere); fi
     if [ -n "$elsewhere" ]; then
         # Included files are never edited. That is fine if they already agree with the description.
         interfaces=$(cat /etc/network/interfaces && printf x)
-        [ "$(new_network whole everywhere)" = "$(network_text)" ] ||
-            [ "$phase" != need ] || need_failed {{ fault("net.elsewhere", lines=v("$elsewhere")) }} {{ m("net.elsewhere_do") }}
+        if [ "$(new_network whole everywhere)" != "$(network_text)" ] && [ "$phase" = need ]; then
+            need_failed {{ fault("net.elsewhere", lines=v("$elsewhere")) }} {{ m("net.elsewhere_do") }}
+        fi
     fi
     case $interfaces in
         unclear:*)
@@ -44,7 +50,7 @@ want_interfaces() {
             [ "$phase" = want ] || need_failed {{ fault("net.unclear", lines=v("$unclear_lines")) }} {{ m("net.unclear_do") }}
             return 0
             ;;
-        *' inet keep'*)
+        *' inet keep'*) # address = "keep" is described for an interface that has none
             [ "$phase" != need ] || need_failed {{ fault("net.keep_none", path="/etc/network/interfaces") }} {{ m("net.keep_none_do") }}
             ;;
     esac

@@ -1,4 +1,5 @@
 # --- This script manages no interface, so it has no code to change the network or to restore it
+# These functions replace those of the network code that the engine calls. A "switch" is a network change on trial.
 
 # The directory of an earlier script's network change.
 switch=/etc/pvegen-switch

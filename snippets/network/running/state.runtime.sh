@@ -86,8 +86,9 @@ END
 # interfaces has an older route. Of two such routes, the kernel uses the older one.
 print_shadowed_routes() {
     ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ && index(these, " " $3 " ") { is_shadowed[$1] = 1 }
-        ($1 in is_shadowed) && !index(ours, " " $3 " ") && !/ metric / {
+        { subnet = $1; device = $3 }
+        !seen[subnet]++ && index(these, " " device " ") { is_shadowed[subnet] = 1 }
+        (subnet in is_shadowed) && !index(ours, " " device " ") && !/ metric / {
             sub(/ linkdown/, "")
             print $0, "proto kernel"
         }'
@@ -103,6 +104,11 @@ expect_gateway() {
     elif [ "$call" = check ] || ! answers "$@"; then
         note_warning {{ m("net.gateway_silent", gateway=v("$1")) }}
     fi
+}
+
+# omit_silent_gateways <LINES: copies the lines "ADDRESS INTERFACE", except those of $silent_gateways.
+omit_silent_gateways() {
+    awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")'
 }
 
 # is_silent_gateway ADDRESS: returns whether a default route leads to this address now, and it does not respond.
