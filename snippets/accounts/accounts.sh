@@ -1,25 +1,28 @@
 # ---------------------------------------------------------------------------
 # Linux accounts. They are changed only with the shadow tools, which on ALT also maintain /etc/tcb.
+# A closed account has the expiry day 1, in field 8 of its shadow record. An entry records a change for its undo.
 # CHAPTER accounts {{ digest }}
 
 # want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
 want_account() {
-    track_return "$1" is_unclosed_account "$1"
-    if ! is_regular_account "$1"; then
+    account_name=$1 account_uid=$2 account_shell=$3 account_comment=$4
+    track_return "$account_name" is_unclosed_account "$account_name"
+    if ! is_regular_account "$account_name"; then
         ask_once read_account_defaults
-        provide account "$1"
-        provide home "$default_home/$1"
+        provide account "$account_name"
+        provide home "$default_home/$account_name"
     fi
     if [ "$phase" = need ]; then
         need_account "$@"
-    elif ! is_regular_account "$1"; then
-        differs {{ fault("account.missing", name=v("$1")) }} "account/$1" {{ m("file.create") }} '' \
-            create_account "$1" -m -p '*' -K PASS_MAX_DAYS=-1 -s "${3:-/bin/bash}" ${2:+-u "$2"} ${4:+-c "$4"}
+    elif ! is_regular_account "$account_name"; then
+        differs {{ fault("account.missing", name=v("$account_name")) }} "account/$account_name" {{ m("file.create") }} '' \
+            create_account "$account_name" -m -p '*' -K PASS_MAX_DAYS=-1 -s "${account_shell:-/bin/bash}" \
+            ${account_uid:+-u "$account_uid"} ${account_comment:+-c "$account_comment"}
     else
-        want_account_open "$1"
-        want_no_aging "$1"
-        want_account_field "$1" -s "$3"
-        want_account_field "$1" -c "$4"
+        want_account_open "$account_name"
+        want_no_aging "$account_name"
+        want_account_field "$account_name" -s "$account_shell"
+        want_account_field "$account_name" -c "$account_comment"
     fi
 }
 
@@ -37,27 +40,28 @@ describe_create_account() {
 
 # need_account NAME UID SHELL: requires that the account can be created, or is a regular one with this UID.
 need_account() {
-    if [ -n "$3" ] && [ ! -x "$3" ] && ! will_provide package; then
-        need_failed {{ fault("account.no_shell", name=v("$1"), shell=v("$3")) }} {{ m("account.no_shell_do") }}
+    needed_account=$1 needed_uid=$2 needed_shell=$3
+    if [ -n "$needed_shell" ] && [ ! -x "$needed_shell" ] && ! will_provide package; then
+        need_failed {{ fault("account.no_shell", name=v("$needed_account"), shell=v("$needed_shell")) }} {{ m("account.no_shell_do") }}
     fi
-    present_uid=$(get_account_field passwd "$1" 3)
+    present_uid=$(get_account_field passwd "$needed_account" 3)
     ask_once read_account_defaults
-    new_home=$default_home/$1
+    new_home=$default_home/$needed_account
     if [ -n "$present_uid" ]; then
-        if ! is_regular_account "$1"; then
-            need_failed {{ fault("account.system", name=v("$1")) }} {{ m("account.system_do") }}
-        elif [ "${2:-$present_uid}" != "$present_uid" ]; then
-            need_failed {{ fault("account.other_uid", name=v("$1"), found=v("$present_uid")) }} {{ m("account.other_uid_do") }}
+        if ! is_regular_account "$needed_account"; then
+            need_failed {{ fault("account.system", name=v("$needed_account")) }} {{ m("account.system_do") }}
+        elif [ "${needed_uid:-$present_uid}" != "$present_uid" ]; then
+            need_failed {{ fault("account.other_uid", name=v("$needed_account"), found=v("$present_uid")) }} {{ m("account.other_uid_do") }}
         fi
-    elif [ -n "$2" ] && [ -n "$(get_account_field passwd "$2" 1)" ]; then
-        need_failed {{ fault("account.uid_taken", name=v("$1"), uid=v("$2")) }} {{ m("account.uid_taken_do", uid=v("$2")) }}
-    elif [ -n "$2" ] && [ "$2" -lt "$lowest_uid" ]; then
-        need_failed {{ fault("account.system_uid", name=v("$1"), uid=v("$2")) }} {{ m("account.system_uid_do") }}
-    elif getent group "$1" >/dev/null; then
-        need_failed {{ fault("account.group_taken", name=v("$1")) }} {{ m("account.group_taken_do") }}
-    elif is_there "$new_home" && [ "$(stat -c %u "$new_home")" != "$2" ]; then
+    elif [ -n "$needed_uid" ] && [ -n "$(get_account_field passwd "$needed_uid" 1)" ]; then
+        need_failed {{ fault("account.uid_taken", name=v("$needed_account"), uid=v("$needed_uid")) }} {{ m("account.uid_taken_do", uid=v("$needed_uid")) }}
+    elif [ -n "$needed_uid" ] && [ "$needed_uid" -lt "$lowest_uid" ]; then
+        need_failed {{ fault("account.system_uid", name=v("$needed_account"), uid=v("$needed_uid")) }} {{ m("account.system_uid_do") }}
+    elif getent group "$needed_account" >/dev/null; then
+        need_failed {{ fault("account.group_taken", name=v("$needed_account")) }} {{ m("account.group_taken_do") }}
+    elif is_there "$new_home" && [ "$(stat -c %u "$new_home")" != "$needed_uid" ]; then
         # useradd would leave it to its present owner.
-        need_failed {{ fault("account.home_taken", name=v("$1"), path=v("$new_home")) }} {{ m("account.home_taken_do") }}
+        need_failed {{ fault("account.home_taken", name=v("$needed_account"), path=v("$new_home")) }} {{ m("account.home_taken_do") }}
     fi
 }
 
@@ -84,8 +88,11 @@ want_account_open() {
 
 # read_saved_expiry NAME: prints the date that save_expiry has kept, or nothing for "never". Fails if there is none.
 read_saved_expiry() {
-    set -- "$(awk -v name="$1" '$1 == name { print "day=" $2 }' "$(existing "$state_dir/expiries")")"
-    case $1 in '') return 1 ;; day=[0-9]*) date -u -d "@$((${1#day=} * 86400))" +%Y-%m-%d ;; esac
+    saved_expiry=$(awk -v name="$1" '$1 == name { print "day=" $2 }' "$(existing "$state_dir/expiries")")
+    case $saved_expiry in
+        '') return 1 ;;
+        day=[0-9]*) date -u -d "@$((${saved_expiry#day=} * 86400))" +%Y-%m-%d ;;
+    esac
 }
 
 # describe_open_account NAME DATE: describes the new expiry date, for a plan.
@@ -151,16 +158,16 @@ has_account_key() {
     is_regular_account "$1" && has_key "$1" "$2"
 }
 
-# expect_account_keys NAME [FINGERPRINT...]: tests that sshd accepts these keys, and trusts the account's
-# authorized_keys (safe_path in OpenSSH; Debian's also trusts a group that has only the user).
+# expect_account_keys NAME [FINGERPRINT...]: tests that sshd accepts these keys, and trusts the account's key file. No
+# other user may be able to change it (safe_path in OpenSSH; Debian's also trusts a group that has only the user).
 expect_account_keys() {
     if ! is_regular_account "$1"; then return 0; fi
     expect_key_logins "$@"
-    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     # shellcheck disable=SC2016 # for that shell
-    set -- "$1" '[ ! -s "$1/authorized_keys" ] || find -H "${1%/*}" "$1" "$1/authorized_keys" -prune \
+    find_unsafe_paths='[ ! -s "$1/authorized_keys" ] || find -H "${1%/*}" "$1" "$1/authorized_keys" -prune \
         "(" -perm -002 -o -perm -020 ! -group "$(id -g)" -o ! -user 0 ! -user "$(id -u)" ")"'
-    if [ -z "$(run_as_account "$1" "$2" </dev/null)" ]; then return 0; fi
+    if [ -z "$(run_as_account "$1" "$find_unsafe_paths" </dev/null)" ]; then return 0; fi
     if print_sshd_settings "$1" 0.0.0.0 | grep -q -x 'strictmodes yes'; then
         failed {{ fault("key.writable", name=v("$1")) }} help {{ m("key.writable_do", name=v("$1")) }}
     fi
@@ -171,10 +178,10 @@ want_sudo() {
     if is_removed_access "$1/sudo"; then track_return "$1/sudo" test -e "$(get_sudo_file "$1")"; fi
     if [ "$phase" = need ]; then return 0; fi
     record_granted_sudo "$1"
-    set -- "$1" "$2" "$(get_sudo_file "$1")" "$1 ALL=(ALL:ALL) NOPASSWD: ALL"
-    if ! has_content "$3" "$4$line_break" "$2"; then
-        differs {{ fault("account.lacks_sudo", name=v("$1")) }} "account/$1" {{ m("account.grant_sudo") }} "+$4" \
-            write_sudo_rule "$3" "$2" "$4"
+    sudo_mode=$2 sudo_rule_file=$(get_sudo_file "$1") sudo_rule="$1 ALL=(ALL:ALL) NOPASSWD: ALL"
+    if ! has_content "$sudo_rule_file" "$sudo_rule$line_break" "$sudo_mode"; then
+        differs {{ fault("account.lacks_sudo", name=v("$1")) }} "account/$1" {{ m("account.grant_sudo") }} "+$sudo_rule" \
+            write_sudo_rule "$sudo_rule_file" "$sudo_mode" "$sudo_rule"
     fi
     expect {{ check("account.sudo", name=v("$1")) }} 0 {{ m("account.sudo_do", name=v("$1")) }} can_use_sudo "$1"
 }

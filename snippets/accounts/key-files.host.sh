@@ -1,4 +1,6 @@
-# --- The authorized_keys files of an OWNER, which is root or an account
+# --- The authorized_keys files of an OWNER, which is root or an account.
+# A file is the cluster's (root's in /etc/pve), the owner's own, or shared with other users. A key's record is
+# "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]".
 
 # can_edit_key_file OWNER PATH: returns whether the file can be read and replaced. An account's user controls that, and
 # must not be able to stop the run.
@@ -50,6 +52,7 @@ list_files_with_key() {
 print_key_file_of() {
     set -- "$1" "${2:-$(get_key_file "$1")}"
     case $2 in
+        # Without pmxcfs, the file only seems to be missing.
         /etc/pve/*) pmxcfs_is_up && print_key_file "$1" "$2" && pmxcfs_is_up ;;
         *) print_key_file "$1" "$2" ;;
     esac

@@ -21,15 +21,16 @@ want_no_password_login() {
  ChallengeResponseAuthentication no
 '
     expect {{ check("ssh.no_passwords") }} 5 {{ m("ssh.no_passwords_do") }} are_passwords_disabled
-    if [ "$phase $call" != 'want verify' ] || ! are_passwords_disabled; then return 0; fi
-    set -- "$(list_password_logins | paste -s -d ';' -)"
-    if [ -n "$1" ]; then failed {{ fault("ssh.password_override", found=v("$1")) }} help {{ m("ssh.password_override_do") }}; fi
+    if ! is_verifying || ! are_passwords_disabled; then return 0; fi
+    password_logins=$(list_password_logins | paste -s -d ';' -)
+    if [ -z "$password_logins" ]; then return 0; fi
+    failed {{ fault("ssh.password_override", found=v("$password_logins")) }} help {{ m("ssh.password_override_do") }}
 }
 
 # expect_key_with_shell OWNER=FINGERPRINT...: in verify, fails if the node forces a command on every one of these keys.
 # Cloud images do that to root's keys.
 expect_key_with_shell() {
-    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     for login_key in "$@"; do
         has_forced_command "${login_key%%=*}" "${login_key#*=}" || return 0
     done
@@ -74,22 +75,30 @@ are_passwords_disabled() {
 can_log_in_again_by_key() {
     # A key that only this run adds does not count, because its plan could not know it.
     if [ -n "${lacks_key_login:-}" ]; then return 1; fi
-    print_login | {
-        while read -r login_kind login_name login_method login_key login_authority; do
-            if [ "$login_kind" != ssh ]; then continue; fi
-            is_word "$login_method" 'publickey relayed' || exit 1
-            login_settings=$(print_sshd_settings "$login_name" "$(print_login_address | grep . || echo 0.0.0.0)")
-            printf '%s\n' "$login_settings" 2>/dev/null |
-                grep -q -E -e '^authenticationmethods (.* )?(any|publickey)( |$)' ||
-                ! printf '%s\n' "$login_settings" 2>/dev/null | grep -q -e '^authenticationmethods .' || exit 1
-            # Another node may have removed root's key since, and the login of all_nodes.sh was made to another node.
-            if [ "$login_name$login_authority" = root ] || [ -n "${PVEGEN_LOGIN:-}" ]; then
-                is_key_in_use "$login_name" "${login_authority:-$login_key}" "$login_settings" || exit 1
-            fi
-        done
-    } && return 0
+    if print_login | are_key_logins; then return 0; fi
     lacks_key_login=${PVEGEN_LOGIN:+yes}
     return 1
+}
+
+# are_key_logins <RECORDS: returns whether each SSH login of print_login can be repeated with a key alone. all_nodes.sh
+# passes its own login in $PVEGEN_LOGIN.
+are_key_logins() {
+    while read -r login_kind login_name login_method login_key login_authority; do
+        if [ "$login_kind" != ssh ]; then continue; fi
+        is_word "$login_method" 'publickey relayed' || return 1
+        login_settings=$(print_sshd_settings "$login_name" "$(print_login_address | grep . || echo 0.0.0.0)")
+        is_key_sufficient "$login_settings" || return 1
+        # Another node may have removed root's key since, and the login of all_nodes.sh was made to another node.
+        if { [ "$login_name" = root ] && [ -z "$login_authority" ]; } || [ -n "${PVEGEN_LOGIN:-}" ]; then
+            is_key_in_use "$login_name" "${login_authority:-$login_key}" "$login_settings" || return 1
+        fi
+    done
+}
+
+# is_key_sufficient SSHD-SETTINGS: returns whether sshd asks for no second factor after a key.
+is_key_sufficient() {
+    printf '%s\n' "$1" 2>/dev/null | grep -q -E -e '^authenticationmethods (.* )?(any|publickey)( |$)' ||
+        ! printf '%s\n' "$1" 2>/dev/null | grep -q -e '^authenticationmethods .'
 }
 
 # is_key_in_use ACCOUNT FINGERPRINT SSHD-SETTINGS: returns whether sshd finds this key of the account.

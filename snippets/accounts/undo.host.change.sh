@@ -15,10 +15,10 @@ close_account() {
 
 # save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
 save_expiry() {
-    set -- "$1" "$(get_account_field shadow "$1" 8)"
-    if [ "$2" = 1 ]; then return 0; fi
+    expiry_day=$(get_account_field shadow "$1" 8)
+    if [ "$expiry_day" = 1 ]; then return 0; fi # already closed
     forget_expiry "$1"
-    case $(read_entry "$1") in '' | found) add_line expiries "$1 $2" ;; esac
+    case $(read_entry "$1") in '' | found) add_line expiries "$1 $expiry_day" ;; esac
 }
 
 # forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".

@@ -3,6 +3,8 @@
 #   NAME/key/FINGERPRINT  "added" or "found", as for root's keys, which also explain the suffix ":options"
 #   NAME/group/GROUP      likewise
 #   NAME/-s, NAME/-c      the earlier shell and comment, by their options of usermod
+# A function fails if its undo has to wait, so that the entry is kept. The login account is the one that has started
+# this run: it never loses access.
 
 # undo_accounts [KEPT-ENTRY...]: undoes the other entries.
 undo_accounts() {
@@ -12,21 +14,22 @@ undo_accounts() {
 
 # undo_account_entry ENTRY DATA: undoes one entry. The account's own entry is the oldest, and therefore comes last.
 undo_account_entry() {
-    set -- "${1%%/*}" "${1#"${1%%/*}"}" "$2"
-    if ! is_regular_account "$1"; then
+    undone_account=${1%%/*}
+    undone_part=${1#"$undone_account"} # empty for the account's own entry
+    if ! is_regular_account "$undone_account"; then
         # Someone has deleted it, and a new account of that name must not inherit the rule.
-        if [ -z "$2" ]; then revoke_sudo "$1"; fi
-    elif is_word "$1" "$kept_accounts" || is_restored_account "$1"; then
-        undo_account_part "$@"
-    elif [ -z "$2" ]; then
-        want_account_closed "$1"
+        if [ -z "$undone_part" ]; then revoke_sudo "$undone_account"; fi
+    elif is_word "$undone_account" "$kept_accounts" || is_restored_account "$undone_account"; then
+        undo_account_part "$undone_account" "$undone_part" "$2"
+    elif [ -z "$undone_part" ]; then
+        want_account_closed "$undone_account"
     else
         # Closing the account takes the keys in its own files. If that has to wait, so do its other entries.
-        if is_login_account "$1"; then return 1; fi
-        case $2 in
-            /-?) set_account_field "$1" "${2#/}" "$3" ;;
-            /group/*) revoke_group "$1" "${2#/group/}" ;;
-            /key/*) require_unshared_key "$1" "${2#/key/}" ;;
+        if is_login_account "$undone_account"; then return 1; fi
+        case $undone_part in
+            /-?) set_account_field "$undone_account" "${undone_part#/}" "$2" ;;
+            /group/*) revoke_group "$undone_account" "${undone_part#/group/}" ;;
+            /key/*) require_unshared_key "$undone_account" "${undone_part#/key/}" ;;
         esac
     fi
 }
@@ -39,21 +42,28 @@ is_restored_account() {
 # require_unshared_key NAME FINGERPRINT: reports, and fails, if a shared file has the key of a closed account. The key
 # then still logs in to the other users of that file.
 require_unshared_key() {
-    set -- "$1" "$2" "$(list_files_with_key "$1" "$2" | sed -n 's/^shared //p' | head -n 1)"
-    [ -z "$3" ] || leave_shared_key "$@"
+    shared_key_file=$(list_files_with_key "$1" "$2" | sed -n 's/^shared //p' | head -n 1)
+    [ -z "$shared_key_file" ] || leave_shared_key "$1" "$2" "$shared_key_file"
 }
 
 # undo_account_part NAME PART DATA: undoes the entry NAMEPART of an account that stays in use.
 undo_account_part() {
-    case $2:$call:$3 in
-        /-?:*) set_account_field "$1" "${2#/}" "$3" ;;
-        /key/*:options:*) undo_key_options "$1" "$1$2" "$3" ;;
-        /*:rollback:found) ;;
-        /key/*) revoke_key_of "$1" "${2#/key/}" ;;
-        /group/*) revoke_group "$1" "${2#/group/}" ;;
-        :rollback:expired) want_account_expired "$1" && finish_account_undo "$1" ;;
-        *) finish_account_undo "$1" ;;
+    case $2 in
+        /-?) set_account_field "$1" "${2#/}" "$3" ;;
+        /key/*:options) undo_key_options "$1" "$1$2" "$3" ;;
+        /key/*) is_kept_by_rollback "$3" || revoke_key_of "$1" "${2#/key/}" ;;
+        /group/*) is_kept_by_rollback "$3" || revoke_group "$1" "${2#/group/}" ;;
+        /*) is_kept_by_rollback "$3" || finish_account_undo "$1" ;;
+        *)
+            if [ "$call" = rollback ] && [ "$3" = expired ]; then want_account_expired "$1" || return 1; fi
+            finish_account_undo "$1"
+            ;;
     esac
+}
+
+# is_kept_by_rollback added|found: returns whether this is a rollback, and the access is older than our first change.
+is_kept_by_rollback() {
+    [ "$call" = rollback ] && [ "$1" = found ]
 }
 
 # finish_account_undo NAME: revokes sudo. Fails while that, or another entry of the account, is not undone.
@@ -137,11 +147,12 @@ list_uncleared_key_files() {
 # started with sudo, which stay in its slice. A privileged container has its own users with the same UIDs.
 list_account_processes() {
     read_process_states | awk -F '[:\t]' -v uid="$(get_account_field passwd "$1" 3)" '
-        { split($1, path, "/"); pid = path[3] }
-        $2 == "Name" { gsub(/[^A-Za-z0-9_.()-]/, "?", $4); program[pid] = $4; pids[++count] = pid; next }
-        $2 == "Uid" && $4 == uid || index($4, "/user.slice/user-" uid ".slice/") == 1 { is_own[pid] = 1 }
-        $2 == "State" && $4 ~ /^Z/ || $4 ~ /^\/lxc[.\/]/ { is_excluded[pid] = 1 }
-        match($4, /\/session-[a-z0-9]+[.]scope$/) { session[pid] = " " substr($4, RSTART + 1, RLENGTH - 7) }
+        # The value is that of a field in "status", or the path of a control group.
+        { split($1, path, "/"); pid = path[3]; field = $2; value = $4 }
+        field == "Name" { gsub(/[^A-Za-z0-9_.()-]/, "?", value); program[pid] = value; pids[++count] = pid; next }
+        field == "Uid" && value == uid || index(value, "/user.slice/user-" uid ".slice/") == 1 { is_own[pid] = 1 }
+        field == "State" && value ~ /^Z/ || value ~ /^\/lxc[.\/]/ { is_excluded[pid] = 1 }
+        match(value, /\/session-[a-z0-9]+[.]scope$/) { session[pid] = " " substr(value, RSTART + 1, RLENGTH - 7) }
         END {
             for (i = 1; i <= count; i++)
                 if (is_own[pids[i]] && !is_excluded[pids[i]]) print pids[i], program[pids[i]] session[pids[i]]

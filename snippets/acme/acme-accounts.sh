@@ -1,32 +1,36 @@
 # ---------------------------------------------------------------------------
 # ACME accounts. An account belongs to one server, and is never registered again or deactivated.
+# read_acme_account sets the $account_ variables to the stored values. $account_url is empty until it is registered.
 # CHAPTER acme-accounts {{ digest }}
 
 # want_acme_account NAME DIRECTORY CONTACTS TERMS: ensures that the account is registered. CONTACTS are separated by
 # commas, and TERMS is the URL of the accepted terms of service. An empty value is one that is not described.
 want_acme_account() {
-    thing=acme/account/$1
+    acme_name=$1 acme_url=$2 acme_contacts=$3 acme_terms=${4:-}
+    thing=acme/account/$acme_name
     if [ "$phase" = need ] || ! in_its_cluster "$thing"; then return 0; fi
-    read_acme_account "$1"
+    read_acme_account "$acme_name"
     actual=''
-    if [ -z "$account_url" ] && [ -n "$2" ] && [ -n "$3" ]; then
+    if [ -z "$account_url" ] && [ -n "$acme_url" ] && [ -n "$acme_contacts" ]; then
         is_made_here || return 0
-        differs {{ fault("acme.unregistered", name=v("$1")) }} "$thing" {{ m("acme.register", directory=v("$2")) }} \
-            "+directory=$2$line_break+contact=$3${4:+$line_break+tos_url=$4}" register_acme_account "$@"
+        differs {{ fault("acme.unregistered", name=v("$acme_name")) }} "$thing" {{ m("acme.register", directory=v("$acme_url")) }} \
+            "+directory=$acme_url$line_break+contact=$acme_contacts${acme_terms:+$line_break+tos_url=$acme_terms}" \
+            register_acme_account "$@"
     elif [ ! -e "$account_file" ]; then
         is_made_here || return 0
-        leave_to_people {{ fault("acme.unregistered", name=v("$1")) }} \
-            "$thing" {{ m("acme.incomplete_todo") }} {{ m("acme.incomplete_do", name=v("$1")) }} false
-    elif [ "${2:-$account_directory}" != "$account_directory" ]; then
+        leave_to_people {{ fault("acme.unregistered", name=v("$acme_name")) }} \
+            "$thing" {{ m("acme.incomplete_todo") }} {{ m("acme.incomplete_do", name=v("$acme_name")) }} false
+    elif [ "${acme_url:-$account_directory}" != "$account_directory" ]; then
         is_made_here || return 0
         actual=$account_directory
-        leave_to_people {{ fault("acme.other_directory", name=v("$1"), directory=v("$2")) }} \
+        leave_to_people {{ fault("acme.other_directory", name=v("$acme_name"), directory=v("$acme_url")) }} \
             "$thing" {{ m("acme.other_directory_todo") }} {{ m("acme.other_directory_do") }} false
-    elif has_acme_contacts "$3"; then
+    elif has_acme_contacts "$acme_contacts"; then
         same "$thing"
     elif is_made_here; then
-        differs {{ fault("acme.other_contact", name=v("$1")) }} "$thing" {{ m("acme.set_contact") }} \
-            "-contact=$account_contacts$line_break+contact=$3" update_acme_contacts "$1" "$3"
+        differs {{ fault("acme.other_contact", name=v("$acme_name")) }} "$thing" {{ m("acme.set_contact") }} \
+            "-contact=$account_contacts$line_break+contact=$acme_contacts" \
+            update_acme_contacts "$acme_name" "$acme_contacts"
     fi
 }
 

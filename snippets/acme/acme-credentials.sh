@@ -1,12 +1,13 @@
 # ---------------------------------------------------------------------------
 # The credentials of ACME DNS plugins. They are read from a file, and reach Proxmox VE on standard input.
+# In the command "secret", $secret is the name that it was given, and $data_file its option --data-file.
 # CHAPTER acme-credentials {{ digest }}
 
 # want_acme_credentials ID: ensures that the DNS plugin has credentials. Only "secret acme/ID" sets them.
 want_acme_credentials() {
     thing=acme/$1
     secret_do="sh $again secret $thing --data-file FILE"
-    if [ "$phase ${secret:-}" = "need $thing" ]; then need_acme_credentials "$1"; fi
+    if [ "$phase" = need ] && [ "${secret:-}" = "$thing" ]; then need_acme_credentials "$1"; fi
     if [ "$phase" = need ] || ! in_its_cluster "$thing"; then return 0; fi
     actual=''
     if [ "${secret:-}" = "$thing" ] && ! has_acme_credentials "$1"; then

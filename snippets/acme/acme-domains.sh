@@ -9,6 +9,7 @@ want_acme_domains() {
     acme_settings=$(printf '%s\n' "$acme_lines" | normalize_acme_settings)
     if [ "$phase" = need ]; then return 0; fi
     stored_settings=''
+    # Before a join, the node cannot see the settings that the cluster has for it.
     if is_cluster_state_unknown; then conditionally change_acme_domains; fi
     in_its_cluster "$thing" || return 0
     stored_settings=$(normalize_acme_settings <"$(existing /etc/pve/local/config)")
@@ -29,10 +30,11 @@ want_acme_domains() {
 
 # change_acme_domains: handles the difference between $stored_settings and $acme_settings.
 change_acme_domains() {
-    differs {{ fault("acme.other_domains", node=v("$node")) }} "$thing" {{ m("acme.set_domains") }} "$(
+    acme_difference=$(
         printf '%s\n' "$stored_settings" | grep -v -x -F -e "$acme_settings" | sed 's/^./-&/; /^$/d'
         printf '%s\n' "$acme_settings" | grep -v -x -F -e "${stored_settings:--}" | sed 's/^/+/'
-    )" set_acme_domains
+    )
+    differs {{ fault("acme.other_domains", node=v("$node")) }} "$thing" {{ m("acme.set_domains") }} "$acme_difference" set_acme_domains
 }
 
 # normalize_acme_settings <CONFIG: prints "account=NAME", then "domain=NAME[,plugin=ID[,alias=NAME]]" for each domain in
@@ -79,11 +81,11 @@ find_acme_plugin_without() {
 # one names exactly the stored or the described domains of a node that uses ACME, or its fingerprint has been recorded.
 has_own_certificate() {
     if [ ! -e "$web_certificate" ]; then return 1; fi
-    certificate_names=$(openssl x509 -noout -text -in "$web_certificate" 2>/dev/null |
+    certified_domains=$(openssl x509 -noout -text -in "$web_certificate" 2>/dev/null |
         sed -n '/Subject Alternative Name:/ { n; s/DNS://g; s/ //g; p; }' | tr ',[:upper:]' '\n[:lower:]' | sort)
-    if [ -z "$certificate_names" ]; then return 0; fi
+    if [ -z "$certified_domains" ]; then return 0; fi
     for known_settings in "$stored_settings" "${stored_settings:+$acme_settings}"; do
-        if [ "$certificate_names" = "$(list_acme_values domain "$known_settings" | sort)" ]; then return 1; fi
+        if [ "$certified_domains" = "$(list_acme_values domain "$known_settings" | sort)" ]; then return 1; fi
     done
     [ "$(print_fingerprint <"$web_certificate")" != "$(cat "$(existing "$state_dir/acme-certificate")")" ]
 }

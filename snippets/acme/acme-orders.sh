@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Ordering a node's certificate. ACME servers limit the number of orders, so a valid certificate for the node's domains
 # is always kept. The daily job of $acme_timer renews it.
+# want_acme_domains has set $acme_settings, and has left $has_acme_settings empty if the node cannot get them.
 # CHAPTER acme-orders {{ digest }}
 
 # want_acme_certificate ADDRESS [DIRECTORY]: ensures that the web interface presents a valid certificate for the domains
@@ -36,11 +37,12 @@ want_acme_certificate() {
     fi
 }
 
-# covers_acme_domains: returns whether the custom certificate is valid for $acme_domains; see judge_web_certificate.
+# covers_acme_domains: returns whether the custom certificate is valid for $acme_domains. If not, $wrong says why, and
+# $certificate_fault is "names" or a fault of judge_web_certificate, such as "early" for one that is not valid yet.
 covers_acme_domains() {
     judge_web_certificate || return 1
     for certificate_name in $acme_domains; do
-        if covers_name "$certificate_text" "$certificate_name"; then continue; fi
+        if is_web_certificate_for "$certificate_name"; then continue; fi
         certificate_fault=names wrong={{ m("certificate.names", file=v("$web_certificate"), name=v("$certificate_name")) }}
         return 1
     done
@@ -48,7 +50,7 @@ covers_acme_domains() {
 
 # change_acme_certificate ADDRESS: handles a certificate that has to be ordered.
 change_acme_certificate() {
-    differs "$web_certificate" {{ m("acme.order", domains=v("$acme_domains")) }} '' order_acme_certificate "$1"
+    differs "$web_certificate" {{ m("acme.order", domains=v("$acme_domains")) }} '' order_acme_certificate "$1" "$acme_domains"
 }
 
 # can_order_certificate DIRECTORY: returns whether the account and the plugins are ready, and reports the first that is
@@ -57,16 +59,18 @@ can_order_certificate() {
     acme_account=$(list_acme_values account "$acme_settings")
     read_acme_account "$acme_account"
     if [ -z "$account_url" ] || [ -z "$account_directory" ]; then
-        set -- {{ m("acme.unregistered", name=v("$acme_account")) }} {{ m("acme.objects_do", maker=v("$maker")) }}
+        order_obstacle={{ m("acme.unregistered", name=v("$acme_account")) }}
+        order_advice={{ m("acme.objects_do", maker=v("$maker")) }}
     elif [ "${1:-$account_directory}" != "$account_directory" ]; then
-        set -- {{ m("acme.other_directory", name=v("$acme_account"), directory=v("$1")) }} {{ m("acme.other_directory_do") }}
+        order_obstacle={{ m("acme.other_directory", name=v("$acme_account"), directory=v("$1")) }}
+        order_advice={{ m("acme.other_directory_do") }}
     elif missing_plugin=$(find_acme_plugin_without data); then
-        set -- {{ m("acme.no_credentials", id=v("$missing_plugin")) }} \
-            {{ m("acme.credentials_do", command=v("sh $maker.sh secret acme/$missing_plugin --data-file FILE")) }}
+        order_obstacle={{ m("acme.no_credentials", id=v("$missing_plugin")) }}
+        order_advice={{ m("acme.credentials_do", command=v("sh $maker.sh secret acme/$missing_plugin --data-file FILE")) }}
     else
         return 0
     fi
-    postpone_acme_change {{ m("acme.not_ordered_yet", reason=v("$1")) }} "$2"
+    postpone_acme_change {{ m("acme.not_ordered_yet", reason=v("$order_obstacle")) }} "$order_advice"
     return 1
 }
 

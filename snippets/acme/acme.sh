@@ -26,8 +26,12 @@ postpone_acme_change() {
 # fail_acme_change --fault ID FAULT ADVICE [FOUND]: reports that the ACME server has not done what a change asked for.
 # While nodes have yet to join, this is only a manual task, because a failed apply would keep them from joining.
 fail_acme_change() {
-    if have_all_nodes_joined; then failed "$1" "$2" "$3" found "${5:-}" help "$4"; else postpone_acme_change "$3" "$4" "${5:-}"; fi
-    differs_how='' differs_shown=''
+    if have_all_nodes_joined; then
+        failed --fault "$2" "$3" found "${5:-}" help "$4"
+    else
+        postpone_acme_change "$3" "$4" "${5:-}"
+    fi
+    differs_how='' differs_shown='' # so that "differs" reports no change
 }
 
 # describe_acme_object OBJECT COMMAND...: describes a change of an ACME account or of a node's domains, for a plan.

@@ -1,15 +1,17 @@
 # --- State-changing functions for a custom certificate that the administrator supplies
 
-# install_certificate: installs $new_chain and $new_key. Unless the web interface then presents them, the run stops and
-# restores the previous files. Those are kept only in memory, because no backup may contain the key.
+# install_certificate ADDRESS FINGERPRINT: installs $new_chain and $new_key as the files $web_certificate and $web_key.
+# Unless the web interface then presents them, the run stops, and $undo restores the previous files. Those are kept only
+# in memory, because no backup may contain the key.
 install_certificate() {
+    installed_address=$1 installed_print=$2
     { old_chain=$(cat "$(existing "$web_certificate")") && old_key=$(cat "$(existing "$web_key")"); } || return 1
     undo=restore_certificate is_reload_begun=''
-    if ! store_certificate || [ "$(print_fingerprint <"$(existing "$web_certificate")")" != "$new_print" ]; then
+    if ! store_certificate || [ "$(print_fingerprint <"$(existing "$web_certificate")")" != "$installed_print" ]; then
         stop {{ m("certificate.rejected") }} {{ m("certificate.rejected_do") }} "$run_output"
     fi
     is_reload_begun=yes
-    load_web_certificate "$web_address" ||
+    load_web_certificate "$installed_address" ||
         stop {{ m("certificate.not_loaded") }} {{ m("certificate.not_loaded_do") }} "$run_output"
     undo=''
 }
@@ -54,7 +56,7 @@ restore_certificate() {
 
 # presents_current_certificate: returns whether the web interface presents the certificate that its files select.
 presents_current_certificate() {
-    find_certificate && shows_certificate "$(get_web_address "$web_address")" "$print"
+    find_certificate && shows_certificate "$(get_web_address "$installed_address")" "$print" # its fingerprint
 }
 
 # restore_pem_file PATH TEXT: atomically writes the text to a file in /etc/pve, or removes the file if TEXT is empty.

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # A custom certificate that the administrator supplies, through the command "secret certificate". Its key stays in this
 # shell's memory and in pipes until Proxmox VE stores it.
+# read_certificate_files reads it into $new_chain and $new_key. A failed test has its fault in $wrong, and the fix in
+# $wrong_do. The step sets $certificate_names to the node's names, and $described_print to any described fingerprint.
 # CHAPTER own-certificate {{ digest }}
 
 # want_custom_certificate ADDRESS: ensures that the web interface presents a valid custom certificate.
@@ -65,7 +67,7 @@ need_certificate_files() {
 want_given_certificate() {
     new_print=$(printf '%s\n' "$new_chain" | print_fingerprint)
     if ! judge_web_certificate || [ "$(tidy_pem <"$web_certificate" | print_chain)" != "$new_chain" ]; then
-        differs "$web_certificate" {{ m("certificate.install") }} '' install_certificate
+        differs "$web_certificate" {{ m("certificate.install") }} '' install_certificate "$web_address" "$new_print"
     elif serves_web_certificate "$web_address"; then
         same {{ m("certificate.served", file=v("$web_certificate")) }}
     else

@@ -23,6 +23,11 @@ judge_web_certificate() {
     [ -z "$certificate_fault" ]
 }
 
+# is_web_certificate_for NAME: returns whether the certificate that was just judged is valid for this name.
+is_web_certificate_for() {
+    covers_name "$certificate_text" "$1"
+}
+
 # judge_validity CERTIFICATE SOURCE: returns whether the certificate, given as PEM text, is valid now. If not, it sets
 # $certificate_fault to expired or early, and $wrong to a text that names SOURCE.
 judge_validity() {
@@ -52,7 +57,7 @@ fail_web_certificate() {
 
 # note_certificate_expiry DAYS ADVICE: makes verify warn if the custom certificate expires within that many days.
 note_certificate_expiry() {
-    if [ "$call $phase" != 'verify want' ] || ! judge_web_certificate; then return 0; fi
+    if ! is_verifying || ! judge_web_certificate; then return 0; fi
     if [ "$valid_until" -gt $(($(date +%s) + $1 * 86400)) ]; then return 0; fi
     valid_time=$(format_utc "$valid_until")
     announce {{ m("certificate.expires", file=v("$web_certificate"), time=v("$valid_time"), advice=v("$2")) }}
@@ -102,8 +107,12 @@ format_utc() {
 # covers_name CERTIFICATE NAME: returns whether the certificate is valid for this host name or IP address. The exit
 # status of openssl does not show that in all versions.
 covers_name() {
-    case $2 in *:*) set -- "$1" -checkip "$2" ;; *[!0-9.]*) set -- "$1" -checkhost "$2" ;; *) set -- "$1" -checkip "$2" ;; esac
-    query_certificate "$@" | grep -q -F -e ' does match '
+    case $2 in
+        *:*) name_check=-checkip ;;
+        *[!0-9.]*) name_check=-checkhost ;;
+        *) name_check=-checkip ;;
+    esac
+    query_certificate "$1" "$name_check" "$2" | grep -q -F -e ' does match '
 }
 
 # print_public_key <KEY: prints the public part of a private key, or nothing if it is encrypted or invalid.
