@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # Options in Ceph's configuration database. Options that are not described are left unchanged.
+# The options of the database, and those of ceph.conf, are read as records "SECTION NAME VALUE".
 # CHAPTER ceph-config {{ digest }}
 
 # want_ceph_setting SECTION NAME VALUE: ensures that the database has this value, and that ceph.conf has no other.

@@ -2,17 +2,22 @@
 # Where Ceph can place data, and changes that must wait for the OSDs or metadata servers of other nodes.
 # CHAPTER ceph-crush {{ digest }}
 
-# begin_ceph_services: starts counting the changes to Ceph services. See made_by_or_completed.
+# begin_ceph_services: starts counting the Ceph services that this run adds or starts. See made_by_or_completed.
 begin_ceph_services() {
     changes_before_services=$changes
 }
 
-# made_by_or_completed NODE: lets this run finish what NODE had to leave out. That is so if it has added or started a
-# Ceph service. It then sets $only_completes, and changes no pool that has data: its script may be older than NODE's.
+# made_by_or_completed NODE: leaves the following changes to NODE, unless this run has added or started a Ceph service.
+# NODE may have been waiting for that service, so this run then takes its place by setting $makes.
 made_by_or_completed() {
     made_by "$1"
     only_completes=''
     if [ -z "$makes" ] && [ "$changes" -gt "$changes_before_services" ]; then makes=yes only_completes=yes; fi
+}
+
+# is_only_completing: returns whether that is so. The script may be older than NODE's, so it changes no pool with data.
+is_only_completing() {
+    [ -n "${only_completes:-}" ]
 }
 
 # report_manual_task --fault ID TEXT ADVICE: reports a difference in $thing that the script leaves to the administrator.
@@ -48,7 +53,9 @@ END
 # list_usable_osds [df]: prints "HOST CLASS up|down SIZE USED" for each OSD of the root "default" that is in. See
 # list_osd_tree.
 list_usable_osds() {
-    list_osd_tree "$@" | awk '$5 == "in" && $6 == "default" { print $2, $3, $4, $7, $8 }'
+    list_osd_tree "$@" | awk '
+        { host = $2; class = $3; state = $4; is_in = $5 == "in"; root = $6; size = $7; used = $8 }
+        is_in && root == "default" { print host, class, state, size, used }'
 }
 
 # read_usable_osds: sets $usable_osds to the records of list_usable_osds; fails if there are none.
@@ -65,12 +72,12 @@ count_osd_hosts() {
         END { print count + 0 }')
 }
 
-# read_file_systems: sets $file_system_pools to the records of list_file_system_pools; fails if Ceph does not answer.
+# read_file_systems: sets $file_system_pools to "FILE-SYSTEM metadata|data POOL" lines; fails if Ceph does not answer.
 read_file_systems() {
     has_answer file_systems || { file_system_pools=$(list_file_system_pools) && remember_answer file_systems; }
 }
 
-# read_pool_usage: sets $pool_usage to the records of list_pool_usage; fails if Ceph does not answer.
+# read_pool_usage: sets $pool_usage to "BYTES OBJECTS POOL" lines; fails if Ceph does not answer.
 read_pool_usage() {
     has_answer pool_usage || { pool_usage=$(list_pool_usage) && remember_answer pool_usage; }
 }
@@ -78,4 +85,23 @@ read_pool_usage() {
 # get_pool_usage NAME: prints "BYTES OBJECTS" of the pool in $pool_usage.
 get_pool_usage() {
     printf '%s\n' "$pool_usage" | pool=$1 awk 'substr($0, length($1 $2) + 3) == ENVIRON["pool"] "" { print $1, $2 }'
+}
+
+# list_data_pools POOL: prints all data pools of the file system that uses the pool, or else that pool itself. Even a
+# new metadata pool has objects, so the data pools decide for it ("fs ls" in MDSMonitor::preprocess_command).
+list_data_pools() {
+    printf '%s\n' "$file_system_pools" | awk -v pool="$1" '
+        { name = substr($0, length($1 $2) + 3) }
+        $2 == "data" { pools[$1] = pools[$1] name "\n" }
+        name == pool "" { uses_pool[$1] = is_used = 1 }
+        END {
+            for (file_system in uses_pool) printf "%s", pools[file_system]
+            if (!is_used) print pool
+        }'
+}
+
+# get_metadata_pool FILE-SYSTEM: prints its metadata pool in $file_system_pools, if there is such a file system.
+get_metadata_pool() {
+    printf '%s\n' "$file_system_pools" | awk -v name="$1" '
+        $1 == name "" && $2 == "metadata" { print substr($0, length($1 $2) + 3) }'
 }

@@ -2,6 +2,9 @@
 # The data pools of erasure-coded Ceph pools. They get the names and the profile of "pveceph pool create
 # --erasure-coding" (createpool in PVE::API2::Ceph::Pool). That command cannot finish an interrupted creation without
 # resetting the settings of both pools, so its steps are run here, and each can be repeated.
+# The settings and the commands of $ceph_pool are handled by the chapter ceph-pools. Ceph's answers have these records:
+#   $erasure_coding  "profile NAME K M CLASS FAILURE-DOMAIN" and "pool K M PLUGIN overwrites|- NAME"
+#   $crush_rules     "ID NAME standard|erasure|custom CLASS STEP..."
 # CHAPTER ceph-erasure {{ digest }}
 
 # want_erasure_coded_pool NAME-data K M CLASS|- KEY=VALUE...: ensures that the pool exists with K data and M coding
@@ -62,11 +65,11 @@ create_erasure_coded_pool() {
     pool_commands='' first_pg_num=${first_pg_num:-32}
     erasure_options="k=$erasure_k m=$erasure_m crush-failure-domain=host"
     if [ "$erasure_class" != - ]; then erasure_options="$erasure_options crush-device-class=$erasure_class"; fi
-    set -- 'ceph -c /etc/pve/ceph.conf osd'
-    add_pool_command "$1 erasure-code-profile set $erasure_profile $erasure_options"
-    add_pool_command "$1 pool create $ceph_pool $first_pg_num $first_pg_num erasure $erasure_profile"
-    add_pool_command "$1 pool set $ceph_pool allow_ec_overwrites true"
-    add_pool_command "$1 pool application enable $ceph_pool rbd"
+    ceph_osd='ceph -c /etc/pve/ceph.conf osd'
+    add_pool_command "$ceph_osd erasure-code-profile set $erasure_profile $erasure_options"
+    add_pool_command "$ceph_osd pool create $ceph_pool $first_pg_num $first_pg_num erasure $erasure_profile"
+    add_pool_command "$ceph_osd pool set $ceph_pool allow_ec_overwrites true"
+    add_pool_command "$ceph_osd pool application enable $ceph_pool rbd"
     # shellcheck disable=SC2086 # one line for each option
     differs {{ fault("ceph.pool_missing", pool=v("$ceph_pool")) }} "$thing" {{ m("ceph.pool_create") }} \
         "$(printf '+%s\n' $erasure_options)" change_ceph_pool

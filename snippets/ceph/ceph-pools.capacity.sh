@@ -1,28 +1,32 @@
 # --- Whether Ceph can hold a pool with its new settings. Each function that fails sets $pool_obstacle to the advice.
+# The pool is $ceph_pool. Its CRUSH rule has $rule_kind (standard, erasure or custom) and $rule_class ("-" for any).
 
-# can_change_pool: returns whether the settings that is_pool_as_described has found can be applied safely. The hosts
-# and the space of a custom rule are not computed.
+# can_change_pool OLD-SIZE OLD-MIN-SIZE SIZE MIN-SIZE CLASS: returns whether the pool can safely get these settings.
+# The hosts and the space of a custom rule are not computed. Call is_pool_unused first.
 can_change_pool() {
-    final_class=${new_class:-$rule_class}
-    if [ "$final_min_size" -gt "$final_size" ]; then
-        pool_obstacle={{ m("ceph.size_too_small", size=v("$final_size")) }}
+    size_before=$1 min_size_before=$2 size_after=$3 min_size_after=$4 class_after=$5 keeps_placement=''
+    if [ "$size_after" = "$size_before" ] && [ "$class_after" = "$rule_class" ]; then keeps_placement=yes; fi
+
+    if [ "$min_size_after" -gt "$size_after" ]; then
+        pool_obstacle={{ m("ceph.size_too_small", size=v("$size_after")) }}
         return 1
-    elif [ "$final_size $final_class" = "$old_size $rule_class" ] && [ "$final_min_size" -le "$old_min_size" ]; then
+    elif [ -n "$keeps_placement" ] && [ "$min_size_after" -le "$min_size_before" ]; then
         return 0
     elif printf '%s\n' "$osd_map" 2>/dev/null | grep -q -e '^osd [0-9]* down in started '; then
         pool_obstacle={{ m("ceph.osds_must_run") }}
         return 1
-    elif [ -z "$pool_is_unused" ] && [ "$final_min_size" -gt "$old_min_size" ] && ! has_all_copies; then
+    elif [ -z "$pool_is_unused" ] && [ "$min_size_after" -gt "$min_size_before" ] && ! has_all_copies; then
         pool_obstacle={{ m("ceph.copies_must_exist", maker=v("$maker")) }}
         return 1
     elif [ "$rule_kind" = custom ]; then
         return 0
-    elif [ "$final_size $final_class" = "$old_size $rule_class" ]; then
-        has_enough_hosts "$final_class" "$final_min_size"
+    elif [ -n "$keeps_placement" ]; then
+        has_enough_hosts "$class_after" "$min_size_after"
         return
     fi
-    has_enough_hosts "$final_class" "$final_size" || return 1
-    if [ "$final_class" = "$rule_class" ] && [ "$final_size" -lt "$old_size" ]; then return 0; fi
+
+    has_enough_hosts "$class_after" "$size_after" || return 1
+    if [ "$class_after" = "$rule_class" ] && [ "$size_after" -lt "$size_before" ]; then return 0; fi
     if [ -n "$pool_is_unused" ]; then return 0; fi
     # A new OSD reports its size some seconds after it has started.
     if [ "$call" = apply ] && [ "$changes" -gt 0 ]; then wait_for "$thing" "$limit_unit" have_osds_reported; fi
@@ -42,7 +46,7 @@ is_pool_unused() {
     if [ "$pool_application" != mgr ]; then
         # A new pool or OSD reports its placement groups after some seconds.
         if [ "$call" = apply ] && [ "$changes" -gt 0 ]; then wait_for "$thing" "$limit_unit" has_pool_statistics; fi
-        has_pool_statistics && read_file_systems && are_pools_empty "$(list_data_pools)" || return 1
+        has_pool_statistics && read_file_systems && are_pools_empty "$(list_data_pools "$ceph_pool")" || return 1
     fi
     pool_is_unused=yes
 }
@@ -53,19 +57,6 @@ has_pool_statistics() {
     printf '%s\n' "$osd_map" 2>/dev/null | grep -q -e '^osd .* started ' || return 0
     read_ceph_status
     [ "$(get_ceph_status manager)" = true ] && ! get_ceph_status pgs | grep -q -e unknown
-}
-
-# list_data_pools: prints all data pools of the file system that uses $ceph_pool, or else that pool itself. Even a
-# new metadata pool has objects, so the data pools decide for it ("fs ls" in MDSMonitor::preprocess_command).
-list_data_pools() {
-    printf '%s\n' "$file_system_pools" | awk -v pool="$ceph_pool" '
-        { name = substr($0, length($1 $2) + 3) }
-        $2 == "data" { pools[$1] = pools[$1] name "\n" }
-        name == pool "" { uses_pool[$1] = is_used = 1 }
-        END {
-            for (file_system in uses_pool) printf "%s", pools[file_system]
-            if (!is_used) print pool
-        }'
 }
 
 # are_pools_empty LINES: returns whether Ceph reports no bytes and no objects for each of these pools. Objects without
@@ -99,14 +90,15 @@ has_room_for_pool() {
     pool_bytes=${pool_bytes% *}
     pool_obstacle={{ m("ceph.usage_unknown") }}
     if [ "${pool_bytes:--}" = - ] || ! have_osds_reported; then return 1; fi
-    pool_obstacle={{ m("ceph.no_room", size=v("$final_size"), maker=v("$maker")) }}
-    printf '%s\n' "$osd_usage" | awk -v bytes="$pool_bytes" -v old_size="$old_size" -v size="$final_size" \
-        -v old_class="$rule_class" -v class="$final_class" '
-        { was_used = old_class == "-" || $2 == old_class }
-        was_used { old_total += $4 }
-        class == "-" || $2 == class {
-            room[$1] += 0.85 * $4 - $5
-            if (was_used) shared[$1] += $4
+    pool_obstacle={{ m("ceph.no_room", size=v("$size_after"), maker=v("$maker")) }}
+    printf '%s\n' "$osd_usage" | awk -v bytes="$pool_bytes" -v old_size="$size_before" -v size="$size_after" \
+        -v old_class="$rule_class" -v class="$class_after" '
+        { host = $1; osd_class = $2; total_kib = $4; used_kib = $5 }
+        { was_used = old_class == "-" || osd_class == old_class }
+        was_used { old_total += total_kib }
+        class == "-" || osd_class == class {
+            room[host] += 0.85 * total_kib - used_kib
+            if (was_used) shared[host] += total_kib
         }
         END {
             copy = bytes / 1024
@@ -115,6 +107,7 @@ has_room_for_pool() {
                 if (room[host] >= copy) size--
                 else if (room[host] > 0) partial += room[host]
             }
+            # The copies that no single host can take must fit into the room of the other hosts.
             exit partial < size * copy
         }'
 }

@@ -1,5 +1,8 @@
 # ---------------------------------------------------------------------------
 # Ceph pools with described settings. Settings that are not described are left unchanged.
+# All functions work on $ceph_pool. $old_ values are its present ones, $new_ values the described ones or empty, and
+# $final_ values those after the change. Its CRUSH rule has $rule_name, $rule_kind (standard, erasure or custom) and
+# $rule_class ("-" for any). The commands are collected in $pool_commands, which change_ceph_pool runs.
 # CHAPTER ceph-pools {{ digest }}
 
 # want_ceph_pool_settings NAME rbd|cephfs|mgr KEY=VALUE...: ensures that the pool has these settings. The keys are
@@ -125,12 +128,13 @@ want_new_pool() {
 want_existing_pool() {
     if ! read_pool_rule "$ceph_pool"; then
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
-    elif [ "$rule_kind" = custom ] && [ "${new_class:-$rule_class}" != "$rule_class" ]; then
+    elif [ "$rule_kind" = custom ] && is_class_changing; then
         report_manual_task {{ fault("ceph.custom_rule", pool=v("$ceph_pool"), rule=v("$rule_name"), class=v("$new_class")) }} \
             {{ m("ceph.custom_rule_do", pool=v("$ceph_pool")) }}
     elif is_pool_as_described; then
         same "$thing"
-    elif ! is_pool_unused && [ -n "${only_completes:-}" ]; then
+    elif ! is_pool_unused && is_only_completing; then
+        # Without $makes, the change is left to the node that is in charge of the pools.
         makes=''
         want_pool_values
         makes=yes
@@ -145,11 +149,12 @@ want_pool_values() {
     later_min_size=''
     if [ -z "$pool_is_unused" ] && [ "$final_min_size" -gt "$old_size" ] && [ "$final_size" -gt "$old_size" ]; then
         later_min_size=$new_min_size new_min_size=''
-        is_pool_as_described
+        compare_pool
     fi
-    [ "${new_class:-$rule_class}" = "$rule_class" ] || choose_class_rule || return 0
-    list_pool_commands
-    if ! can_change_pool; then
+
+    if is_class_changing; then choose_class_rule || return 0; fi
+    add_setting_commands
+    if ! can_change_pool "$old_size" "$old_min_size" "$final_size" "$final_min_size" "${new_class:-$rule_class}"; then
         conditionally report_pool_difference
         report_waiting {{ fault("ceph.pool_kept", pool=v("$ceph_pool")) }} "$pool_obstacle"
     elif is_made_here; then
@@ -171,8 +176,19 @@ report_pool_difference() {
         "$pool_difference" change_ceph_pool
 }
 
-# is_pool_as_described: returns whether no setting differs. Sets $pool_difference, $pool_risks and the $old_ values.
+# is_class_changing: returns whether the pool has another device class than described.
+is_class_changing() {
+    [ -n "$new_class" ] && [ "$new_class" != "$rule_class" ]
+}
+
+# is_pool_as_described: compares the pool, and returns whether no setting differs.
 is_pool_as_described() {
+    compare_pool
+    [ -z "$pool_difference" ]
+}
+
+# compare_pool: sets $pool_difference, $pool_risks, and the $old_ and $final_ values.
+compare_pool() {
     old_size=$(get_pool_setting "$ceph_pool" size) old_min_size=$(get_pool_setting "$ceph_pool" min_size)
     old_autoscale=$(get_pool_setting "$ceph_pool" autoscale)
     pool_difference='' pool_risks='' pool_commands=''
@@ -198,13 +214,13 @@ is_pool_as_described() {
     compare_pool_setting device_class "${rule_class#-}" "$new_class" {{ m("ceph.risk_class", class=v("$new_class")) }}
     compare_pool_tuning
     thing_lacks=$pool_difference
-    [ -z "$pool_difference" ]
 }
 
 # compare_pool_tuning: records the differences of $new_tuning, and sets $changed_tuning to the settings that differ.
 compare_pool_tuning() {
     changed_tuning=''
     if [ -z "$new_tuning" ]; then return 0; fi
+    # These are four words KEY=VALUE, of which pg_num is the first.
     old_tuning=$(list_pool_tuning | pool=$ceph_pool awk 'NF == 5 && $5 "" == ENVIRON["pool"] { print $1, $2, $3, $4 }')
     for tuning_word in $new_tuning; do
         if is_word "$tuning_word" "$old_tuning"; then continue; fi
@@ -230,16 +246,22 @@ compare_pool_setting() {
     pool_risks=$pool_risks${4:+; $4}
 }
 
-# list_pool_commands: adds the commands for $pool_difference to $pool_commands. "pveceph pool set" is not used: after a
-# new size it skips a min_size that it takes for unchanged (PVE::Ceph::Tools, set_pool).
-list_pool_commands() {
-    set -- 'ceph -c /etc/pve/ceph.conf osd pool'
-    if [ -z "$old_application" ]; then add_pool_command "$1 application enable $ceph_pool $pool_application"; fi
-    if [ "$final_size" != "$old_size" ]; then add_pool_command "$1 set $ceph_pool size $final_size"; fi
-    if [ "$final_size $final_min_size" != "$old_size $old_min_size" ]; then add_pool_command "$1 set $ceph_pool min_size $final_min_size"; fi
-    if [ "${new_class:-$rule_class}" != "$rule_class" ]; then add_pool_command "$1 set $ceph_pool crush_rule $pool_rule"; fi
-    if [ "${new_autoscale:-$old_autoscale}" != "$old_autoscale" ]; then add_pool_command "$1 set $ceph_pool pg_autoscale_mode $new_autoscale"; fi
-    for tuning_word in $changed_tuning; do add_pool_command "$1 set $ceph_pool ${tuning_word%=*} ${tuning_word#*=}"; done
+# add_setting_commands: adds the commands for $pool_difference to $pool_commands. "pveceph pool set" is not used: after
+# a new size it skips a min_size that it takes for unchanged (PVE::Ceph::Tools, set_pool).
+add_setting_commands() {
+    if [ -z "$old_application" ]; then
+        add_pool_command "ceph -c /etc/pve/ceph.conf osd pool application enable $ceph_pool $pool_application"
+    fi
+    set_in_pool="ceph -c /etc/pve/ceph.conf osd pool set $ceph_pool"
+    if [ "$final_size" != "$old_size" ]; then add_pool_command "$set_in_pool size $final_size"; fi
+    if [ "$final_size" != "$old_size" ] || [ "$final_min_size" != "$old_min_size" ]; then
+        add_pool_command "$set_in_pool min_size $final_min_size"
+    fi
+    if is_class_changing; then add_pool_command "$set_in_pool crush_rule $pool_rule"; fi
+    if [ "${new_autoscale:-$old_autoscale}" != "$old_autoscale" ]; then
+        add_pool_command "$set_in_pool pg_autoscale_mode $new_autoscale"
+    fi
+    for tuning_word in $changed_tuning; do add_pool_command "$set_in_pool ${tuning_word%=*} ${tuning_word#*=}"; done
 }
 
 # add_pool_command COMMAND: appends a line to $pool_commands. No word in it has a blank or a pattern character.

@@ -1,4 +1,6 @@
 # --- Ceph's health. Ceph rates even data that nobody can read as HEALTH_WARN, so its rating is not enough.
+# $ceph_status has the records "health RATING", "manager true|false", "check CODE MESSAGE", "pgs KIND COUNT STATE" and
+# "keys old". $osd_map has "osd ID up|down in|out new|started UUID".
 
 # expect_ceph: requires that Ceph responds. verify also fails if data is unavailable or redundancy is lost.
 expect_ceph() {
@@ -19,6 +21,7 @@ expect_ceph() {
     fi
     ceph_health=$(get_ceph_status health)
     ceph_summary=$ceph_health$(get_health_message '[A-Z_]*' | awk '{ printf "%s%s", NR == 1 ? " " : "; ", $0 }')
+    # Do not call Ceph healthy right after one of the failures above, which $bad counts.
     if [ "$bad" = "$ceph_failures" ] || [ "$ceph_health" = HEALTH_ERR ]; then
         expect {{ check("ceph.healthy") }} 0 {{ m("ceph.healthy_do") }} is_ceph_operational
     fi

@@ -1,9 +1,19 @@
 # --- OSDs. "ceph-volume lvm create" registers an OSD, creates its logical volume, tags it, formats it and activates it,
 # in this order (ceph_volume/devices/lvm/prepare.py, prepare; create.py, create). A power cut may end it anywhere.
+# The functions work on $ceph_disk, and on the "parsed volume", for which parse_osd_volume sets the $osd_ variables. Its
+# role is block (the data), db or wal, and $osd_cluster is empty if it has no tags. $osd_map has a line
+# "osd ID up|down in|out new|started UUID" for each OSD, and is empty if Ceph does not answer.
 
 # want_ceph_disk DISK [OPTION...]: creates an OSD on the disk and keeps it running. A disk with anything else on it is
-# refused. The options are those of "pveceph osd create". $osd_devices lists the other disks that they name.
+# refused. The options are those of "pveceph osd create".
 want_ceph_disk() {
+    want_osd '' "$@"
+}
+
+# want_osd DEVICES DISK [OPTION...]: does the same for options that name these DB and WAL devices.
+want_osd() {
+    disks_of_osd="$2 $1"
+    shift
     ceph_disk=$1 thing={{ m("ceph.osd", disk=v("$1")) }}
     if [ "$phase" = need ]; then
         need_usable_disk
@@ -11,9 +21,9 @@ want_ceph_disk() {
     fi
     can_use_ceph || return 0
     if [ "$call" = apply ] && ! has_ceph_data; then stop_unless_disk_is_empty "$1" Ceph; fi
-    irreversible with_planned_disks "$1 ${osd_devices:-}" make_so has_ceph_data pveceph osd create "$@"
+    irreversible with_planned_disks "$disks_of_osd" make_so has_ceph_data pveceph osd create "$@"
     # An interrupted run may leave an OSD that is formatted but not started.
-    if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd; fi
+    if [ -z "$(list_osd_volumes)" ]; then conditionally differs "$thing" {{ m("ceph.osd_start") }} '' start_osd "$thing"; fi
     for running_volume in $(list_osd_volumes); do
         parse_osd_volume "$running_volume"
         if [ "$osd_role" = block ] && [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then want_osd_running; fi
@@ -64,7 +74,7 @@ need_usable_volume() {
     elif is_old_osd; then
         old_osd_repair=$osd_erase$(format_device_cleanup)
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}
-        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}; fi
+        if ! can_see_own_ceph; then osd_help={{ m("ceph.old_osd_unjoined_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}; fi
         need_failed {{ fault("ceph.old_osd", disk=v("$ceph_disk"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} "$(advise_on_osd "$osd_help")"
     else
         return 0
@@ -150,16 +160,17 @@ list_ceph_volumes() {
     lvs --noheadings --separator ';' -o devices,lv_name,lv_path,lv_tags 2>/dev/null |
         awk -F ';' -v OFS=: -v device="$(readlink -f "$1" || printf %s "$1")(" '
             function get_tag(name) {
-                if (!match($4, "ceph[.]" name "=[^,]*")) return ""
-                return substr($4, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
+                if (!match(tags, "ceph[.]" name "=[^,]*")) return ""
+                return substr(tags, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
             }
-            !index($1, device) || seen[$3]++ { next }
+            { devices = $1; volume = $2; path = $3; tags = $4 }
+            !index(devices, device) || seen[path]++ { next }
             get_tag("cluster_fsid") ~ /-/ {
-                print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), get_tag("cluster_fsid"), $3
+                print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), get_tag("cluster_fsid"), path
                 next
             }
-            $2 ~ /^osd-(db|wal)-/ { print ($2 ~ /^osd-db/ ? "db" : "wal"), "", "", "", $3 }
-            sub(/^osd-block-/, "", $2) { print "block", "", $2, "", $3 }'
+            volume ~ /^osd-(db|wal)-/ { print (volume ~ /^osd-db/ ? "db" : "wal"), "", "", "", path }
+            sub(/^osd-block-/, "", volume) { print "block", "", volume, "", path }'
 }
 
 # parse_osd_volume LINE: sets $osd_role, $osd_id, $osd_uuid, $osd_cluster and $osd_path from a line of list_osd_volumes.
@@ -205,7 +216,7 @@ has_ceph_data() {
 # ceph-osd@.service, which is itself enabled only until the next boot (ceph_volume/systemd/systemctl.py, enable_osd).
 want_osd_running() {
     osd_name={{ m("ceph.osd_on", id=v("$osd_id"), disk=v("$ceph_disk")) }} osd_boot_unit=ceph-volume@lvm-$osd_id-$osd_uuid
-    if [ "$call" != check ] || [ -n "$is_planning" ]; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
+    if [ "$call" != check ] || is_making_plan; then wait_for "$osd_name" "$limit_unit" has_osd_activation_ended; fi
     if ! works systemctl is-active "ceph-osd@$osd_id"; then
         # Ceph may not have answered yet when the requirements were tested.
         if [ "$call" = apply ] && ! read_ceph_daemons; then
@@ -215,7 +226,7 @@ want_osd_running() {
             stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
         fi
         differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
-            "$osd_name" {{ m("ceph.osd_start") }} '' start_osd
+            "$osd_name" {{ m("ceph.osd_start") }} '' start_osd "$osd_name"
         if [ "$call" != apply ]; then return 0; fi
     elif ! works systemctl is-enabled "$osd_boot_unit"; then
         differs {{ fault("ceph.osd_disabled", id=v("$osd_id"), disk=v("$ceph_disk")) }} \

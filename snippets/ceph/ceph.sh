@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # Ceph, set up with pveceph. Nothing is removed, and only empty disks are used, because an OSD erases its disk.
+# $maker is the node whose script makes the current change, and $thing is the name of that change in the output.
 # CHAPTER ceph {{ digest }}
 
 # need_ceph PROGRAM PACKAGE...: requires that this Ceph program is installed, or that this run installs it. On Debian,
@@ -40,6 +41,11 @@ want_ceph() {
     if [ -n "${2:-}" ]; then want_ceph_network cluster_network "$2"; fi
     want_ceph_default osd_pool_default_size "${ceph_size:-}"
     want_ceph_default osd_pool_default_min_size "${ceph_min_size:-}"
+}
+
+# can_see_own_ceph: returns whether this node initializes Ceph, or has joined the cluster that has it.
+can_see_own_ceph() {
+    [ "$node" = "${ceph_maker:-}" ] || is_member
 }
 
 # want_ceph_default SETTING VALUE: compares the setting, unless VALUE is empty. No command of Proxmox VE changes it.
@@ -91,10 +97,11 @@ want_ceph_daemon() {
     if [ "$phase" = need ]; then return 0; fi
     ceph_daemon=$1 thing={{ m("ceph.daemon", daemon=v("$1")) }}
     if ! has_ceph_daemon; then conditionally differs "ceph-$1@$node" 'enable and start' '' set_unit "ceph-$1@$node" enable start; fi
-    if [ "$call $1" = 'check mgr' ] && ! has_ceph_daemon && [ -n "${has_first_monitor:-}" ]; then
+    # check has only listed the first monitor, so it cannot see the manager that comes with it.
+    if [ "$call" = check ] && [ "$1" = mgr ] && ! has_ceph_daemon && [ -n "${has_first_monitor:-}" ]; then
         conditionally make_so has_ceph_daemon pveceph mgr create
     elif has_ceph_daemon || can_use_ceph; then
-        if [ "$1" = mon ] && ! has_ceph_monitor && { [ "$node" = "${ceph_maker:-}" ] || is_member; }; then has_first_monitor=yes; fi
+        if [ "$1" = mon ] && ! has_ceph_monitor && can_see_own_ceph; then has_first_monitor=yes; fi
         make_so has_ceph_daemon pveceph "$1" create
     fi
     for ceph_folder in "/var/lib/ceph/$1/ceph-"*; do
@@ -132,6 +139,7 @@ has_ceph_pool() {
 # get_pool_setting NAME type|size|min_size|rule|autoscale|application: prints that field of the pool in $osd_map, if
 # the pool has it.
 get_pool_setting() {
+    # A record is "pool ID TYPE SIZE MIN-SIZE RULE AUTOSCALE APPLICATION OPTIONS NAME". The name may have spaces.
     printf '%s\n' "$osd_map" | pool=$1 awk -v key="$2" '
         $1 == "pool" && substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10) == ENVIRON["pool"] "" {
             for (i = split("- - type size min_size rule autoscale application", keys, " "); i > 2; i--)
@@ -158,7 +166,7 @@ read_ceph_daemons() {
 # can_use_ceph: returns whether $osd_map shows what exists; it is empty for a Ceph without monitors. Otherwise it
 # reports, once, that Ceph does not answer. The caller must then neither create anything nor advise doing so.
 can_use_ceph() {
-    if [ -n "${ceph_is_silent:-}" ]; then return 1; fi
+    if was_ceph_silent; then return 1; fi
     if read_osd_map || ! has_ceph_monitor; then return 0; fi
     # This run may have just started the network or a monitor.
     if [ "$call" = apply ] && [ "$changes" -gt 0 ] && wait_for {{ m("ceph.answers") }} "$limit_unit" read_osd_map; then return 0; fi
@@ -169,4 +177,9 @@ can_use_ceph() {
         failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
     fi
     return 1
+}
+
+# was_ceph_silent: returns whether can_use_ceph has reported that.
+was_ceph_silent() {
+    [ -n "${ceph_is_silent:-}" ]
 }

@@ -12,6 +12,7 @@ step_ceph() {
 {% endfor %}
     made_by {{ maker }}
 {% if size or min_size %}
+    # The default numbers of copies in new pools. An empty device is not described.
     ceph_size={{ size }} ceph_min_size={{ min_size }}
 {% endif %}
     # Unless Ceph is initialized, runs "pveceph init" with these networks. It writes /etc/pve/ceph.conf,
@@ -28,14 +29,14 @@ step_ceph() {
     begin_ceph_services
 {% endif %}
 {% for daemon in daemons if daemon != "mds" %}
-    # Runs "pveceph {{ daemon }} create" unless this node has one, and keeps it running.
+    # Runs "pveceph {{ daemon }} create" unless this node has device, and keeps it running.
     want_ceph_daemon {{ daemon }}
 {% endfor %}
 {% if disks %}
     # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
 {% endif %}
 {% if osd_devices %}
-    # It also adds a volume to each DB and WAL device, and formats one that is empty.
+    # It also adds a volume to each DB and WAL device, and formats device that is empty.
     need_distinct_disks \
 {% for disk in disks + osd_devices[:-1] %}
         {{ disk }} \
@@ -46,13 +47,13 @@ step_ceph() {
 {% if disk in osds %}
 {% if osds[disk].devices %}
     want_osd_with_devices {{ [disk] + osds[disk].options }} \
-{% for one in osds[disk].devices[:-1] %}
-        {{ one.options }} \
+{% for device in osds[disk].devices[:-1] %}
+        {{ device.options }} \
 {% endfor %}
         {{ osds[disk].devices[-1].options }}
-{% for one in osds[disk].devices %}
-    expect_osd_device {{ disk }} {{ one.role }} \
-        {{ [one.device] + ([one.size] if one.size else []) }}
+{% for device in osds[disk].devices %}
+    expect_osd_device {{ disk }} {{ device.role }} \
+        {{ [device.device] + ([device.size] if device.size else []) }}
 {% endfor %}
 {% else %}
     want_ceph_disk {{ [disk] + osds[disk].options }}
@@ -68,7 +69,7 @@ step_ceph() {
 {% endif %}
 {% endfor %}
 {% if "mds" in daemons %}
-    # Runs "pveceph mds create" unless this node has one, and keeps it running.
+    # Runs "pveceph mds create" unless this node has device, and keeps it running.
     want_ceph_mds
 {% endif %}
 {% if settings and node != maker %}

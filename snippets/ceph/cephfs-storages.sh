@@ -9,6 +9,7 @@ want_cephfs_storage() {
     # The step "ceph" has already reported why the storage is inactive.
     if is_word "$1" "${waiting_file_systems:-}"; then checked_storages="${checked_storages:-} $2"; fi
     shift
+    cephfs_storage=$1
     if [ "$phase" = want ] && [ "$call" != verify ] && [ -n "$makes" ] && is_new_storage "$1"; then
         want_new_cephfs_storage "$@"
         return 0
@@ -23,19 +24,20 @@ want_cephfs_storage() {
 
 # want_new_cephfs_storage ID -- KEY=VALUE...: adds the storage disabled, and enables it.
 want_new_cephfs_storage() {
+    # Remove disable=0 from the arguments.
     for storage_word in "$@"; do
         shift
         if [ "$storage_word" != disable=0 ]; then set -- "$@" "$storage_word"; fi
     done
     in_its_cluster "storage/$1" || return 0
     want_storage cephfs "$@" disable=1
-    if [ "$call" = apply ] && is_new_storage "$1"; then return 0; fi
+    if [ "$call" = apply ] && is_new_storage "$1"; then return 0; fi # adding it has failed
     thing_lacks="-disable=1$line_break+disable=0" changed_object=storage/$1
     if change_thing pvesm set "$1" --disable 0; then report_outcome is_false is_storage_disabled; fi
     changed_object=''
 }
 
-# is_storage_disabled: returns whether the storage $storage_id exists and is disabled.
+# is_storage_disabled: returns whether the storage $cephfs_storage exists and is disabled.
 is_storage_disabled() {
-    value_of "storage/$storage_id" disable && [ "$value" != 0 ]
+    value_of "storage/$cephfs_storage" disable && [ "$value" != 0 ]
 }

@@ -1,5 +1,6 @@
 # --- File systems. "pveceph fs create" needs a standby metadata server. It creates the pools NAME_data and
 # NAME_metadata and then the file system, and refuses to run if either pool exists (PVE/API2/Ceph/FS.pm, createfs).
+# The functions work on the file system $cephfs. $waiting_file_systems lists those that Ceph is not ready for.
 
 # want_cephfs NAME: ensures that the file system exists.
 want_cephfs() {
@@ -51,26 +52,21 @@ finish_cephfs() {
 
 # plan_cephfs: plans a creation that depends on other nodes. It must run in a subshell.
 plan_cephfs() {
-    makes=yes
+    makes=yes # any node may come to make the change
     create_cephfs
     plan_cephfs_completion
 }
 
 # plan_cephfs_completion: plans the changes that follow an interrupted creation. It must run in a subshell.
 plan_cephfs_completion() {
-    osd_map=''
+    osd_map='' # so that both pools count as missing
     finish_cephfs
 }
 
 # has_cephfs: returns whether $cephfs exists, and if so adds it to $existing_file_systems.
 has_cephfs() {
-    read_file_systems && [ -n "$(get_metadata_pool)" ] && existing_file_systems="${existing_file_systems:-} $cephfs"
-}
-
-# get_metadata_pool: prints the metadata pool of $cephfs in $file_system_pools, if there is such a file system.
-get_metadata_pool() {
-    printf '%s\n' "$file_system_pools" | awk -v name="$cephfs" '
-        $1 == name "" && $2 == "metadata" { print substr($0, length($1 $2) + 3) }'
+    read_file_systems && [ -n "$(get_metadata_pool "$cephfs")" ] || return 1
+    existing_file_systems="${existing_file_systems:-} $cephfs"
 }
 
 # are_cephfs_pools_unused: returns whether each pool of $cephfs is missing or was left by an interrupted creation. Such
@@ -81,15 +77,6 @@ are_cephfs_pools_unused() {
         case $(ask_ceph osd pool application get "$ceph_pool" --format json | tr -d ' \n') in '{}' | '{"cephfs":{}}') ;; *) return 1 ;; esac
         read_pool_usage && [ "$(get_pool_usage "$ceph_pool" | cut -d ' ' -f 2)" = 0 ] || return 1
     done
-}
-
-# has_standby_mds: returns whether a metadata server is free. In check, one that this run would create counts once.
-has_standby_mds() {
-    if [ "$call-${has_new_mds:-}" = check-yes ]; then
-        has_new_mds=''
-    else
-        read_mds_map && printf '%s\n' "$mds_map" 2>/dev/null | grep -q -e ' up:standby -$'
-    fi
 }
 
 # expect_cephfs NAME: requires that an existing file system has an active metadata server. A new one stays in the state
@@ -121,8 +108,8 @@ has_active_mds() {
 # lacks_hosts_for_metadata: returns whether fewer hosts have running OSDs than the min_size of the metadata pool.
 lacks_hosts_for_metadata() {
     read_file_systems || return 1
-    set -- "$(get_metadata_pool)"
-    read_pool_rule "$1" && [ "$rule_kind" = standard ] || return 1
+    metadata_pool=$(get_metadata_pool "$cephfs")
+    read_pool_rule "$metadata_pool" && [ "$rule_kind" = standard ] || return 1
     count_osd_hosts "$rule_class"
-    [ "$osd_hosts" -lt "$(get_pool_setting "$1" min_size)" ]
+    [ "$osd_hosts" -lt "$(get_pool_setting "$metadata_pool" min_size)" ]
 }

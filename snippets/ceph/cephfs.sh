@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # CephFS and its metadata servers (MDS).
+# $mds_map has the records "NAME STATE FILE-SYSTEM", and $ceph_daemons has "mon|mgr|mds|osd HOST NAME".
 # CHAPTER cephfs {{ digest }}
 
 # want_ceph_mds: ensures that this node runs a metadata server.
@@ -15,7 +16,7 @@ want_ceph_mds() {
         want_local_ceph_conf
     fi
     want_ceph_daemon mds
-    if [ "$call" = apply ] && has_ceph_daemon && [ -z "${ceph_is_silent:-}" ]; then
+    if [ "$call" = apply ] && has_ceph_daemon && ! was_ceph_silent; then
         wait_for {{ m("ceph.mds_up", host=v("$node")) }} "$limit_unit" is_mds_up "$node"
     fi
 }
@@ -53,7 +54,7 @@ is_mds_up() {
 
 # expect_ceph_mds NODE...: requires a running metadata server on each node. Nodes that have not joined are skipped.
 expect_ceph_mds() {
-    if [ "$phase $call" != 'want verify' ] || ! can_use_ceph; then return 0; fi
+    if ! is_verifying || ! can_use_ceph; then return 0; fi
     look_member
     for mds_host in "$@"; do
         if [ "$mds_host" != "$node" ] && ! is_word "$mds_host" "$member_nodes"; then continue; fi
@@ -61,4 +62,13 @@ expect_ceph_mds() {
         within 10 is_mds_up "$mds_host"
         expect {{ check("ceph.mds_up", host=v("$mds_host")) }} 0 {{ m("ceph.mds_up_do") }} test "$?" = 0
     done
+}
+
+# has_standby_mds: returns whether a metadata server is free. In check, one that this run would create counts once.
+has_standby_mds() {
+    if [ "$call" = check ] && [ -n "${has_new_mds:-}" ]; then
+        has_new_mds=''
+    else
+        read_mds_map && printf '%s\n' "$mds_map" 2>/dev/null | grep -q -e ' up:standby -$'
+    fi
 }

@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # The DB and WAL devices of OSDs. Several OSDs share such a device, and each has one logical volume on it.
+# The functions work on $osd_device, which has $device_role (db or wal) for the OSD on $ceph_disk. The "parsed volume"
+# is the one for which parse_osd_volume has set the $osd_ variables, from a record ROLE:ID:UUID:CLUSTER:PATH.
 # CHAPTER osd-devices {{ digest }}
 
 # want_osd_with_devices DISK OPTION...: creates an OSD with a DB or WAL device and keeps it running. That device must be
@@ -12,9 +14,9 @@ want_osd_with_devices() {
         osd_devices="$osd_devices $osd_device"
         if [ -z "$described_gib" ]; then set -- "$@" "--${device_role}_dev_size" "$(get_default_volume_size)"; fi
     done
-    if [ "$phase:$call" = want:apply ] && can_use_ceph && ! has_ceph_data; then stop_unless_osd_devices_are_usable; fi
-    want_ceph_disk "$@"
-    osd_devices=''
+    if is_applying && can_use_ceph && ! has_ceph_data; then stop_unless_osd_devices_are_usable; fi
+    want_osd "$osd_devices" "$@"
+
     if [ "$phase" != need ] || [ -n "$(list_osd_volumes)" ] || has_ceph_partition; then return 0; fi
     for device_role in db wal; do
         if select_osd_device "$@" && need_usable_osd_device; then need_room_on_osd_device; fi
@@ -90,7 +92,7 @@ need_current_device_volume() {
     elif is_old_osd; then
         volume_removal=$(format_volume_removal)
         volume_help={{ m("ceph.old_volume_do", repair=v("$volume_removal")) }}
-        if [ "$node" != "${ceph_maker:-}" ] && ! is_member; then
+        if ! can_see_own_ceph; then
             volume_help={{ m("ceph.old_volume_unjoined_do", repair=v("$volume_removal")) }}
         fi
         need_failed {{ fault("ceph.old_volume", device=v("$osd_device"), id=v("$osd_id"), fsid=v("$osd_cluster")) }} \

@@ -1,4 +1,6 @@
-# --- State-changing functions of scheduled copies
+# --- State-changing functions of scheduled copies.
+# A copy is an encrypted archive of /etc/pve. find_copy_folder sets $copy_root to the storage's directory, and
+# $copy_folder to this node's folder in it. Each installation of a node has a random ID, and prunes only its own copies.
 
 # begin_copies: installs the scripts of the timer, and gives this installation its ID.
 begin_copies() {
@@ -95,10 +97,10 @@ store_copy() {
     # shellcheck disable=SC2016 # for the inner shell
     access_copy_storage sh -c '
         set -e
-        file=$1 folder=$3 unfinished=$4 name=$5
-        cd "$2"
+        file=$1 storage=$2 folder=$3 unfinished=$4 name=$5 system_disk_error=$6
+        cd "$storage"
         # The storage may have been unmounted since find_copy_folder.
-        [ "$(stat -c %d .)" != "$(stat -c %d /)" ] || { echo "$6"; exit 1; }
+        [ "$(stat -c %d .)" != "$(stat -c %d /)" ] || { echo "$system_disk_error"; exit 1; }
         mkdir -p "$folder"
         cd "$folder"
         trap "rm -f $unfinished" EXIT

@@ -1,4 +1,5 @@
-# --- The number of copies that are kept. A lower number that deletes existing copies is a removal
+# --- The number of copies that are kept. A lower number that deletes existing copies is a removal.
+# $copy_keep is the described number. Until a plan has approved the removal, the earlier, higher number is in effect.
 
 # record_build calls this before it replaces the last applied script.
 copy_limit_keeper='keep_copy_limit'
@@ -54,7 +55,7 @@ request_copy_removal() {
 
 # may_remove_copies: returns whether this run follows a plan with the removal, or only lists the changes.
 may_remove_copies() {
-    if [ -n "$plan_from" ]; then
+    if is_following_plan; then
         case $approved_plan in *"${line_break}change copy removal "*) return 0 ;; esac
         return 1
     fi

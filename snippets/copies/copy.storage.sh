@@ -6,9 +6,9 @@ access_copy_storage() {
     # shellcheck disable=SC2016 # for the inner shell
     timeout 60 sh -c 'text=$("$@" 2>&1); status=$?; printf "%s\n" "$text"; exit "$status"' sh "$@" \
         </dev/null 2>/dev/null 7>&- 8>&- 9>&-
-    set -- "$?"
-    if [ "$1" = 124 ]; then printf '%s\n' {{ m("copy.no_answer") }}; fi
-    return "$1"
+    copy_access_status=$?
+    if [ "$copy_access_status" = 124 ]; then printf '%s\n' {{ m("copy.no_answer") }}; fi
+    return "$copy_access_status"
 }
 
 # find_copy_folder: sets $copy_root to the storage's directory, and $copy_folder to this node's folder in it. Fails,
@@ -36,18 +36,19 @@ END
 # list_disks_of_mount "TYPE SOURCE": prints the ZFS pool or the source of a file system, and the disks below it. If
 # mounts are stacked, findmnt has listed the visible one last.
 list_disks_of_mount() {
-    set -- "${1##*"$line_break"}"
-    case $1 in
+    visible_mount=${1##*"$line_break"}
+    mounted_source=${visible_mount#* }
+    case $visible_mount in
         'zfs '*)
-            set -- "${1%%/*}"
-            printf '%s\n' "$1"
-            for pool_member in $(list_pool_members "${1#* }"); do list_disks_below "$pool_member"; done
+            mounted_pool=${mounted_source%%/*}
+            printf '%s\n' "zfs $mounted_pool"
+            for pool_member in $(list_pool_members "$mounted_pool"); do list_disks_below "$pool_member"; done
             ;;
         *' /dev/'*)
-            printf '%s\n' "$1"
-            list_disks_below "${1#* }"
+            printf '%s\n' "$visible_mount"
+            list_disks_below "$mounted_source"
             ;;
-        *) printf '%s\n' "$1" ;;
+        *) printf '%s\n' "$visible_mount" ;;
     esac
 }
 

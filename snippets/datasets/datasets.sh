@@ -4,7 +4,7 @@
 
 # want_dataset NAME [PROPERTY=VALUE...]: creates the ZFS file system unless it exists, and sets its properties.
 want_dataset() {
-    if [ "$phase $call" = 'need verify' ]; then return 0; fi
+    if [ "$phase" = need ] && [ "$call" = verify ]; then return 0; fi
     dataset_name=$1 dataset_pool=${1%%/*}
     shift
     # The requirements are tested in both phases, because earlier steps may fill a mount point.
@@ -110,7 +110,7 @@ want_existing_dataset() {
     same {{ m("datasets.exists", name=v("$dataset_name")) }}
     dataset_state=$(query_dataset "$dataset_name" canmount,mounted,mountpoint | cut -f 2 | paste -s -d ' ' -)
     case $dataset_state in
-        'on '*' /'*)
+        'on '*' /'*) # it can be mounted, and has a path for that
             actual=''
             leave_to_people {{ check("datasets.mounted", name=v("$dataset_name")) }} \
                 {{ m("datasets.mounted_todo") }} {{ m("datasets.mounted_do", name=v("$dataset_name")) }} \

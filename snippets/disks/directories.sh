@@ -1,11 +1,13 @@
 # ---------------------------------------------------------------------------
 # Directories on this node's own disks. The API creates a partition and a file system, writes a mount unit, enables it and
 # starts it, in this order (PVE::API2::Disks::Directory, create). A power cut may end it anywhere.
+# select_local_pool sets $pool_id. $pool_differs marks a directory that is not as described, and so gets no storage.
 # CHAPTER directories {{ digest }}
 
 # want_disk_directory NAME DISK [FILESYSTEM]: formats an empty disk and mounts it on /mnt/pve/NAME.
 want_disk_directory() {
-    select_local_pool directory "$1" "$2"
+    mount_disk=$2 mount_type=${3:-}
+    select_local_pool directory "$1" "$mount_disk"
     mount_path=/mnt/pve/$1 mount_unit=mnt-pve-$(escape_unit_name "$1").mount
     # A file system in /etc/fstab exists even while it is not mounted.
     if ! has_disk_directory && is_in_fstab "$mount_path"; then
@@ -16,7 +18,7 @@ want_disk_directory() {
         return 0
     fi
     if [ "$phase" = need ]; then
-        if ! has_disk_directory; then need_room_for_directory "${3:-ext4}"; fi
+        if ! has_disk_directory; then need_room_for_directory "${mount_type:-ext4}"; fi
         return 0
     fi
     if ! has_disk_directory; then
@@ -24,14 +26,16 @@ want_disk_directory() {
         conditionally want_mount_unit enable {{ fault("unit.not_enabled", unit=v("$mount_unit")) }}
         conditionally want_mount_unit start {{ fault("disks.mounted", pool=v("$pool_id"), path=v("$mount_path")) }}
     fi
-    want_pool_created has_disk_directory --device "$2" ${3:+--filesystem "$3"} || return 0
+    want_pool_created has_disk_directory --device "$mount_disk" ${mount_type:+--filesystem "$mount_type"} || return 0
     mount_source=$(get_mount_source)
     actual=$mount_source
     leave_to_people {{ check("disks.source", pool=v("$pool_id")) }} {{ m("disks.healthy_todo") }} \
         {{ m("disks.source_do", unit=v("$mount_unit")) }} test -b "$mount_source"
     if [ ! -b "$mount_source" ]; then return 0; fi
-    compare_pool_property disk "$(get_disk_name "$2")" "$(get_disk_name "$mount_source")"
-    if [ -n "${3:-}" ]; then compare_pool_property filesystem "$3" "$(lsblk -n -d -r -o FSTYPE "$mount_source")"; fi
+    compare_pool_property disk "$(get_disk_name "$mount_disk")" "$(get_disk_name "$mount_source")"
+    if [ -n "$mount_type" ]; then
+        compare_pool_property filesystem "$mount_type" "$(lsblk -n -d -r -o FSTYPE "$mount_source")"
+    fi
     if [ -n "$pool_differs" ]; then return 0; fi
     want_directory_mounted
     want_creation_finished

@@ -41,7 +41,7 @@ print_disk_model() {
 # with_planned_disks DISKS COMMAND...: runs a command that calls change_thing, and binds its change to the disks.
 with_planned_disks() {
     # shellcheck disable=SC2086 # split into words on purpose
-    if [ -n "$is_planning$plan_from" ]; then thing_details=$(describe_disks $1); fi
+    if uses_plan; then thing_details=$(describe_disks $1); fi
     shift
     "$@"
     thing_details=''

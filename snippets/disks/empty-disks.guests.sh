@@ -44,6 +44,7 @@ list_disk_names() {
         for (part = 2; part <= NF; part++) {
             folder = (part > 2 ? folder : "") "/" $part
             if ($part ~ /^[0-9a-f]+:[0-9a-f]+:[0-9a-f]+[.][0-7]$/) {
+                # A PCI address counts with and without its function and its domain.
                 forms = $part " " substr($part, 1, length($part) - 2)
                 print forms
                 if (gsub(/0000:/, "", forms)) print forms

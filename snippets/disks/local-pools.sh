@@ -5,6 +5,7 @@
 
 # select_local_pool KIND NAME DISKS: sets the variables of the pool that the other functions work on. KIND is the
 # last part of its path in the API. The file $pool_record exists while the pool is being created, and lists its disks.
+# $pool_differs is set once an existing pool turns out to be another one than described. It then gets no changes.
 select_local_pool() {
     pool_kind=$1 pool_name=$2 pool_id=$1/$2 pool_disks=$3
     pool_record=$state_dir/creating.$1.$2 pool_differs=''
@@ -18,7 +19,7 @@ was_creation_interrupted() {
 # need_empty_disks [CLEANUP]: requires that each disk of the pool is whole, writable and empty; fails otherwise.
 # CLEANUP are the commands that must precede wipefs after an interrupted creation.
 need_empty_disks() {
-    pool_bad=$bad
+    failures_before_disks=$bad
     for disk in $pool_disks; do
         if [ ! -b "$disk" ]; then
             need_failed {{ fault("disks.missing", disk=v("$disk"), pool=v("$pool_id")) }} {{ m("disks.missing_do") }}
@@ -30,24 +31,27 @@ need_empty_disks() {
             same "$step: "{{ m("disks.empty", disk=v("$disk"), pool=v("$pool_id")) }}
         fi
     done
-    [ "$bad" = "$pool_bad" ]
+    [ "$bad" = "$failures_before_disks" ]
 }
 
 # refuse_used_disk DISK CONTENTS CLEANUP: reports a disk that is not empty, with the repair that suits its contents.
 refuse_used_disk() {
-    disk_repair=$(format_erase_command "$1")
-    if [ "$pool_kind" = zfs ] && lsblk -n -r -o FSTYPE,LABEL "$1" | grep -q -F -x -e "zfs_member $pool_name"; then
+    refused_disk=$1 refused_contents=$2 disk_cleanup=$3
+    disk_repair=$(format_erase_command "$refused_disk")
+    if [ "$pool_kind" = zfs ] &&
+        lsblk -n -r -o FSTYPE,LABEL "$refused_disk" | grep -q -F -x -e "zfs_member $pool_name"; then
         disk_advice={{ m("disks.not_imported_do", name=v("$pool_name"), repair=v("$disk_repair")) }}
-        need_failed {{ fault("disks.not_imported", disk=v("$1"), pool=v("$pool_id")) }} "$(advise_on_disk "$1" "$disk_advice")"
+        need_failed {{ fault("disks.not_imported", disk=v("$refused_disk"), pool=v("$pool_id")) }} "$(advise_on_disk "$refused_disk" "$disk_advice")"
     elif was_creation_interrupted; then
-        disk_advice={{ m("disks.interrupted_do", repair=v("$3$disk_repair")) }}
+        disk_advice={{ m("disks.interrupted_do", repair=v("$disk_cleanup$disk_repair")) }}
         # The parts of an unfinished thin pool are named lvolN or after the pool.
-        need_failed {{ fault("disks.interrupted", disk=v("$1"), pool=v("$pool_id"), found=v("$2"), not_in_id="found") }} \
-            "$(advise_on_disk "$1" "$disk_advice" "${3:+ ${pool_name}[-/](lvol|$pool_name)}")"
+        unfinished_volumes=${disk_cleanup:+" ${pool_name}[-/](lvol|$pool_name)"}
+        need_failed {{ fault("disks.interrupted", disk=v("$refused_disk"), pool=v("$pool_id"), found=v("$refused_contents"), not_in_id="found") }} \
+            "$(advise_on_disk "$refused_disk" "$disk_advice" "$unfinished_volumes")"
     else
-        disk_advice={{ m("disks.used_do", disk=v("$1"), repair=v("$disk_repair")) }}
-        need_failed {{ fault("disks.used", disk=v("$1"), pool=v("$pool_id"), found=v("$2"), not_in_id="found") }} \
-            "$(advise_on_disk "$1" "$disk_advice")"
+        disk_advice={{ m("disks.used_do", disk=v("$refused_disk"), repair=v("$disk_repair")) }}
+        need_failed {{ fault("disks.used", disk=v("$refused_disk"), pool=v("$pool_id"), found=v("$refused_contents"), not_in_id="found") }} \
+            "$(advise_on_disk "$refused_disk" "$disk_advice")"
     fi
 }
 

@@ -43,6 +43,7 @@ read_zfs_pool() {
     read_kernel_pool_state "$1"
     if [ "$zfs_health" = SUSPENDED ]; then return 0; fi
     zfs_row=$(query_disks zpool list -H -o health,capacity "$1") && zfs_status=$(query_disks zpool status -P "$1")
+    # If zpool fails, a fault that the kernel has named is kept. 124 is a timeout.
     case $?:$zfs_health in
         0:*)
             zfs_health=${zfs_row%%[[:blank:]]*}
@@ -54,7 +55,7 @@ read_zfs_pool() {
     esac
 }
 
-# query_zfs_status QUERY: prints a part of $zfs_status. The queries are explained in vdevs.awk above.
+# query_zfs_status QUERY: prints a part of $zfs_status. QUERY is devices, faults, spares, errors, or '' for data vdevs.
 query_zfs_status() {
     printf '%s\n' "$zfs_status" | awk -v Query="$1" "$awk_zfs_vdevs"
 }

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # The storages of local pools. As with add_storage in the API, each node adds itself to the storage that has the name of
 # its pool (PVE::API2::Storage::Config, create_or_update). Unlike add_storage, this can be repeated after an interruption.
+# The preceding want_ function has set $pool_name and $pool_id, and $pool_differs if the pool is not as described.
 # CHAPTER pool-storages {{ digest }}
 
 # want_pool_storage TYPE LOCATION... -- OPTION...: ensures that this node has a storage on the preceding pool. LOCATION

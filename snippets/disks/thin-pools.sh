@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # LVM thin pools on this node's own disks. The API creates a physical volume, a volume group and a thin pool, in this
 # order, and gives the last two the same name (PVE::API2::Disks::LVMThin, create). A power cut may end it anywhere.
+# select_local_pool sets $pool_name, $pool_id and $pool_disks. compare_pool_property sets $pool_differs.
 # CHAPTER thin-pools {{ digest }}
 
 # want_thin_pool NAME DISK: creates the thin pool on an empty disk.
@@ -47,11 +48,11 @@ need_room_for_thin_pool() {
         need_failed {{ fault("disks.no_program", program="lvcreate", pool=v("$pool_id")) }} {{ m("disks.no_program_do", package="lvm2") }}
         return 0
     fi
-    thin_disks=$(list_group_disks) thin_cleanup=''
-    if [ "$thin_disks" = "$(get_disk_name "$pool_disks")" ]; then thin_cleanup="vgremove $pool_name && "; fi
+    disks_in_group=$(list_group_disks) thin_cleanup=''
+    if [ "$disks_in_group" = "$(get_disk_name "$pool_disks")" ]; then thin_cleanup="vgremove $pool_name && "; fi
     need_empty_disks "$thin_cleanup" || return 0
     # vgcreate would refuse either only after the disk has become a physical volume.
-    if [ -n "$thin_disks" ] || is_there "/dev/$pool_name"; then
+    if [ -n "$disks_in_group" ] || is_there "/dev/$pool_name"; then
         need_failed {{ fault("disks.group_name", name=v("$pool_name")) }} {{ m("disks.group_name_do") }}
     fi
 }

@@ -16,12 +16,14 @@ sub(/^errors: */, "") {
 }
 !InTable || !/^\t/ { next }
 
-Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
+{ IsDevice = $1 ~ /^(\/|[0-9]+$)/ }
+Query == "faults" && IsDevice && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
 /^\t[^ ]/ {
-    Class = ++Section == 2 ? "data" : $1
+    Section++
+    Class = Section == 2 ? "data" : $1
     sub(/s$/, "", Class)
 }
 !(Query == "devices" || Query == "" && Class == "data") { next }
@@ -35,10 +37,16 @@ Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
     if (IsSubstitution && !SubstitutionIndent) SubstitutionIndent = Indent
 }
 
-/^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
+# Level 1 has the vdevs.
+/^\t  [^ ]/ {
+    if ($1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution) Vdev = $1
+    else Vdev = "single-" Singles++
+}
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+IsDevice {
+    if (SubstitutionIndent && HasOriginal) next
+    if (SubstitutionIndent) HasOriginal = 1
     Device = $1 ~ /^\// ? $1 : $NF
     if (Query == "devices") print Class, Vdev, Device, $2
     else print Vdev, Device

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # The special, log, cache and spare devices of ZFS pools. Only empty disks are added, without "zpool add -f". No device
 # is ever removed, and those that are not described are ignored.
+# want_zfs_pool has set $pool_name, the described $zfs_ashift, and $pool_differs if the pool is not as described.
 # CHAPTER zfs-devices {{ digest }}
 
 # want_zfs_vdev CLASS DISK...: adds a disk, or a mirror of several, to the preceding ZFS pool.
@@ -61,6 +62,9 @@ compare_zfs_vdev() {
 # is_zfs_vdev_complete: returns whether $vdev_members has a vdev of the class in which all described disks work.
 is_zfs_vdev_complete() {
     printf '%s\n' "$vdev_members" | awk -v class="$vdev_class" -v disks="$pool_disks" '
-        $2 == class && $4 ~ /^(ONLINE|AVAIL|INUSE)$/ && ++count[$3] == split(disks, names, " ") { is_complete = 1 }
+        { disk_class = $2; vdev = $3; state = $4 }
+        disk_class != class || state !~ /^(ONLINE|AVAIL|INUSE)$/ { next }
+        { working[vdev]++ }
+        working[vdev] == split(disks, names, " ") { is_complete = 1 }
         END { exit !is_complete }'
 }

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # ZFS pools on this node's own disks. The API partitions the disks, creates the pool, sets its compression and enables
 # its import unit, in this order (PVE::API2::Disks::ZFS, create). A power cut may end it anywhere.
+# select_local_pool sets the $pool_ variables; $pool_differs marks a pool that is not as described. read_zfs_pool sets
+# $zfs_health, and $zfs_status to the output of "zpool status", which is empty if zpool does not respond.
 # CHAPTER zfs-pools {{ digest }}
 
 # want_zfs_pool NAME RAIDLEVEL [ashift=N] [compression=ALGORITHM] DISK...: creates the pool on empty disks.
@@ -13,21 +15,14 @@ want_zfs_pool() {
     if ! has_zfs_pool; then provide dataset "$pool_name"; fi
     if [ "$phase" = need ]; then
         if is_root_pool "$pool_name"; then need_root_compression; fi
-        if has_zfs_pool; then return 0; fi
-        if ! zfs_error=$(zpool list -H -o name 2>&1); then
-            need_failed {{ fault("disks.no_zfs", error=v("$zfs_error"), not_in_id="error") }} {{ m("disks.no_zfs_do") }}
-        else
-            # zpool tests the mount point only after it has partitioned the disks (zpool_do_create).
-            need_free_mount_point "/$pool_name"
-            if need_empty_disks && zpool import 2>/dev/null | grep -q -x -e " *pool: $pool_name"; then
-                need_failed {{ fault("disks.zfs_name", name=v("$pool_name")) }} {{ m("disks.zfs_name_do") }}
-            fi
-        fi
+        if ! has_zfs_pool; then need_room_for_zfs_pool; fi
         return 0
     fi
+
     if ! has_zfs_pool; then conditionally finish_zfs_pool; fi
     want_pool_created has_zfs_pool --raidlevel "$zfs_level" --devices "$(printf '%s\n' "$@" | paste -s -d , -)" \
         ${zfs_ashift:+--ashift "$zfs_ashift"} ${zfs_compression:+--compression "$zfs_compression"} || return 0
+
     read_zfs_pool "$pool_name"
     expect_healthy_zfs_pool "$pool_name"
     if [ -z "$zfs_status" ]; then return 0; fi # any further command would hang
@@ -40,6 +35,19 @@ want_zfs_pool() {
         want_zfs_compression "$zfs_compression"
     fi
     want_creation_finished
+}
+
+# need_room_for_zfs_pool: requires ZFS, a free mount point, empty disks, and a name that no importable pool has.
+need_room_for_zfs_pool() {
+    if ! zfs_error=$(zpool list -H -o name 2>&1); then
+        need_failed {{ fault("disks.no_zfs", error=v("$zfs_error"), not_in_id="error") }} {{ m("disks.no_zfs_do") }}
+        return 0
+    fi
+    # zpool tests the mount point only after it has partitioned the disks (zpool_do_create).
+    need_free_mount_point "/$pool_name"
+    if need_empty_disks && zpool import 2>/dev/null | grep -q -x -e " *pool: $pool_name"; then
+        need_failed {{ fault("disks.zfs_name", name=v("$pool_name")) }} {{ m("disks.zfs_name_do") }}
+    fi
 }
 
 # need_root_compression: requires that the compression of the root pool stays as it is. The system inherits it.

@@ -1,7 +1,7 @@
 # Finds the disks that not all nodes have. Nodes and Guests are lists with spaces. The input, in this order:
-#   storage RECORD    from read_storages
-#   job RECORD        from read_sections for replication.cfg
-#   disk RECORD       from list_attached_disks
+#   storage ID TYPE SHARED ENABLED NODES         from read_storages; NODES is "-" for all
+#   job ID TYPE KEY VALUE                        from read_sections for replication.cfg
+#   disk NODE VMID KEY SHARED REPLICATE SOURCE   from list_attached_disks
 #
 # For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest's,
 # and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.

@@ -11,6 +11,7 @@ expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
     look_member
+    # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
     while read -r stranded_guest stranded_key stranded_source; do
         if [ -z "$stranded_guest" ]; then continue; fi
@@ -51,6 +52,7 @@ list_stranded_disks() {
         list_attached_disks "$1" "$2" | sed 's/^/disk /'
     } | awk -v Guests="$3" -v Nodes="$4" "$awk_disk_nodes" |
         while read -r disk_guest disk_key disk_others disk_holders disk_source; do
+            # The holders are those of the other nodes that have the disk. A guest that may not move is not stranded.
             if permits_any_node "$disk_guest" "$disk_holders"; then continue; fi
             if ! permits_any_node "$disk_guest" "$disk_others"; then continue; fi
             printf '%s\n' "$disk_guest $disk_key $disk_source"

@@ -1,4 +1,5 @@
-# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid
+# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid.
+# $used_devices collects the block devices below the system and the storages.
 
 # expect_boot_partitions POOL: tests that the node still boots after one disk of its redundant root pool has failed.
 # Call read_zfs_pool first.
@@ -35,13 +36,13 @@ expect_complete_btrfs() {
     used_devices="$used_devices $(printf '%s\n' "$actual" | awk '$1 == "devid" { print $8 }')"
 }
 
-# report_degraded_arrays: reports those below $used_devices and $used_groups. The host also assembles arrays that it
-# finds on guests' disks, and these may well be incomplete.
+# report_degraded_arrays VOLUME-GROUPS: reports the arrays below these groups and $used_devices. The host also assembles
+# arrays that it finds on guests' disks, and these may well be incomplete.
 report_degraded_arrays() {
     if [ ! -e /proc/mdstat ]; then return 0; fi
     degraded_arrays=$(list_degraded_arrays </proc/mdstat)
     if [ -z "$degraded_arrays" ]; then return 0; fi
-    for used_group in $used_groups; do
+    for used_group in $1; do
         used_devices="$used_devices $(query_disks vgs --noheadings -o pv_name "$used_group")"
     done
     lower_devices=$(for used_device in $used_devices; do

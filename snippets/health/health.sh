@@ -6,8 +6,8 @@
 # shellcheck disable=SC2016 # for awk
 awk_used_disks={{ awk("health/used_disks") }}
 
-# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests everything that list_used_disks finds. OWN-POOLS, such as zfs/tank,
-# are described for this node, so that only their free space is tested here.
+# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests the disks below the system and the storages. OWN-POOLS, such as
+# zfs/tank, are described for this node, so only their free space is tested here. MOUNT-POINTS are other nodes' pools.
 expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
@@ -26,10 +26,10 @@ expect_healthy_disks() {
     done <<END
 $used_disks
 END
-    report_degraded_arrays
+    report_degraded_arrays "$used_groups"
 }
 
-# list_used_disks MOUNT-POINTS: prints the result of the awk program above. It accesses no storage.
+# list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.
 list_used_disks() {
     pool_mount_points=$1
     # Only an enabled mount unit counts.
@@ -87,8 +87,10 @@ is_zfs_pool_reserved() {
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
 expect_used_thin_pool() {
     read_thin_pool "$1" || return 0
-    if [ "${1%/*}" != "${1#*/}" ] || ! is_word "lvmthin/${1#*/}" "$described_pools"; then
-        expect_healthy_thin_pool "lvmthin/$1" "${1%/*}"
+    thin_group=${1%/*} thin_name=${1#*/}
+    # The step "disks" tests a described pool, which has the name of its group.
+    if [ "$thin_group" != "$thin_name" ] || ! is_word "lvmthin/$thin_name" "$described_pools"; then
+        expect_healthy_thin_pool "lvmthin/$1" "$thin_group"
     fi
     # An inactive pool has no percentages.
     if [ -z "$thin_data" ]; then return 0; fi

@@ -1,7 +1,6 @@
 step_health() {
-{% if other_mount_points %}
-    # The arguments are the pools that the step "disks" tests, and the mount points of pools that only other nodes have.
-{% endif %}
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
     expect_healthy_disks {{ own_pools | string }} {{ other_mount_points | string }}
     expect_working_ha
     report_failed_guests

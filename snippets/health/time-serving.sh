@@ -1,9 +1,10 @@
 # ---------------------------------------------------------------------------
 # Lines in chrony's configuration that keep a described time server from answering the other nodes.
+# list_chrony_directives prints "FILE LINE-NUMBER pvegen|site DIRECTIVE ARGUMENT...".
 # CHAPTER time-serving {{ digest }}
 
-# expect_time_serving CHRONY-UNIT: reports those lines, if the running chronyd shows their effect. A client can only
-# report that the server is silent.
+# expect_time_serving CHRONY-UNIT: reports chrony settings that keep this node from serving the time. They count only if
+# the running chronyd shows their effect. A client can only report that the server is silent.
 expect_time_serving() {
     if [ "$phase" != want ] || [ "$call" = check ] || [ -z "$other_nodes" ]; then return 0; fi
     look_at_unit "$1"
@@ -24,9 +25,9 @@ list_serving_blockers() {
     is_listening=$(listens_for_time_clients && echo 1)
     printf '%s\n' "$chrony_directives" | awk -v denied="$denied_clients" -v is_listening="$is_listening" '
         $3 != "site" { next }
-        { address = $5; sub(/\/(32|128)$/, "", address) }
-        $4 == "deny" && denied != "" && (address == "all" || index(" " denied, " " address " ")) { report() }
-        !is_listening && ($4 == "port" && $5 != 123 || $4 == "bindaddress" || $4 == "binddevice") { report() }
+        { directive = $4; address = $5; sub(/\/(32|128)$/, "", address) }
+        directive == "deny" && denied != "" && (address == "all" || index(" " denied, " " address " ")) { report() }
+        !is_listening && (directive == "port" && $5 != 123 || directive ~ /^bind(address|device)$/) { report() }
         function report() {
             print $1 ":" $2 ": " $4 " " $5 (NF > 5 ? " " $6 : "")
         }'

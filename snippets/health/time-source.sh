@@ -5,12 +5,13 @@
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections={{ awk("health/time_rejections") }}
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
-# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
-# source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
+# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
+# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
+    # Only a description of format 3, which sets $undoes_deletions, makes a node serve the time.
     if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "{{ m("health.time_format") }}; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi

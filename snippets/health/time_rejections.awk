@@ -19,18 +19,23 @@ BEGIN {
 # Both reports list all sources in the same order.
 $1 == "name" { Name[++Names] = $4 }
 $1 == "selection" {
-    State[$3] = $2
+    Address = $3 # "ID#..." while the name is unresolved
+    State[Address] = $2
     Selections++
-    if ($3 ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
+    if (Address ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
 }
 
 # The last valid reply. NTP tests 6 and 7 fail if the server says that it has no time (process_response in ntp_core.c).
-$1 == "reply" && $34 > 0 {
-    Distance[$2] = $15 / 2 + $16
-    IsUnsynchronized[$2] = $26 !~ /11$/
+$1 == "reply" { Address = $2; RootDelay = $15; RootDispersion = $16; Tests5To7 = $26; ValidReplies = $34 }
+$1 == "reply" && ValidReplies > 0 {
+    Distance[Address] = RootDelay / 2 + RootDispersion
+    IsUnsynchronized[Address] = Tests5To7 !~ /11$/
 }
 
-$1 == "source" { print_rejection($4, ($4 in State) ? State[$4] : $3, $7) }
+$1 == "source" {
+    SourceState = $3; Address = $4; Reach = $7
+    print_rejection(Address, (Address in State) ? State[Address] : SourceState, Reach)
+}
 
 # The state "s" (unsynchronised) cannot be trusted: chrony 4.3 also gives it to a server that has never answered.
 function print_rejection(server, state, reach) {

@@ -9,6 +9,7 @@
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd's mount units, one on each line.
 # Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
+# PoolMountPoints lists the mount points of the pools that only other nodes have.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -142,6 +143,7 @@ function print_storage(id, type,    path) {
     print_directory(id, path "/images")
 }
 
+# A storage is "ID TYPE SHARED ENABLED NODES", with "-" for all nodes. An option is "ID TYPE KEY VALUE".
 NF == 0 { HasOptions = 1 }
 !HasOptions && $4 == 1 && ($5 == "-" || index("," $5 ",", "," Node ",")) {
     Storage[++Storages] = $1

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Backup jobs for all guests. Widening an existing job counts as a removal, which only "apply --plan" makes: the job's
 # retention then prunes the backups that the further guests have on its storage.
+# $makes is set in the script that changes the jobs. With $removed_part, a plan lists the change as a removal.
 # CHAPTER backup-all-guests {{ digest }}
 
 # want_job_for_all_guests ID WORD...: like want_job, and ensures that the job has no list of guests and no pool.
@@ -29,19 +30,19 @@ has_guest_selection() {
 # is_widening_withheld: returns whether this run must report a job's selection, and neither change it nor plan to.
 is_widening_withheld() {
     if is_step_deferred; then return 1; fi
-    [ "$call" = verify ] || { [ -n "$makes" ] && [ -z "$is_planning$plan_from" ]; }
+    [ "$call" = verify ] || { [ -n "$makes" ] && ! uses_plan; }
 }
 
 # report_guest_selection ID: reports that the job has yet to be widened. Programs recognize "TODO by plan".
 report_guest_selection() {
-    set -- "$1" "$(cluster_values "job/$1" | awk '$2 == "vmid" || $2 == "pool" { print "-" $2 "=" $3 }')"
+    selection_diff=$(cluster_values "job/$1" | awk '$2 == "vmid" || $2 == "pool" { print "-" $2 "=" $3 }')
     if [ "$call" = verify ]; then
         failed {{ fault("backup.selection", id=v("$1")) }}
     else
         note "id: backup.selection|id=$1"
         point 'not ok' "job/$1/guest-selection" "TODO by plan: "{{ m("backup.selection_todo") }}
     fi
-    detail diff "$2" help {{ m("backup.selection_do", maker=v("$maker")) }}
+    detail diff "$selection_diff" help {{ m("backup.selection_do", maker=v("$maker")) }}
 }
 
 # want_job_without_exclusions ID WORD...: calls want_job without "exclude", which only a job for all guests can have

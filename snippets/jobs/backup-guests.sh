@@ -1,9 +1,11 @@
 # ---------------------------------------------------------------------------
 # The guests that a backup job names or excludes. Purging a guest takes it out of both lists, and deletes a job that has
 # no guest left (remove_vmid_from_backup_jobs in PVE::VZDump::Plugin).
+# A reference is a guest's place in such a list. select_references fails if they cannot be judged now. judge_references
+# sets $kept_guests to the guests that may be listed, and fails if there is none.
 # CHAPTER backup-guests {{ digest }}
 
-# with_backup_guests COMMAND...: runs a call of want_job or want_nameless_job, without the guests that were deleted.
+# with_backup_guests COMMAND...: ensures a backup job without its deleted guests. COMMAND is like "want_job ID WORD...".
 with_backup_guests() {
     if find_described_option vmid "$@"; then
         guest_list=vmid job_line={{ m("backup.line", key="guests", id=v("$2")) }}

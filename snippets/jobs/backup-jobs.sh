@@ -2,8 +2,8 @@
 # The state of the described backup jobs.
 # CHAPTER backup-jobs {{ digest }}
 
-# note_unused_mailto ID: adds a note if the backup job ignores its mailto, because of a notification mode
-# that the description does not specify (send_notification in PVE::VZDump).
+# note_unused_mailto ID: adds a note if the backup job ignores its mailto. The cause is a notification mode that the
+# description does not specify (send_notification in PVE::VZDump).
 note_unused_mailto() {
     if [ "$phase" != want ] || ! in_its_cluster '' || ! value_of "job/$1" notification-mode; then return 0; fi
     if [ "$value" = notification-system ]; then note "also: "{{ m("backup.mailto_unused", id=v("$1")) }}; fi

@@ -8,7 +8,7 @@ awk_backup_guests={{ awk("jobs/backup_guests") }}
 # shellcheck disable=SC2016 # awk text
 awk_backup_failure={{ awk("jobs/backup_failure") }}
 
-# check_undescribed_backups: checks the backups in a script without the step "backup". It starts no process on a node
+# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
 # without jobs and guests.
 check_undescribed_backups() {
     if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
@@ -36,7 +36,7 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints the records of the first awk program above.
+# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf
@@ -59,6 +59,7 @@ check_backup_job() {
 # report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
 # no further run, and sends no mail (starting_job in PVE::Jobs).
 report_stalled_backup() {
+    # A task's log is in the folder named by the last digit of its start time, the fifth field of its UPID.
     running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
         { state[$1] = $2 }
         END {
@@ -71,8 +72,8 @@ report_stalled_backup() {
     report_job_failure {{ fault("backup.stalled", id=v("$1"), name=v("$node")) }} "$running_log" {{ m("backup.stalled_do") }}
 }
 
-# print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in
-# a subshell.
+# print_backup_failure ID TARGET SELECTION GUEST...: prints "GUESTS|ERROR" if the job's last run has failed, and these
+# guests have had no backup since. It must run in a subshell.
 print_backup_failure() {
     backup_state=/var/lib/pve-manager/jobs/vzdump-$1.json backup_target=$2 backup_selection=$3
     shift 3

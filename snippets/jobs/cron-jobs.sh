@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Backup jobs before Proxmox VE 7.1, which have no names.
+# The Nth job is the object cron/N. thing_is compares the object $thing with the options, and leaves the differing ones
+# in $thing_differs, which starts with "new" if there is no such object. make_thing then runs $thing_create.
 # CHAPTER cron-jobs {{ digest }}
 
 old_jobs=list_cron_jobs
@@ -27,7 +29,9 @@ want_nameless_job() {
 # $job_lines.
 has_job_line() {
     job_number=0
-    while job_number=$((job_number + 1)) && thing=cron/$job_number; do
+    while true; do
+        job_number=$((job_number + 1))
+        thing=cron/$job_number
         if is_word "$job_number" "${job_lines:-}"; then continue; fi
         if thing_is "$@"; then
             job_lines="${job_lines:-} $job_number"

@@ -1,4 +1,6 @@
-# --- Downloading a file to a storage. A failure does not stop the remaining steps
+# --- Downloading a file to a storage. A failure does not stop the remaining steps.
+# want_download has set the $download_ variables, and $thing to the volume's ID. $download_stamp is the file's size and
+# modification time, "missing", or empty if the storage is unavailable. look_at_download reads it again.
 
 # complete_download: downloads the file if it is missing, and verifies it. It reports a failure itself.
 complete_download() {
@@ -9,7 +11,7 @@ complete_download() {
         copy_download
     else
         fetch_download && verify_download
-    fi || differs_how=''
+    fi || differs_how='' # so that "differs" reports no change
 }
 
 # remove_partial_downloads: removes what a killed download or copy has left. Proxmox VE neither lists nor removes it.
@@ -94,10 +96,11 @@ verify_download() {
 
 # record_download CHECKSUM: replaces the file's line in this node's record.
 record_download() {
-    set -- "$1" /etc/pve/local/pvegen-downloads
+    download_record=/etc/pve/local/pvegen-downloads
     stop_without_quorum
     {
-        awk -v volume="$thing" '$1 != volume' "$(existing "$2")" && printf '%s\n' "$thing $download_stamp $1"
-    } >"$2.new" || cannot_write "$2"
-    mv -f "$2.new" "$2" || cannot_write "$2"
+        awk -v volume="$thing" '$1 != volume' "$(existing "$download_record")" &&
+            printf '%s\n' "$thing $download_stamp $1"
+    } >"$download_record.new" || cannot_write "$download_record"
+    mv -f "$download_record.new" "$download_record" || cannot_write "$download_record"
 }

@@ -18,7 +18,7 @@ want_download() {
     elif ! is_made_here; then
         return 0
     # check cannot see a storage that an earlier step adds or enables.
-    elif [ -n "$download_stamp" ] || [ "$call-$download_path" = check- ]; then
+    elif [ -n "$download_stamp" ] || { [ "$call" = check ] && [ -z "$download_path" ]; }; then
         report_pending_download
         return 0
     else
@@ -110,7 +110,11 @@ print_download_stamp() {
 locate_download() {
     awk -v content="$download_content" '
         !is_fstab { path = $1; required_point = $2; overrides = "," $3 }
-        is_fstab && $1 !~ /^#/ && sub(/\/*$/, "/", $2) && $2 ~ /^\/./ { mount_points[$2] }
+        is_fstab && $1 !~ /^#/ {
+            point = $2
+            sub(/\/*$/, "/", point)
+            if (point ~ /^\/./) mount_points[point]
+        }
         END {
             if (path == "") exit
             directory = content == "iso" ? "template/iso" : content == "vztmpl" ? "template/cache" : content

@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
+# $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
+# prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
 # CHAPTER storage-health {{ digest }}
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
@@ -22,7 +24,7 @@ expect_usable_storage() {
 
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
-    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
@@ -39,7 +41,7 @@ expect_backup_storages() {
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
 # a guest that starts at boot uses it. See report_inactive_storage for the others.
 report_other_storages() {
-    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    if ! is_verifying || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
@@ -61,7 +63,9 @@ report_other_storages() {
 # a removable disk, or belong to other nodes.
 report_inactive_storage() {
     disk_owners=$(list_attached_disks "$node" '*' |
-        awk -v storage="$1:" 'index($6, storage) == 1 && !seen[$2]++ { printf "%s ", $2 }')
+        awk -v storage="$1:" '
+            { guest = $2; volume = $6 }
+            index(volume, storage) == 1 && !seen[guest]++ { printf "%s ", guest }')
     if [ -z "$disk_owners" ]; then
         note "also: "{{ m("storage.inactive", id=v("$1")) }}
     else

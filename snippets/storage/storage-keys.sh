@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # The encryption keys of Proxmox Backup Server storages. A key is never replaced, because older backups need it.
+# In the command "secret", $secret is the name that it was given.
 # CHAPTER storage-keys {{ digest }}
 
 # want_storage_key ID: ensures that the storage has an encryption key. Only "secret storage-key/ID" sets one. The key of
@@ -8,21 +9,22 @@ want_storage_key() {
     thing=storage-key/$1 encryption_key=/etc/pve/priv/storage/$1.enc
     secret_do="sh $again secret $thing --data-file FILE"
     if is_new_storage "$1"; then encryption_key=$encryption_key.pending; fi
-    case $phase-${secret:-} in
-        "need-$thing") need_storage_key "$1" ;;
-        "need-storage/$1")
-            if is_new_storage "$1" && [ ! -s "$encryption_key" ]; then
-                need_failed {{ fault("storage.key_first", id=v("$1")) }} {{ m("storage.key_do", command=v("$secret_do")) }}
-            fi
-            ;;
-    esac
-    if [ "$phase" = need ] || ! in_its_cluster "$thing"; then return 0; fi
+    if [ "$phase" = need ]; then
+        if [ "${secret:-}" = "$thing" ]; then
+            need_storage_key "$1"
+        elif [ "${secret:-}" = "storage/$1" ] && is_new_storage "$1" && [ ! -s "$encryption_key" ]; then
+            need_failed {{ fault("storage.key_first", id=v("$1")) }} {{ m("storage.key_do", command=v("$secret_do")) }}
+        fi
+        return 0
+    fi
+
+    in_its_cluster "$thing" || return 0
     actual=''
     if [ -s "$encryption_key" ]; then
         same {{ m("storage.key", id=v("$1")) }}
     elif [ "${secret:-}" = "$thing" ]; then
         stop_without_quorum
-        differs {{ m("storage.key", id=v("$1")) }} {{ m("secret.set") }} '' set_storage_key "$1"
+        differs {{ m("storage.key", id=v("$1")) }} {{ m("secret.set") }} '' set_storage_key "$1" "$encryption_key"
         announce {{ m("storage.key_copy", id=v("$1")) }}
     elif is_made_here; then
         request_secret "$thing" {{ fault("storage.key", id=v("$1")) }} \
@@ -63,11 +65,11 @@ has_other_storage_key() {
     fi
 }
 
-# want_no_pending_key ID: removes the waiting copy of a key once the storage has that key.
+# want_no_pending_key ID: removes the .pending copy of an encryption key once the storage has that key.
 want_no_pending_key() {
-    set -- "/etc/pve/priv/storage/$1.enc"
-    if [ "$phase $call" != 'want apply' ] || [ -z "$makes" ] || [ ! -s "$1" ] || [ ! -e "$1.pending" ]; then return 0; fi
-    if [ "$(cat "$1")" = "$(cat "$1.pending")" ] && [ -n "${secret:-}" ]; then
-        differs "$1.pending" {{ m("storage.key_remove") }} '' run "$1.pending" rm -f "$1.pending"
+    installed_key=/etc/pve/priv/storage/$1.enc pending_key=/etc/pve/priv/storage/$1.enc.pending
+    if ! is_applying || [ -z "$makes" ] || [ ! -s "$installed_key" ] || [ ! -e "$pending_key" ]; then return 0; fi
+    if [ "$(cat "$installed_key")" = "$(cat "$pending_key")" ] && [ -n "${secret:-}" ]; then
+        differs "$pending_key" {{ m("storage.key_remove") }} '' run "$pending_key" rm -f "$pending_key"
     fi
 }

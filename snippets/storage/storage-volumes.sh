@@ -1,30 +1,35 @@
 # ---------------------------------------------------------------------------
 # Keeping the volumes of guests reachable. Proxmox VE changes a storage without looking at them (update in
 # PVE::API2::Storage::Config).
+# A volume's record is "NODE GUEST-TYPE VMID SNAPSHOT KEY VOLUME", with "-" for no snapshot.
 # CHAPTER storage-volumes {{ digest }}
 
-# check_storage_volumes WORD...: refuses each change of the storage $storage_id that may cut off a volume, and then
-# fails. apply checks again just before the change, because /etc/pve may have been unreadable at its start.
+# check_storage_volumes TYPE ID WORD...: refuses each change of the storage that may cut off a volume, and then fails.
+# apply checks again just before the change, because /etc/pve may have been unreadable at its start.
 check_storage_volumes() {
-    thing=storage/$storage_id
+    changed_storage_type=$1 changed_storage=$2 thing=storage/$2
+    shift 2
+    # Only the run that would change the storage tests it.
     if [ -z "$makes" ] || [ "${secret:-$thing}" != "$thing" ] || [ ! -d /etc/pve/nodes ]; then return 0; fi
     if [ "$phase" = want ] && [ "$call" != apply ]; then return 0; fi
     if ! storage_volumes=$(list_storage_volumes); then
-        refuse_storage_change {{ fault("storage.guests_unknown", id=v("$storage_id")) }} \
+        refuse_storage_change {{ fault("storage.guests_unknown", id=v("$changed_storage")) }} \
             {{ m("storage.guests_unknown_do") }}
         return 1
     fi
     if [ -z "$storage_volumes" ] || { [ "$node" != "$maker" ] && ! is_member; }; then return 0; fi
+
+    # thing_is sets $thing_lacks to pairs of lines "-KEY=OLD" and "+KEY=NEW", and $other_is if it is another storage.
     thing_create='' thing_change='' cut_status=0
-    if [ "$storage_id" != local ] && is_new_storage "$storage_id"; then return 0; fi
+    if [ "$changed_storage" != local ] && is_new_storage "$changed_storage"; then return 0; fi
     if thing_is "$@" || [ -n "$other_is" ]; then return 0; fi
     while IFS='=' read -r _ cut_old && IFS='=' read -r cut_key cut_new; do
         cut_key=${cut_key#+}
         cut_volumes=$(printf '%s\n' "$storage_volumes" |
             select_cut_volumes "$cut_key" "$cut_old" "$cut_new" | summarize_volumes)
         if [ -z "$cut_volumes" ]; then continue; fi
-        cut_command=$(as_typed pvesm set "$storage_id" "--$cut_key" "$cut_new") cut_status=1
-        refuse_storage_change {{ fault("storage.cuts_volumes", option=v("$cut_key"), id=v("$storage_id"), volumes=v("$cut_volumes")) }} \
+        cut_command=$(as_typed pvesm set "$changed_storage" "--$cut_key" "$cut_new") cut_status=1
+        refuse_storage_change {{ fault("storage.cuts_volumes", option=v("$cut_key"), id=v("$changed_storage"), volumes=v("$cut_volumes")) }} \
             {{ m("storage.cuts_volumes_do", command=v("$cut_command")) }}
     done <<END
 $thing_lacks
@@ -37,12 +42,12 @@ refuse_storage_change() {
     if [ "$phase" = need ]; then need_failed "$@"; else failed "$1" "$2" "$3" help "$4"; fi
 }
 
-# list_storage_volumes: prints the records of list_guest_disks for the storage $storage_id, and for the LVM storages
+# list_storage_volumes: prints the records of list_guest_disks for $changed_storage, and for the LVM storages
 # that have their base on it. It omits the ISO images and snippets of snapshots, without which a guest still starts.
 list_storage_volumes() {
     storage_volumes=$(list_guest_disks) || return 1
     if [ -z "$storage_volumes" ]; then return 0; fi
-    { cluster_values storage; printf '%s\n' "$storage_volumes"; } | awk -v id="$storage_id" '
+    { cluster_values storage; printf '%s\n' "$storage_volumes"; } | awk -v id="$changed_storage" '
         $1 ~ /^storage\// { if ($2 == "base" && index($3, id ":") == 1) is_built_on_it[substr($1, 9)]; next }
         split($6, part, ":") < 2 || $4 != "-" && part[2] ~ /^(iso|snippets)\// { next }
         part[1] == id || part[1] in is_built_on_it'
@@ -52,18 +57,20 @@ list_storage_volumes() {
 # A VM does not start if the storage lacks the content type of a volume (check_volume_storage_type in PVE::QemuServer).
 select_cut_volumes() {
     if is_storage_change_safe "$@"; then return 0; fi
-    awk -v key="$1" -v old="$2" -v new="$3" -v id="$storage_id" -v node="$node" \
+    awk -v key="$1" -v old="$2" -v new="$3" -v id="$changed_storage" -v node="$node" \
         -v is_mounted="$(has_mountpoint "$@" && echo yes)" '
         function has(list, word) { gsub(/[; ]/, ",", list); return list == "" || index("," list ",", "," word ",") }
         function loses(word) { return has(old, word) && !has(new, word) }
         # These are the narrower types of Proxmox VE 9.3 (content_allows in PVE::Storage::Common).
         key == "content" { gsub(/vm-vol|vm-state/, "images", old); gsub(/ct-vol/, "rootdir", old) }
-        key == "nodes" && !loses($1) { next }
-        { content = $6 ~ /:iso\// ? "iso" : $2 == "lxc" ? "rootdir" : "images" }
-        $5 == "hookscript" || $5 == "cicustom" { content = "snippets" }
-        key == "content" && !(index($6, id ":") == 1 && loses(content)) { next }
+        { guest_node = $1; guest_type = $2; guest_key = $5; volume = $6 }
+        key == "nodes" && !loses(guest_node) { next }
+        { content = guest_type == "lxc" ? "rootdir" : "images" }
+        volume ~ /:iso\// { content = "iso" }
+        guest_key == "hookscript" || guest_key == "cicustom" { content = "snippets" }
+        key == "content" && !(index(volume, id ":") == 1 && loses(content)) { next }
         # The mounts of other nodes are unknown.
-        is_mounted && $1 == node { next }
+        is_mounted && guest_node == node { next }
         { print }'
 }
 
@@ -79,8 +86,8 @@ is_storage_change_safe() {
         monhost) printf '%s\n' "$2" "$3" | have_common_monitor ;;
         # The "secret" command sets the password or key of the new account along with its name.
         username | domain)
-            [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$storage_id.keyring" ||
-                [ "$storage_type $2 $3" = 'cephfs  admin' ]
+            [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$changed_storage.keyring" ||
+                { [ "$changed_storage_type" = cephfs ] && [ -z "$2" ] && [ "$3" = admin ]; } # the default user
             ;;
         *) is_word "$1" {{ safe_storage_options }} ;;
     esac

@@ -8,7 +8,8 @@ want_storage() {
     shift 2
     # This storage is built in, even if storage.cfg does not list it yet.
     if [ "$storage_id" = local ]; then storage_add='pvesm set local'; fi
-    check_storage_volumes "type=$storage_type" "$@" || return 0
+    check_storage_volumes "$storage_type" "$storage_id" "type=$storage_type" "$@" || return 0
+    # want_thing gives this advice if one of the FIXED options differs.
     other_do={{ m("storage.other_do", id=v("$storage_id")) }}
     want_thing "storage/$storage_id" "$storage_add" "pvesm set $storage_id" "type=$storage_type" "$@"
 }

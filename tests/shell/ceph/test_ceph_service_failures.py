@@ -171,7 +171,7 @@ def test_a_file_system_needs_an_active_metadata_server(tmp_path: Path, change: s
 
 
 STORAGE = """
-want_storage() { storage_id=$2; echo "event: want $*"; if responds add; then stored_type=cephfs; fi; }
+want_storage() { echo "event: want $*"; if responds add; then stored_type=cephfs; fi; }
 pvesm() { responds pvesm && stored_disable=0; }
 stored_disable=1
 """

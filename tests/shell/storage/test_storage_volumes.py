@@ -59,9 +59,9 @@ def list_refusals(pve: Path, storage: str, words: str, setup: str = "") -> list[
         failed() {{ echo "failed $2: $3"; }}
         is_mounted() {{ [ "$1" = / ]; }}
         is_new_storage() {{ ! value_of "storage/$1" type; }}
-        phase=need call=apply makes=yes node=pve1 maker=pve1 storage_type=rbd storage_id={storage}
+        phase=need call=apply makes=yes node=pve1 maker=pve1
         {setup}
-        check_storage_volumes -- {shlex.join(words.split())}"""
+        check_storage_volumes rbd {storage} -- {shlex.join(words.split())}"""
     return run_runtime(commands).splitlines()
 
 
@@ -169,6 +169,6 @@ def test_diff_states_the_risk_for_snippets(tmp_path: Path) -> None:
 def test_the_narrower_content_types_also_hold_volumes() -> None:
     records = "pve1 qemu-server 100 - scsi0 nas:a\npve1 lxc 200 - rootfs nas:b"
     commands = f"""{read_chapters("storage-volumes")}
-        storage_id=nas node=pve1
+        changed_storage=nas node=pve1
         echo '{records}' | select_cut_volumes content ct-vol,vm-vol images"""
     assert run_runtime(commands).splitlines() == records.splitlines()[1:]
