@@ -9,6 +9,8 @@
 #   text        the new file
 #   changes     "-NAME" for each parameter that leaves, and "+PARAMETERS" if those differ; nothing if the file is right
 #   replaced    a line "SELECTOR WORD..." for each selector, with the words that the file has for it
+#
+# Present[SELECTOR] has the file's words, and Former[SELECTOR] those to put back. Each word follows a space.
 
 BEGIN { read_environment() }
 NR == 1 { sort_words($0) }

@@ -77,6 +77,6 @@ warn_of_enabled_features() {
 
 # does_boot_pinned_kernel: returns whether each default boot entry has the kernel that is pinned for the next boot.
 does_boot_pinned_kernel() {
-    set -- "$(get_next_boot_pin)"
-    ! list_default_kernels | grep -q -v -x -F -e "${1:-$(get_pinned_kernel)}"
+    one_time_pin=$(get_next_boot_pin)
+    ! list_default_kernels | grep -q -v -x -F -e "${one_time_pin:-$(get_pinned_kernel)}"
 }

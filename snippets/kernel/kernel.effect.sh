@@ -1,7 +1,10 @@
-# --- The effect of the kernel settings: at the next boot, and in the running kernel unless a reboot is pending
+# --- The effect of the kernel settings: at the next boot, and in the running kernel unless a reboot is pending.
+# A boot entry is "PLACE NAME STATE FILES PARAMETERS...". The "next" entries are those that an update would write. A
+# selector is the name of a parameter that replaces others of that name. $reboot_reasons lists the parameters and
+# modules that are waiting for a reboot.
 
-# expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
-# that nothing overrides one.
+# expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have these
+# parameters, and that nothing overrides one.
 expect_kernel_parameters() {
     if [ "$phase" != want ] || is_outdated boot-entries; then return 0; fi
     lost_parameters=$({ list_present_entries && list_next_entries; } | list_lost_parameters "$1" "${2:-}")
@@ -33,7 +36,10 @@ list_lost_parameters() {
         }
         $2 == "default" && $3 == "linux" {
             split("", has)
-            for (i = 5; i <= NF; i++) has[last[get_name($i)] = $i]
+            for (i = 5; i <= NF; i++) {
+                has[$i] = 1
+                last[get_name($i)] = $i
+            }
             for (i = 1; i <= count; i++) {
                 name = get_name(wanted[i])
                 is_overridden = index(ENVIRON["selectors"], " " name " ") && last[name] != last_wanted[name]
@@ -71,7 +77,7 @@ report_override() {
         {{ m("boot.overridden_do") }} false
 }
 
-# expect_module_options: tests each option in our file of /etc/modprobe.d.
+# expect_module_options: tests that each option in /etc/modprobe.d/zz-pvegen.conf is in effect.
 expect_module_options() {
     if [ "$phase" != want ] || is_outdated initramfs || is_outdated boot-entries; then return 0; fi
     boot_parameters=$(list_present_entries | print_default_parameters)
@@ -82,16 +88,16 @@ expect_module_options() {
 # expect_module_option 'MODULE OPTION': tests that the option is the last of its name that the module gets, and that
 # the loaded module has its value. modprobe appends those of the command line (kmod_config_parse_kcmdline in libkmod).
 expect_module_option() {
-    set -- "${1%% *}" "${1#* }"
+    tested_module=${1%% *} tested_option=${1#* }
     option_source=$({
         # modprobe reads its files in the order of their names, whatever their directories.
         read_modprobe_settings | sed -E 's,^[^ ]*/([^ ]*) ,\1 &,' | sort -s -k 1,1 | cut -d ' ' -f 2-
         printf '%s\n' "${boot_parameters:-$(cat /proc/cmdline)}" | tr ' ' '\n' | sed -n 's/^\([^.=]*\)[.]/- \1 /p'
-    } | find_overriding_source "$1" "$2")
+    } | find_overriding_source "$tested_module" "$tested_option")
     case $option_source in
-        '') if ! is_word "$1" "$reboot_reasons"; then expect_loaded_option "$1" "$2"; fi ;;
-        -) report_override "$1.$2" {{ m("boot.command_line") }} ;;
-        *) report_override "$1.$2" "$option_source" ;;
+        '') is_word "$tested_module" "$reboot_reasons" || expect_loaded_option "$tested_module" "$tested_option" ;;
+        -) report_override "$tested_module.$tested_option" {{ m("boot.command_line") }} ;;
+        *) report_override "$tested_module.$tested_option" "$option_source" ;;
     esac
 }
 
@@ -115,10 +121,10 @@ find_overriding_source() {
 # and switches in forms of their own, so those are not compared.
 expect_loaded_option() {
     actual=$(cat "/sys/module/$1/parameters/$(printf '%s' "${2%%=*}" | tr - _)" 2>/dev/null)
-    set -- "$1" "$2" "$(print_as_number "$actual")" "$(print_as_number "${2#*=}")"
-    if [ -z "$3" ] || [ -z "$4" ]; then return 0; fi
+    loaded_number=$(print_as_number "$actual") described_number=$(print_as_number "${2#*=}")
+    if [ -z "$loaded_number" ] || [ -z "$described_number" ]; then return 0; fi
     leave_to_people {{ check("boot.option", module=v("$1"), option=v("$2")) }} {{ m("boot.option_todo") }} \
-        {{ m("boot.option_do", module=v("$1")) }} test "$3" = "$4"
+        {{ m("boot.option_do", module=v("$1")) }} test "$loaded_number" = "$described_number"
 }
 
 # print_as_number VALUE: prints a decimal number as it is, a switch as 0 or 1, and nothing for any other value.
@@ -126,7 +132,7 @@ print_as_number() {
     printf '%s\n' "$1" | sed -n -E 's/^[Yy]$/1/; s/^[Nn]$/0/; /^(0|[1-9][0-9]*)$/p'
 }
 
-# expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot.
+# expect_modules_loadable MODULE...: tests that no modprobe rule or kernel parameter blocks these modules at boot.
 expect_modules_loadable() {
     if [ "$phase" != want ] || is_outdated initramfs || is_outdated boot-entries; then return 0; fi
     modprobe_rules=$(read_modprobe_rules)

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # Kernel parameters and modules: their requirements, and their effect on the running kernel.
+# "The tool" is proxmox-boot-tool, which copies the kernels to the EFI system partitions.
 # CHAPTER kernel {{ digest }}
 
 # need_boot_loader: requires a boot loader whose entries the script can update.

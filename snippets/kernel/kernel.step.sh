@@ -10,7 +10,8 @@ step_kernel() {
     # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
     undo_kernel_pin
 {% endif %}
-    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them. The first argument
+    # lists the modules that get options or are blacklisted.
     begin_kernel_step {{ configured | string }}{% for file in files %} \
         {{ file.path }}{% endfor %}
 
@@ -27,7 +28,7 @@ step_kernel() {
     need_loadable_module {{ module }}
 {% endfor %}
 {% for file in files %}
-    on_change {{ file.follow_up | string }}
+    on_change {{ file.follow_up | string }}{% if not file.follow_up %} # no boot file is rebuilt{% endif +%}
     want_file {{ file.path }} 644 {{ file.text | heredoc }}
 {% endfor %}
     on_change boot-entries
@@ -45,6 +46,9 @@ step_kernel() {
 {% endfor %}
     # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
     # "update-grub" or "proxmox-boot-tool refresh", and for modules {% if packages_by == "rpm" %}"make-initrd"{% else %}"update-initramfs -u -k all"{% endif %}.
+{% if not parameters %}
+    # No kernel parameters are described.
+{% endif %}
     finish_kernel_step {{ parameters | string }}
 {% if parameters %}
     expect_kernel_parameters {{ parameters | string }} {{ selectors | string }}

@@ -2,7 +2,7 @@
 # Described sysctl settings.
 # CHAPTER sysctl {{ digest }}
 
-# begin_sysctl_step [etcnet]: reads the settings of the node's other files into $other_sysctls.
+# begin_sysctl_step [etcnet]: reads the node's other sysctl files, to find conflicts. Sets $other_sysctls.
 begin_sysctl_step() {
     if [ "$phase" != want ]; then return 0; fi
     other_sysctls=$(list_sysctl_files "${1:-}" | read_sysctl_files)
@@ -12,6 +12,7 @@ begin_sysctl_step() {
 # rest. systemd-sysctl sorts them by name, and a file hides those of the same name in later directories (sysctl.d(5)).
 # etcnet applies its own files when the network starts (network.init, ifup-common).
 list_sysctl_files() {
+    # Each line starts with "NAME/" while it is sorted.
     find /etc/sysctl.d/ /run/sysctl.d/ /usr/local/lib/sysctl.d/ /usr/lib/sysctl.d/ /lib/sysctl.d/ -maxdepth 1 \
         -name '*.conf' 2>/dev/null | awk -F / '!seen[$NF]++ && $NF != "zz-pvegen.conf" {
             print $NF "/" ($NF > "zz-pvegen.conf" ? "later " : "other ") $0 }' | sort -t / -k 1,1 | cut -d / -f 2-
@@ -41,8 +42,9 @@ read_sysctl_files() {
 # not count if yet another one sets VALUE again.
 list_conflicting_files() {
     printf '%s\n' "$other_sysctls" | value=$3 awk -F '\t' -v kind="$1" -v key="$(printf '%s' "$2" | tr / .)" '
-        $1 != kind || $3 != key { next }
-        $4 "" != ENVIRON["value"] "" { if (!index(files " ", " " $2 " ")) files = files " " $2; next }
+        { file_kind = $1; file = $2; file_key = $3; file_value = $4 }
+        file_kind != kind || file_key != key { next }
+        file_value "" != ENVIRON["value"] "" { if (!index(files " ", " " file " ")) files = files " " file; next }
         kind == "later" { files = "" }
         END { print substr(files, 2) }'
 }
@@ -50,25 +52,26 @@ list_conflicting_files() {
 # want_sysctl KEY VALUE [interface|firewall]: ensures that the running kernel has this value, and tests that nothing
 # overrides it. "interface" marks the key of a described interface, and "firewall" one that pve-firewall sets otherwise.
 want_sysctl() {
-    sysctl_found=$(read_sysctl "$1") || sysctl_found=-
+    sysctl_key=$1 sysctl_value=$2 sysctl_kind=${3:-}
+    sysctl_found=$(read_sysctl "$sysctl_key") || sysctl_found=-
     if [ "$phase" = need ]; then
-        need_sysctl_key "$1" "${3:-}"
-        if [ "$sysctl_found" != "$2" ]; then need_ipv6_unused "$1" "$2"; fi
+        need_sysctl_key "$sysctl_key" "$sysctl_kind"
+        if [ "$sysctl_found" != "$sysctl_value" ]; then need_ipv6_unused "$sysctl_key" "$sysctl_value"; fi
         return 0
     fi
-    if [ "$sysctl_found" != "$2" ]; then
-        if is_changing && [ "$sysctl_found" != - ]; then record_entry "$1" "$sysctl_found"; fi
+    if [ "$sysctl_found" != "$sysctl_value" ]; then
+        if is_changing && [ "$sysctl_found" != - ]; then record_entry "$sysctl_key" "$sysctl_found"; fi
         has_changed_sysctls=yes
-        report_sysctl_change "$1" "$2"
+        report_sysctl_change "$sysctl_key" "$sysctl_value"
     else
-        want_entry "$1 = $2" "$1" "$2"
-        if may_be_reset "$1"; then conditionally report_sysctl_change "$1" "$2"; fi
+        want_entry "$sysctl_key = $sysctl_value" "$sysctl_key" "$sysctl_value"
+        if may_be_reset "$sysctl_key"; then conditionally report_sysctl_change "$sysctl_key" "$sysctl_value"; fi
     fi
-    sysctl_files=$(list_conflicting_files later "$1" "$2")
-    if [ "${3:-}" = firewall ] && is_iptables_firewall_enabled; then sysctl_files=/etc/pve/firewall/cluster.fw; fi
+    sysctl_files=$(list_conflicting_files later "$sysctl_key" "$sysctl_value")
+    if [ "$sysctl_kind" = firewall ] && is_iptables_firewall_enabled; then sysctl_files=/etc/pve/firewall/cluster.fw; fi
     if [ -n "$sysctl_files" ]; then
         actual=''
-        leave_to_people {{ fault("sysctl.overridden", key=v("$1"), path=v("$sysctl_files")) }} "$1" \
+        leave_to_people {{ fault("sysctl.overridden", key=v("$sysctl_key"), path=v("$sysctl_files")) }} "$sysctl_key" \
             {{ m("sysctl.overridden_todo") }} {{ m("sysctl.overridden_do") }} false
     fi
 }
@@ -111,12 +114,12 @@ need_sysctl_key() {
 # address that it removes.
 need_ipv6_unused() {
     case $1=$2 in *=0) return 0 ;; net.ipv6.conf.*.disable_ipv6=*) ;; *) return 0 ;; esac
-    ipv6_used=" $(print_login_connection) $(print_corosync_links <"$(existing /etc/corosync/corosync.conf)") "
+    ipv6_connections=" $(print_login_connection) $(print_corosync_links <"$(existing /etc/corosync/corosync.conf)") "
     ipv6_interface=${1#net.ipv6.conf.}
-    ipv6_used=$(ip -o -6 address show | used=$ipv6_used awk -v name="${ipv6_interface%.*}" '
+    ipv6_used=$(ip -o -6 address show | used=$ipv6_connections awk -v name="${ipv6_interface%.*}" '
         BEGIN { gsub(/\//, ".", name); used = ENVIRON["used"]; gsub(/[\n%]/, " ", used) }
-        { sub(/\/.*/, "", $4) }
-        (name == "all" || name == "default" || name == $2) && index(used, " " $4 " ") { print $4; exit }')
+        { nic = $2; address = $4; sub(/\/.*/, "", address) }
+        (name == "all" || name == "default" || name == nic) && index(used, " " address " ") { print address; exit }')
     if [ -n "$ipv6_used" ]; then
         need_failed {{ fault("sysctl.ipv6_used", key=v("$1"), address=v("$ipv6_used")) }} {{ m("sysctl.ipv6_used_do") }}
     fi

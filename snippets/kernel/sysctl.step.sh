@@ -1,4 +1,5 @@
 step_sysctl() {
+    # Reads the node's other sysctl files, to find conflicts. The argument names a network manager that has such files.
     begin_sysctl_step {{ "etcnet" if has_etcnet else "" }}
     # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \

@@ -1,4 +1,6 @@
-# --- State-changing functions of drift detection: findings, receipt, mail and metrics
+# --- State-changing functions of drift detection: findings, receipt, mail and metrics.
+# $watch_found has the findings of this check, and $watch_had those of the last; "told" marks a reported one.
+# Descriptor 7 holds the lock of the checks, which no program that may hang must inherit.
 
 # begin_watch: installs the script that the timer runs, and the one that removes the watch in a rollback.
 begin_watch() {
@@ -24,7 +26,7 @@ wait_for_other_runs() {
 # begin_sharing: takes the cluster-wide lock under which a node decides which shared findings it reports. Fails without
 # quorum.
 begin_sharing() {
-    has_quorum && within 300 lock_sharing 2>/dev/null && watch_shares=yes
+    has_quorum && within 300 lock_sharing 2>/dev/null && holds_sharing_lock=yes
 }
 
 # lock_sharing: tries to take the lock like cfs_lock in PVE/Cluster.pm: only one node can create the directory. Setting
@@ -39,8 +41,9 @@ lock_sharing() {
 # end_sharing: publishes this node's reported findings in /etc/pve, and releases the lock. It removes the lists of
 # offline nodes, which assign_shared_findings has already taken into account.
 end_sharing() {
-    list_findings told accepted | awk -F '\t' '{ print $9 == "" ? $4 : $9 }' >/etc/pve/local/pvegen-watch
-    if [ -z "${watch_shares:-}" ]; then return 0; fi
+    list_findings told accepted | awk -F '\t' "$awk_finding_fields"'{ print get_finding_id() }' \
+        >/etc/pve/local/pvegen-watch
+    if [ -z "${holds_sharing_lock:-}" ]; then return 0; fi
     for other in $other_nodes; do
         if ! is_up "${other%%=*}"; then rm -f "/etc/pve/nodes/${other%%=*}/pvegen-watch"; fi
     done
@@ -89,6 +92,8 @@ mail_root() {
         watch_mail=$(printf '%s\n' 'To: root' "Subject: $1" 'Auto-Submitted: auto-generated' 'MIME-Version: 1.0' \
             'Content-Type: text/plain; charset=UTF-8' 'Content-Transfer-Encoding: 8bit' '' "$2")
     fi
+
+    # The unsent mail and the last error are kept for the next check.
     watch_unsent=$watch_mail watch_error=$(read_watch_state error)
     if [ -z "$watch_mail$watch_error" ]; then return 0; fi
     # If postfix cannot write to its queue, it retries forever (mail_queue_enter).
@@ -121,12 +126,13 @@ save_watch_receipt() {
     watch_receipt=/var/log/pvegen/$cluster.watch.receipt
     rm -f "$watch_receipt"
     if [ ! -e /run/pvegen/watch.receipt ]; then return 0; fi
-    watch_text=$(printf '%s\n' "$watch_found" | awk -v seconds="$watch_seconds" '
-        part == "found" && $2 == "accepted" { accepted[$3]; all = !some }
-        part == "found" && NF && $2 != "accepted" { bad[$3]; some = 1; all = 0 }
+    watch_text=$(printf '%s\n' "$watch_found" | awk -v seconds="$watch_seconds" "$awk_finding_fields"'
+        part == "found" && $STATE == "accepted" { accepted[$STEP]; has_accepted = 1 }
+        part == "found" && NF && $STATE != "accepted" { open[$STEP]; has_open = 1 }
         part == "found" || /^digest / { next }
-        all && /^status 1$/ { $0 = "status 0" }
-        /^step .* failed$/ && (all || $2 in accepted && !($2 in bad)) { sub(/failed$/, "accepted") }
+        { is_all_accepted = has_accepted && !has_open }
+        is_all_accepted && /^status 1$/ { $0 = "status 0" }
+        /^step .* failed$/ && (is_all_accepted || $2 in accepted && !($2 in open)) { sub(/failed$/, "accepted") }
         { print }
         END { print "watch " seconds }' FS='\t' part=found - FS=' ' part=receipt /run/pvegen/watch.receipt)
     watch_sum=$(printf '%s\n' "$watch_text" | sha256sum | short_digest)

@@ -7,6 +7,14 @@
 #   left      left to another node, which reports it
 #   accepted  accepted by an administrator
 # KIND is "aborted" if verify did not finish, and otherwise empty.
+# $watch_found has the findings of this check, $watch_had those of the last, and $watch_first those that a repeated
+# check must confirm. Descriptor 7 holds the lock of the checks.
+
+# shellcheck disable=SC2016 # for awk
+awk_finding_fields='
+    BEGIN { SINCE = 1; STATE = 2; STEP = 3; TEXT = 4; DIFF = 5; FOUND = 6; HELP = 7; KIND = 8; ID = 9 }
+    function get_finding_id() { return $ID == "" ? $TEXT : $ID }
+'
 
 # run_watch_check: runs a check, and reports what has changed. Exits with 1 while a reported finding is unresolved.
 run_watch_check() {
@@ -33,7 +41,7 @@ run_watch_check() {
             assign_shared_findings new left
         fi
     fi
-    report_findings
+    report_findings "$watch_last"
     save_findings
     save_watch_receipt
     if [ -n "$(list_findings told)$(read_watch_state error)" ]; then exit 1; fi
@@ -61,18 +69,19 @@ read_watch_state() {
 
 # list_findings STATE...: prints the findings in $watch_found that have one of these states.
 list_findings() {
-    printf '%s\n' "$watch_found" | awk -F '\t' -v how=" $* " 'index(how, " " $2 " ")'
+    printf '%s\n' "$watch_found" | awk -F '\t' -v states=" $* " "$awk_finding_fields"'index(states, " " $STATE " ")'
 }
 
 # parse_findings <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state,
 # unless its diff has changed. A repeated check adds no findings, and an aborted one removes none. Neither does a step
 # that has skipped a difference because of an upgrade.
 parse_findings() {
-    old_texts=$texts_without_ids \
+    # shellcheck disable=SC2016 # for awk
+    with_old_failure_texts \
         awk -F '\t' -v OFS='\t' -v now="$(date '+%Y-%m-%d %H:%M')" -v is_repeated="${watch_first:+yes}" \
         -v others="$(printf '%s\n' "$other_nodes" | sed 's/=[^ ]*//g; s/ /|/g')" \
         -v cluster_steps=" $cluster_steps " -v deferred={{ m("upgrade.deferred") }} \
-        -v cut_off={{ m("watch.cut_off_failed") }} "$awk_is_same_failure"'
+        -v cut_off={{ m("watch.cut_off_failed") }} "$awk_finding_fields$awk_is_same_failure"'
         function begin_finding(its_step, its_text, its_id) {
             end_finding()
             step = its_step; what = its_text; state = "new"; kind = ""
@@ -101,10 +110,11 @@ parse_findings() {
                 id ~ /^(links[.](work|loaded)|peers[.](authkey|clock))$/ ||
                 step ~ /^(manager|watch)$/ && others != "" && id ~ "(^|[ =])(" others ")([ |]|$)"
         }
+        # An earlier finding starts with its date.
         /^[0-9]+-/ {
             old_line[++count] = $0
-            old_since[count] = $1; old_state[count] = $2; old_step[count] = $3; old_diff[count] = $5
-            old_id[count] = $9 == "" ? $4 : $9
+            old_since[count] = $SINCE; old_state[count] = $STATE; old_step[count] = $STEP; old_diff[count] = $DIFF
+            old_id[count] = get_finding_id()
             next
         }
         { gsub(/\t/, " ") }
@@ -140,24 +150,24 @@ parse_findings() {
 # assign_shared_findings UNREPORTED OFFLINE: sets the state of the shared findings from the lists in /etc/pve. A finding
 # that another node has reported becomes "left", or OFFLINE if that node is offline. All others become UNREPORTED.
 assign_shared_findings() {
-    watch_here='' watch_gone=''
+    online_lists='' offline_lists=''
     for other in $other_nodes; do
-        watch_tells=$(existing "/etc/pve/nodes/${other%%=*}/pvegen-watch")
+        reported_list=$(existing "/etc/pve/nodes/${other%%=*}/pvegen-watch")
         if has_quorum && ! is_up "${other%%=*}"; then
-            watch_gone="$watch_gone $watch_tells"
+            offline_lists="$offline_lists $reported_list"
         else
-            watch_here="$watch_here $watch_tells"
+            online_lists="$online_lists $reported_list"
         fi
     done
-    # shellcheck disable=SC2086 # split into words on purpose
-    watch_found=$(printf '%s\n' "$watch_found" | old_texts=$texts_without_ids \
-        awk -F '\t' -v OFS='\t' -v unreported="$1" "$awk_is_same_failure"'
-        how != "" { reported[++count] = $0; state[count] = how; next }
-        $2 ~ /^(shared|left)$/ {
-            $2 = unreported
-            for (i = 1; i <= count; i++) if (is_same_failure($9 == "" ? $4 : $9, reported[i])) $2 = state[i]
+    # shellcheck disable=SC2016,SC2086 # awk text, and lists of files
+    watch_found=$(printf '%s\n' "$watch_found" | with_old_failure_texts \
+        awk -F '\t' -v OFS='\t' -v unreported="$1" "$awk_finding_fields$awk_is_same_failure"'
+        list_state != "" { reported[++count] = $0; state[count] = list_state; next }
+        $STATE ~ /^(shared|left)$/ {
+            $STATE = unreported
+            for (i = 1; i <= count; i++) if (is_same_failure(get_finding_id(), reported[i])) $STATE = state[i]
         }
-        { print }' how="$2" $watch_gone how=left $watch_here how= -)
+        { print }' list_state="$2" $offline_lists list_state=left $online_lists list_state= -)
 }
 
 # does_peer_report: returns whether another node reports for this one, which has no quorum. That is a node with quorum

@@ -2,9 +2,9 @@ watch_word='' accepted_step=''
 
 # parse_watch_argument WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
 parse_watch_argument() {
-    case $watch_word-$1 in
-        -now | -off | -accept) watch_word=$1 ;;
-        accept-*) [ -z "$accepted_step" ] && is_word "$1" "$step_names" && accepted_step=$1 ;;
+    case $watch_word in
+        '') case $1 in now | off | accept) watch_word=$1 ;; *) false ;; esac ;;
+        accept) [ -z "$accepted_step" ] && is_word "$1" "$step_names" && accepted_step=$1 ;;
         *) false ;;
     esac
 }

@@ -4,7 +4,8 @@
 mark_outages() {
     awk -F '\t' -v OFS='\t' -v node_offline={{ m("watch.offline", name="@NODE@") }} \
         -v link_down={{ m("watch.link_down", link="@LINK@", name="@NODE@") }} \
-        -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} "$awk_members"'
+        -v no_quorum={{ m("watch.no_quorum", node=v("$node")) }} -v no_quorum_help={{ m("watch.no_quorum_do") }} \
+        "$awk_finding_fields$awk_members"'
         function fill(text, name, link) {
             gsub(/@NODE@/, name, text)
             gsub(/@LINK@/, link, text)
@@ -19,18 +20,19 @@ mark_outages() {
             }
             return text
         }
-        function mark(fault) { $4 = fault; $6 = ""; $8 = "outage" }
-        $9 ~ /^watch[.]up[|]/ { mark(fill(node_offline, substr($9, index($9, "=") + 1))) }
-        $9 == "links.work" && $6 ~ /^[^ ]+: link [0-9]/ { mark(describe_links($6)) }
-        $9 ~ /^cluster[.]in_quorum[|]/ && format_members($6) ~ /(^|\n)cluster [^ ]+ 0/ {
+        function mark(fault) { $TEXT = fault; $FOUND = ""; $KIND = "outage" }
+        $ID ~ /^watch[.]up[|]/ { mark(fill(node_offline, substr($ID, index($ID, "=") + 1))) }
+        $ID == "links.work" && $FOUND ~ /^[^ ]+: link [0-9]/ { mark(describe_links($FOUND)) }
+        $ID ~ /^cluster[.]in_quorum[|]/ && format_members($FOUND) ~ /(^|\n)cluster [^ ]+ 0/ {
             mark(no_quorum)
-            $7 = no_quorum_help
+            $HELP = no_quorum_help
         }
-        $3 == "health" || $9 ~ /^health[.]/ { $8 = "outage" }
+        $STEP == "health" || $ID ~ /^health[.]/ { $KIND = "outage" }
         NF { print }'
 }
 
 # summarize_outages <MARKED-FINDINGS: prints the first three outages on one line, for the subject of a mail.
 summarize_outages() {
-    awk -F '\t' '$8 == "outage" { print $4 }' | paste -s -d , - | sed -E 's/, ?/, /g; s/^(([^,]*, ){3}).*/\1.../'
+    awk -F '\t' "$awk_finding_fields"'$KIND == "outage" { print $TEXT }' |
+        paste -s -d , - | sed -E 's/, ?/, /g; s/^(([^,]*, ){3}).*/\1.../'
 }

@@ -1,14 +1,17 @@
-# --- The output of a check: to the journal, by mail to root, and for node_exporter
+# --- The output of a check: to the journal, by mail to root, and for node_exporter.
+# $watch_found has the findings of this check, and $watch_had those of the last. A finding's STATE is new, told
+# (reported), left (to another node) or accepted. "gone" marks a resolved one in a report.
 
-# report_findings: prints the findings. Root gets one mail about new ones, and one when all are resolved.
+# report_findings LAST-CHECK-TIME: prints the findings. Root gets one mail about new ones, and one when all are gone.
 report_findings() {
-    watch_steps=$(list_findings new | mark_outages | awk -F '\t' '$8 != "outage" { print $3 }' | sort -u | paste -s -d ' ' -)
+    watch_steps=$(list_findings new | mark_outages |
+        awk -F '\t' "$awk_finding_fields"'$KIND != "outage" { print $STEP }' | sort -u | paste -s -d ' ' -)
     watch_outages=$(list_findings new | mark_outages | summarize_outages)
     watch_subject='' watch_remark='' watch_shown=$watch_found
     watch_title={{ m("text.begins", node=v("$node"), cluster=v("$cluster"), call="watch") }}
     if [ -n "$watch_steps$watch_outages" ]; then
         set_alert_headings
-        if [ -n "$watch_last" ]; then watch_remark={{ m("watch.since", time=v("$watch_last")) }}; fi
+        if [ -n "$1" ]; then watch_remark={{ m("watch.since", time=v("$1")) }}; fi
         watch_found=$(printf '%s\n' "$watch_found" | sed 's/\tnew\t/\ttold\t/')
         watch_shown=$(list_findings told)
     elif [ -z "$(list_findings told)" ] && printf '%s\n' "$watch_had" | cut -f 2 | grep -q -x told; then
@@ -37,10 +40,10 @@ set_alert_headings() {
 # can_apply_help: returns whether apply corrects a reported finding. All other findings carry their own advice. A
 # script of another build must not be applied.
 can_apply_help() {
-    list_findings told | awk -F '\t' '
-        $7 $8 == "" || $9 == "net.runs" { found = 1 }
-        $9 ~ /^build[.](other|unrecorded)/ { is_other_build = 1 }
-        END { exit !found || is_other_build }'
+    list_findings told | awk -F '\t' "$awk_finding_fields"'
+        ($HELP == "" && $KIND == "") || $ID == "net.runs" { is_drift = 1 }
+        $ID ~ /^build[.](other|unrecorded)/ { is_other_build = 1 }
+        END { exit !is_drift || is_other_build }'
 }
 
 # get_last_check_time: prints when the last check ended; nothing if apply has run since.
@@ -73,13 +76,17 @@ print_watch_report() {
 # format_findings_as_tap <FINDINGS: prints the findings as TAP. Diffs are left out, because they contain file contents.
 format_findings_as_tap() {
     awk -F '\t' -v accepted={{ m("watch.accepted") }} -v left={{ m("watch.left") }} \
-        -v resolved={{ m("watch.resolved") }} '
+        -v resolved={{ m("watch.resolved") }} "$awk_finding_fields"'
         function detail(key, text) { if (text != "") print "      " key ": |2\n        " text }
-        NF { print "# Subtest: " $3 }
-        $2 == "accepted" { print "    ok 1 - " $4 " # SKIP " accepted " (" $1 ")" }
-        $2 == "left" { print "    ok 1 - " $4 " # SKIP " left " (" $1 ")" }
-        $2 == "gone" { print "    ok 1 - changed: " resolved ": " $4 " (" $1 ")\nok 1 - " $3 }
-        $2 == "told" { print "    not ok 1 - " $4 " (since " $1 ")"; detail("found", $6); detail("help", $7) }'
+        NF { print "# Subtest: " $STEP }
+        $STATE == "accepted" { print "    ok 1 - " $TEXT " # SKIP " accepted " (" $SINCE ")" }
+        $STATE == "left" { print "    ok 1 - " $TEXT " # SKIP " left " (" $SINCE ")" }
+        $STATE == "gone" { print "    ok 1 - changed: " resolved ": " $TEXT " (" $SINCE ")\nok 1 - " $STEP }
+        $STATE == "told" {
+            print "    not ok 1 - " $TEXT " (since " $SINCE ")"
+            detail("found", $FOUND)
+            detail("help", $HELP)
+        }'
 }
 
 # print_watch_status: prints the result of the last check, and exits.
@@ -104,9 +111,10 @@ print_watch_status() {
 accept_step() {
     wait_for_other_runs
     collect_findings "$1"
-    watch_accepted=$(printf '%s\n' "$watch_found" | awk -F '\t' -v OFS='\t' -v step="$1" '
-        $3 == step { $2 = "accepted"; print }')
-    watch_why=$(list_findings new | awk -F '\t' '$3 == "watch" { print $4 }')
+    watch_accepted=$(printf '%s\n' "$watch_found" | awk -F '\t' -v OFS='\t' -v step="$1" "$awk_finding_fields"'
+        $STEP == step { $STATE = "accepted"; print }')
+    # A check that was aborted leaves a finding for the step "watch".
+    watch_why=$(list_findings new | awk -F '\t' "$awk_finding_fields"'$STEP == "watch" { print $TEXT }')
     if [ -z "$watch_accepted" ] && [ -n "$watch_why" ]; then
         say {{ m("watch.not_seen", why=v("$watch_why")) }}
         exit 1
@@ -115,7 +123,7 @@ accept_step() {
         return 0
     fi
     watch_found=$(
-        printf '%s\n' "$watch_had" | awk -F '\t' -v step="$1" 'NF && $3 != step'
+        printf '%s\n' "$watch_had" | awk -F '\t' -v step="$1" "$awk_finding_fields"'NF && $STEP != step'
         printf '%s\n' "$watch_accepted"
     )
     save_findings
@@ -125,9 +133,9 @@ accept_step() {
 # format_metrics: prints the metrics for node_exporter. Findings that are accepted, or left to another node, do not
 # count.
 format_metrics() {
-    watch_bad=$(list_findings told | cut -f 3 | tr '\n' ' ')
-    if [ -n "$watch_bad" ]; then watch_as=0; else watch_as=1; fi
-    printf 'pvegen_as_described{cluster="%s"} %s\n' "$cluster" "$watch_as"
+    drifted_steps=$(list_findings told | cut -f 3 | tr '\n' ' ')
+    if [ -n "$drifted_steps" ]; then metric_value=0; else metric_value=1; fi
+    printf 'pvegen_as_described{cluster="%s"} %s\n' "$cluster" "$metric_value"
     printf 'pvegen_last_look_seconds{cluster="%s"} %s\n' "$cluster" "$(date +%s)"
     for certificate in $(pve_answers 2 7>&- && echo /etc/pve/local/pve*-ssl.pem); do
         if [ ! -e "$certificate" ]; then continue; fi
@@ -136,7 +144,7 @@ format_metrics() {
         printf 'pvegen_certificate_days{cluster="%s",file="%s"} %s\n' "$cluster" "${certificate##*/}" "$watch_end"
     done
     for watch_step in $step_names; do
-        if is_word "$watch_step" "$watch_bad"; then watch_as=0; else watch_as=1; fi
-        printf 'pvegen_step_as_described{cluster="%s",step="%s"} %s\n' "$cluster" "$watch_step" "$watch_as"
+        if is_word "$watch_step" "$drifted_steps"; then metric_value=0; else metric_value=1; fi
+        printf 'pvegen_step_as_described{cluster="%s",step="%s"} %s\n' "$cluster" "$watch_step" "$metric_value"
     done
 }

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Drift detection ("watch"): a timer runs verify on this node. Root gets one mail when the node drifts from the
 # description, and one when that is resolved. A problem that several nodes see is reported by one of them.
+# $watching is set in that run of verify.
 # CHAPTER watch {{ digest }}
 
 # want_watch SCHEDULE: ensures that a systemd timer runs verify from the last applied script.

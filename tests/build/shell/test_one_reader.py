@@ -42,7 +42,7 @@ SOURCES = {
                 exclusive/exclusive.effects.sh objects/objects.deleted-keys.sh""",
             HANDLES: "probe/options.awk collections/sdn.sh recovery/copies.sh update/inspect/health.sh",
             "names GRUB's files": """kernel/kernel.sh secrets/filter.runtime.sh
-                kernel/undo.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
+                kernel/boot-files.host.sh pvegen/tables/kernel/probe.sh kernel/kernel.effect.sh
                 kernel/kernel-pin.sh kernel/undo-pin.host.change.sh
                 guard/boot-entries.host.sh guard/boot.host.change.sh install/boot.sh""",
             "reads how guests migrate from datacenter.cfg, which has no sections": "guard/logins.host.sh",
@@ -75,7 +75,7 @@ SOURCES = {
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh recovery/restore-checks.sh
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh {CHANGE}/votes.sh""",
             HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh
-                node/sysconfig.sh watch/watch.old-findings.sh engine/rollback.runtime.sh
+                node/sysconfig.sh compat/old-findings.sh engine/rollback.runtime.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
                 membership/quorum.sh membership/stub.step.sh node/services.step.sh recovery/restore.sh""",
             "has a guest's configuration in $conf": "recovery/guests.sh",

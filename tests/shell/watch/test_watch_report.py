@@ -16,14 +16,14 @@ pytestmark = pytest.mark.not_quick
 CHECK = """
 line_break='
 ' call=verify phase=want again=pve1.sh log='' tap='' text='' quiet='' stage='' subtest='' top=0 bad=0 shown=0
-watch_had='' watch_last='' state_dir=/nonexistent
+watch_had='' state_dir=/nonexistent
 members() { echo '{"cluster":{"quorate":QUORATE},"nodelist":{"pve1":{"id":1,"online":1},"pve2":{"id":2,"online":1},"pve3":{"id":3,"online":ONLINE}}}'; }
 read_members() { members | parse_members; }
 within() { shift; "$@"; }
 is_member() { false; }
 mail_root() { printf '%s\\n' "$1" "$2" >&3; }
 watch_found=$({ watching=yes; STEPS; subtest_end; out 1..1; } | parse_findings | sed 's/\\tshared\\t/\\tnew\\t/')
-report_findings 3>&1 >/dev/null
+report_findings '' 3>&1 >/dev/null
 """
 OFFLINE = "subtest watch; expect_others_up"
 LINK_DOWN = "subtest create; expect_links"

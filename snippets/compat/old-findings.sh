@@ -1,4 +1,11 @@
-# --- pvegen 0.3.0 had no failure IDs: it stored each finding by its text. Those that were accepted must stay accepted.
+# ---------------------------------------------------------------------------
+# pvegen 0.3.0 had no failure IDs: its watch stored each finding by its text. Accepted findings must stay accepted.
+# CHAPTER old-findings {{ digest }}
+
+# with_old_failure_texts COMMAND...: runs an awk command whose program has $awk_is_same_failure.
+with_old_failure_texts() {
+    old_texts=$texts_without_ids "$@"
+}
 
 # "KEY TEXT" for each failure that 0.3.0 could store, with ? for an apostrophe. This is data: never reword it.
 texts_without_ids='
