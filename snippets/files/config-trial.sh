@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Lets a program test its whole configuration with the described files in the preview, before any of them is installed.
+# A candidate is a path with its future content. with_preview runs a test that sees the candidates in place of the real
+# files, and exits with $no_preview if it cannot set that up.
 # CHAPTER config-trial {{ digest }}
 
 # list_step_candidates PREFIX PATH FUNCTION...: prints the candidates for the files whose paths start with PREFIX, as
@@ -39,7 +41,7 @@ need_accepted_candidates() {
     esac
     shift 3
     while [ "$#" -gt 0 ]; do
-        case ${2:+$1} in */sshd_config.d/* | */sudoers.d/*) need_included "$1" ;; esac
+        case $1 in */sshd_config.d/* | */sudoers.d/*) if [ -n "${2:-}" ]; then need_included "$1"; fi ;; esac
         shift 2
     done
 }

@@ -1,7 +1,7 @@
 step_{{ function | sh }}() {
 {% for file in files if file.kind == "secret" %}
     if [ "$secret" = {{ ("file" ~ file.path) | string }} ]; then
-        on_change {{ file.on_change }}
+        on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
         {%+ if file.validate %}with_validator validate_{{ function | sh }}_{{ file.identifier | sh }} {{ file.validated_copy }} \
             {%+ endif %}{% if file.run %}with_command {% endif %}want_secret_file {{ [file.path] + file.attributes }}
 {% if file.run %}
@@ -12,6 +12,9 @@ step_{{ function | sh }}() {
     fi
 {% endfor %}
 {% if validated.sshd or removed_sshd_files %}
+{% if removed_sshd_files %}
+    # Requires that sshd accepts these files, and still lets root log in. '' marks a file that is removed.
+{% endif %}
     need_valid_sshd_files{% for file in validated.sshd %} \
         {{ file.path }} {{ file.function | sh }}{% endfor %}{% for path in removed_sshd_files %} \
         {{ path }} ''{% endfor %}
@@ -37,7 +40,7 @@ step_{{ function | sh }}() {
 {% endif %}
 {% for file in files %}
 {% if file.on_change != ("" if loop.first else loop.previtem.on_change) %}
-    on_change {{ file.on_change }}
+    on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
 {% endif %}
     {%+ if file.validate %}with_validator validate_{{ function | sh }}_{{ file.identifier | sh }} {{ file.validated_copy }} \
         {%+ endif %}{% if file.run %}with_command {% endif %}
@@ -73,7 +76,7 @@ step_{{ function | sh }}() {
 {% endif %}
 {% endfor %}
 {% for file in files if file.run %}
-    on_change {{ file.on_change }}
+    on_change {{ file.on_change }}{% if not file.on_change %} # no service is reloaded{% endif +%}
     want_file_command {{ [file.path, file.output] + file.run }}
 {% endfor %}
 {% if has_banner_conflict %}

@@ -10,10 +10,10 @@ download_host_file() {
         else
             fetch_host_file "$1" "$2"
         fi
-        set -- "$1" "$(sum_of "$downloaded_file")" "$3" "$4" "$5"
-        if [ "$2" != "$3" ]; then
+        downloaded_checksum=$(sum_of "$downloaded_file")
+        if [ "$downloaded_checksum" != "$3" ]; then
             tidy
-            stop {{ m("files.other_download", path=v("$1")) }} {{ m("files.other_download_do") }} "SHA-256 $2"
+            stop {{ m("files.other_download", path=v("$1")) }} {{ m("files.other_download_do") }} "SHA-256 $downloaded_checksum"
         fi
     fi
     write_host_file "$1" print_downloaded_file "$3" "$4" "$5"

@@ -5,7 +5,7 @@
 # want_downloaded_file PATH URL SHA-256 [MODE [OWNER]]: ensures that the file has the content with this checksum.
 want_downloaded_file() {
     set -- "$1" "$2" "$3" "${4:-}" "${5:-}"
-    downloaded_file=$1
+    downloaded_file=$1 # until download_host_file has fetched a new content
     is_host_file_to_write "$1" print_downloaded_file "$3" "$4" "$5" || return 0
     if [ "$phase" = want ]; then
         path_differs "$1" "$host_how" "$(print_attribute_diff "$1" "$4" "$5")" download_host_file "$@"

@@ -1,14 +1,15 @@
 # ---------------------------------------------------------------------------
 # Files whose content comes from "secret file/PATH". The store has its checksum, but no copy.
+# $secret is "file/PATH" during that command. Units in $units_without_secret wait for such a file, and are not reloaded.
 # CHAPTER host-file-secrets {{ digest }}
 
-# want_secret_file PATH MODE [OWNER]: ensures that the file has the content that "secret" has given it.
+# want_secret_file PATH MODE [OWNER]: ensures that the file has the content from the "secret" command.
 want_secret_file() {
     set -- "$1" "$2" "${3:-}"
     provide file "$1"
     secret_do="$(as_typed secret "file$1") --data-file FILE"
     secret_do="sh $again $secret_do"
-    if [ "$phase $secret" = "need file$1" ]; then need_secret_content "$1"; fi
+    if [ "$phase" = need ] && [ "$secret" = "file$1" ]; then need_secret_content "$1"; fi
     if [ "$secret" = "file$1" ]; then
         want_secret_content "$1" print_given_secret "$(print_given_secret | sha256sum | cut -c -64)" "$2" "$3"
     elif has_given_secret "$1"; then
@@ -33,21 +34,23 @@ request_secret_file() {
 # plan_secret_file PATH MODE OWNER: reports the change that "secret" will make, with the file's validator and reload.
 plan_secret_file() {
     differs "$1" {{ m("file.change") }} '' write_host_file "$1" true unknown "$2" "$3" secret
-    if [ -z "${file_with_command:-}" ]; then plan_file_reload; fi
+    if ! has_file_command; then plan_file_reload; fi
 }
 
 # want_secret_content PATH FUNCTION SHA-256 MODE OWNER: works like want_host_file, but shows and stores no content.
 want_secret_content() {
-    if has_given_secret "$1" && has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
-        if [ "$phase" = want ]; then same "$1"; fi
-        record_follow_up "$1"
+    secret_target=$1 secret_checksum=$3 secret_mode=$4 secret_owner=$5
+    if has_given_secret "$secret_target" && has_checksum "$secret_target" "$secret_checksum" &&
+        has_attributes "$secret_target" "$secret_mode" "$secret_owner"; then
+        if [ "$phase" = want ]; then same "$secret_target"; fi
+        record_follow_up "$secret_target"
         return 0
     fi
-    if [ -z "$secret" ] && report_user_file "$1" "$3"; then return 0; fi
-    require_twice need_host_file "$1" "$5"
-    provide change "$1"
+    if [ -z "$secret" ] && report_user_file "$secret_target" "$secret_checksum"; then return 0; fi
+    require_twice need_host_file "$secret_target" "$secret_owner"
+    provide change "$secret_target"
     if [ "$phase" = want ]; then
-        path_differs "$1" {{ m("file.change") }} "$(print_attribute_diff "$1" "$4" "$5")" write_host_file "$@" secret
+        path_differs "$secret_target" {{ m("file.change") }} "$(print_attribute_diff "$secret_target" "$secret_mode" "$secret_owner")" write_host_file "$@" secret
     fi
 }
 
@@ -55,9 +58,9 @@ want_secret_content() {
 # have not got their content.
 with_secret_files() {
     missing_secret_files=''
-    for secret_path in $1; do
-        if has_given_secret "$secret_path"; then continue; fi
-        missing_secret_files=${missing_secret_files:+$missing_secret_files }$secret_path
+    for awaited_secret_file in $1; do
+        if has_given_secret "$awaited_secret_file"; then continue; fi
+        missing_secret_files=${missing_secret_files:+$missing_secret_files }$awaited_secret_file
     done
     shift
     "$@"

@@ -1,27 +1,36 @@
-# --- State-changing functions of [[file]]
+# --- State-changing functions of [[file]].
+# The store ($state_dir) has a file's original in first/PATH, and our last content in written/PATH. Its list "paths" has
+# the records "STEP SERVICE SHA-256 PATH". SERVICE is $on_change, which is reloaded after a change, or "-".
 
 # write_host_file PATH FUNCTION SHA-256 MODE OWNER [secret]: replaces or creates the file. The new one is prepared in
 # the store, because the directory may belong to a user who could put a link in its place.
 write_host_file() {
+    host_path=$1 host_printer=$2 host_checksum=$3 host_mode=$4 host_owner=$5 is_host_secret=${6:-}
     prepared_file=$state_dir/file.new
     rm -f "$prepared_file"
     # The copy passes on the mode and the owner. Our link or removal may have displaced the file that has them.
-    if [ -e "$1" ] && ! is_own_link "$1"; then
-        copy_whole "$1" "$prepared_file" || cannot_write "$1"
-    elif [ -f "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ] && has_path_record "$1"; then
-        copy_whole "$state_dir/first$1" "$prepared_file" || cannot_write "$1"
+    if [ -e "$host_path" ] && ! is_own_link "$host_path"; then
+        copy_whole "$host_path" "$prepared_file" || cannot_write "$host_path"
+    elif [ -f "$state_dir/first$host_path" ] && [ ! -L "$state_dir/first$host_path" ] &&
+        has_path_record "$host_path"; then
+        copy_whole "$state_dir/first$host_path" "$prepared_file" || cannot_write "$host_path"
     fi
-    { [ ! -L "$prepared_file" ] && "$2" "$1" >"$prepared_file"; } || cannot_write "$1"
-    has_checksum "$prepared_file" "$3" || cannot_write "$1"
-    set_attributes "$prepared_file" "$4" "$5" || cannot_write "$1"
-    validate_prepared_file "$1" "$prepared_file" || return 0
-    if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    keep_original "$1"
-    mark_command_due "$1"
-    if [ -n "${6:-}" ]; then record_checksum "$1" "$3"; else record_host_file "$1" "$2" "$3"; fi
-    new_file=$(beside "$1")
-    { copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$1"; } || cannot_write "$1"
-    rm -f "$prepared_file" ${6:+"$state_dir/written$1"}
+    { [ ! -L "$prepared_file" ] && "$host_printer" "$host_path" >"$prepared_file"; } || cannot_write "$host_path"
+    has_checksum "$prepared_file" "$host_checksum" || cannot_write "$host_path"
+    set_attributes "$prepared_file" "$host_mode" "$host_owner" || cannot_write "$host_path"
+    validate_prepared_file "$host_path" "$prepared_file" || return 0
+
+    if [ ! -d "${host_path%/*}/" ]; then make_directory "${host_path%/*}"; fi
+    keep_original "$host_path"
+    mark_command_due "$host_path"
+    if [ -n "$is_host_secret" ]; then
+        record_checksum "$host_path" "$host_checksum"
+    else
+        record_host_file "$host_path" "$host_printer" "$host_checksum"
+    fi
+    new_file=$(beside "$host_path")
+    { copy_whole "$prepared_file" "$new_file" && replace "$new_file" "$host_path"; } || cannot_write "$host_path"
+    rm -f "$prepared_file" ${is_host_secret:+"$state_dir/written$host_path"}
 }
 
 # record_host_file PATH FUNCTION SHA-256: records in the store that this content is ours.
@@ -53,14 +62,15 @@ set_host_directory() {
 }
 
 # validate_prepared_file PATH NEW: returns whether the validator, if there is one, accepts the file NEW for PATH.
+# The validator's command names the path $validated_copy.
 validate_prepared_file() {
-    if [ -z "${file_validator:-}" ]; then return 0; fi
+    if ! has_validator; then return 0; fi
     rm -rf "${validated_copy%/*}"
     { mkdir "${validated_copy%/*}" && cp -p "$2" "$validated_copy"; } || cannot_write "$validated_copy"
     call_validator run_file_program
-    set -- "$1" "$?"
+    validator_status=$?
     rm -rf "${validated_copy%/*}"
-    if [ "$2" = 0 ]; then return 0; fi
+    if [ "$validator_status" = 0 ]; then return 0; fi
     tidy
     report_rejected_file "$1"
     return 1
@@ -68,7 +78,7 @@ validate_prepared_file() {
 
 # mark_command_due PATH: records that the file's command has to run, before the file is changed.
 mark_command_due() {
-    if [ -n "${file_with_command:-}" ]; then record_entry "$1|due"; fi
+    if has_file_command; then record_entry "$1|due"; fi
 }
 
 # run_due_command PATH shown|hidden COMMAND...: runs the file's command. It stays due until it has succeeded.

@@ -1,4 +1,6 @@
-# --- The commands of [[file]]: a validator tests a new content, and a command follows the change. Neither runs in check
+# --- The commands of [[file]]: a validator tests a new content, and a command follows the change. check runs neither.
+# The entry "PATH|due" marks a command that has yet to succeed, and "PATH|run" has the one that ran last. $on_change
+# names the file's service, as UNIT or daemon-reload+UNIT, and $touched lists those that need a reload.
 
 # with_validator FUNCTION COPY COMMAND...: runs a function that may change a file, whose new content is first tested at
 # the path COPY. FUNCTION calls its arguments, followed by "shown" or "hidden" for the output, and by the validator.
@@ -11,7 +13,12 @@ with_validator() {
 
 # call_validator FUNCTION: calls "FUNCTION shown|hidden COMMAND..." with the validator of the file, if it has one.
 call_validator() {
-    if [ -n "${file_validator:-}" ]; then "$file_validator" "$1"; fi
+    if has_validator; then "$file_validator" "$1"; fi
+}
+
+# has_validator: returns whether the current file has one.
+has_validator() {
+    [ -n "${file_validator:-}" ]
 }
 
 # report_rejected_file PATH: reports that the validator has rejected the new content. That stops the run, unless the
@@ -46,6 +53,11 @@ with_command() {
     file_with_command=''
 }
 
+# has_file_command: returns whether a command follows a change of the current file.
+has_file_command() {
+    [ -n "${file_with_command:-}" ]
+}
+
 # postpone_file_command: keeps the command of the current file from running, because the file is left as a task.
 postpone_file_command() {
     postponed_commands="${postponed_commands:-} $phase:${file_with_command:-}"
@@ -56,7 +68,7 @@ postpone_file_command() {
 want_file_command() {
     if is_word "$phase:$1" "${postponed_commands:-}"; then
         # "pvegen apply" goes on to set the missing secrets, which runs their commands.
-        if [ "$phase $2" = 'want hidden' ]; then conditionally plan_file_command "$@"; fi
+        if [ "$phase" = want ] && [ "$2" = hidden ]; then conditionally plan_file_command "$@"; fi
         return 0
     fi
     due_command=$(shift 2 && as_typed "$@")
@@ -92,8 +104,12 @@ describe_run_due_command() {
 
 # need_file_program shown|hidden PROGRAM [ARGUMENT...]: requires that the program exists, or that this run may bring it.
 need_file_program() {
-    if will_provide package || will_provide file "$2"; then return 0; fi
-    case $2 in /*) set -- "$2" "$2" ;; *) set -- "$2" "/usr/sbin/$2" "/usr/bin/$2" "/sbin/$2" "/bin/$2" ;; esac
-    if [ -n "$(shift && find -L "$@" -prune -type f -perm -100 2>/dev/null)" ]; then return 0; fi
-    need_failed {{ fault("files.no_program", program=v("$1")) }} {{ m("files.no_program_do") }}
+    file_program=$2
+    if will_provide package || will_provide file "$file_program"; then return 0; fi
+    case $file_program in
+        /*) set -- "$file_program" ;;
+        *) set -- "/usr/sbin/$file_program" "/usr/bin/$file_program" "/sbin/$file_program" "/bin/$file_program" ;;
+    esac
+    if [ -n "$(find -L "$@" -prune -type f -perm -100 2>/dev/null)" ]; then return 0; fi
+    need_failed {{ fault("files.no_program", program=v("$file_program")) }} {{ m("files.no_program_do") }}
 }

@@ -1,4 +1,6 @@
-# --- Showing a change. The described content is in the script anyway, but the node's content may be secret
+# --- Showing a change. The described content is in the script anyway, but the node's content may be secret.
+# FUNCTION prints the described content, and $short_content has it if it is short plain text. The store has our last
+# content in written/PATH. The secret filter is told the signs of the diff lines that come from a description.
 
 # may_show_content PATH: returns whether PATH is a world-readable text file that has not come from "secret".
 may_show_content() {
@@ -12,23 +14,24 @@ is_recorded_secret() {
 
 # print_content_diff PATH FUNCTION SHA-256 [plan]: prints the filtered diff from the file to the described content.
 print_content_diff() {
-    if has_checksum "$1" "$3"; then return 0; fi
+    diffed_path=$1 diffed_printer=$2 diffed_checksum=$3 is_diff_for_plan=${4:-}
+    if has_checksum "$diffed_path" "$diffed_checksum"; then return 0; fi
     diff_from=/dev/null own_signs='+ '
-    if [ -f "$1" ] && cmp -s "$1" "$state_dir/written$1" && is_text <"$1"; then
-        diff_from=$state_dir/written$1 own_signs='-+ ' # this is from an earlier description
-    elif may_show_content "$1"; then
-        diff_from=$1
-    elif is_there "$1"; then
+    if [ -f "$diffed_path" ] && cmp -s "$diffed_path" "$state_dir/written$diffed_path" && is_text <"$diffed_path"; then
+        diff_from=$state_dir/written$diffed_path own_signs='-+ ' # this is from an earlier description
+    elif may_show_content "$diffed_path"; then
+        diff_from=$diffed_path
+    elif is_there "$diffed_path"; then
         printf '\\ %s (hidden)\n' {{ m("files.present_content") }}
     fi
     if [ "$diff_from" = /dev/null ] && print_creation_diff; then
         return 0
-    elif ! is_text_content "$2"; then
-        printf '\\ %s\n' {{ m("files.binary", checksum=v("$3")) }}
-    elif [ -n "${4:-}" ]; then
-        "$2" | diff_to_input 3 "$diff_from" | hide_in_plan_diff "$1" '+ '
+    elif ! is_text_content "$diffed_printer"; then
+        printf '\\ %s\n' {{ m("files.binary", checksum=v("$diffed_checksum")) }}
+    elif [ -n "$is_diff_for_plan" ]; then
+        "$diffed_printer" | diff_to_input 3 "$diff_from" | hide_in_plan_diff "$diffed_path" '+ '
     else
-        "$2" | diff_to_input 3 "$diff_from" | hide_secrets diff "$1" "$own_signs" | shorten_diff
+        "$diffed_printer" | diff_to_input 3 "$diff_from" | hide_secrets diff "$diffed_path" "$own_signs" | shorten_diff
     fi
 }
 
@@ -38,14 +41,15 @@ print_creation_diff() {
     if [ -z "$short_content" ] || has_secret_name "$short_content" || may_need_filter "$short_content"; then
         return 1
     fi
-    set -- 0 ''
+    created_count=0 created_lines=''
     while IFS= read -r content_line; do
-        if [ "$1" -ge 499 ] || [ "${#content_line}" -ge 1000 ]; then return 1; fi
-        set -- "$(($1 + 1))" "$2+$content_line$line_break"
+        if [ "$created_count" -ge 499 ] || [ "${#content_line}" -ge 1000 ]; then return 1; fi
+        created_count=$((created_count + 1)) created_lines=$created_lines+$content_line$line_break
     done <<END
 ${short_content%"$line_break"}
 END
-    if [ "$1" = 1 ]; then printf '@@ -0,0 +1 @@\n%s' "$2"; else printf '@@ -0,0 +1,%s @@\n%s' "$1" "$2"; fi
+    if [ "$created_count" = 1 ]; then created_range=1; else created_range=1,$created_count; fi
+    printf '@@ -0,0 +%s @@\n%s' "$created_range" "$created_lines"
 }
 
 # print_attribute_diff PATH MODE OWNER: prints how the mode and the owner of an existing path differ.
@@ -63,7 +67,7 @@ describe_write_host_file() {
     printf '%s' ${4:+"mode $4$line_break"} ${5:+"owner $5$line_break"}
     call_validator describe_validator
     # The checksums bind apply to the plan. The diff is only for its reader.
-    if [ -n "$plan_from" ] || [ -z "$change_difference" ]; then return 0; fi
+    if is_following_plan || [ -z "$change_difference" ]; then return 0; fi
     printf '%s\n' "--- $1" "+++ $1"
     print_attribute_diff "$1" "$4" "$5"
     if [ -z "${6:-}" ]; then print_content_diff "$1" "$2" "$3" plan; fi

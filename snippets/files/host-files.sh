@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # The files and directories of [[file]]. A content may be binary or large, so a function prints it.
 # An empty MODE or OWNER is left unchanged. OWNER is USER, USER:GROUP or :GROUP.
+# A file is "ours" unless someone has edited it since we wrote it. --overwrite ($overwrite) replaces it anyway.
 # CHAPTER host-files {{ digest }}
 
 # want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
@@ -22,19 +23,23 @@ want_host_file() {
 # is_host_file_to_write PATH FUNCTION SHA-256 MODE OWNER: returns whether the file has to be written. If so, it tests
 # the requirements and sets $host_how. Otherwise it reports the file.
 is_host_file_to_write() {
-    provide file "$1"
-    if has_checksum "$1" "$3" && has_attributes "$1" "$4" "$5"; then
-        want_path_record "$1" "$2"
+    compared_path=$1 compared_printer=$2 compared_sum=$3 compared_mode=$4 compared_owner=$5
+    provide file "$compared_path"
+    if has_checksum "$compared_path" "$compared_sum" &&
+        has_attributes "$compared_path" "$compared_mode" "$compared_owner"; then
+        want_path_record "$compared_path" "$compared_printer"
         # A manual edit has since been added to the description.
-        if is_changing && ! is_ours "$1"; then record_host_file "$1" "$2" "$3"; fi
-        record_follow_up "$1"
+        if is_changing && ! is_ours "$compared_path"; then record_host_file "$@"; fi
+        record_follow_up "$compared_path"
         return 1
     fi
-    if report_user_file "$1" "$3"; then return 1; fi
-    require_twice need_host_file "$1" "$5"
-    provide change "$1"
-    if [ "$phase" = need ] && [ -z "$overwrite" ] && ! has_checksum "$1" "$3"; then need_unedited "$1"; fi
-    if is_there "$1"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
+    if report_user_file "$compared_path" "$compared_sum"; then return 1; fi
+    require_twice need_host_file "$compared_path" "$compared_owner"
+    provide change "$compared_path"
+    if [ "$phase" = need ] && [ -z "$overwrite" ] && ! has_checksum "$compared_path" "$compared_sum"; then
+        need_unedited "$compared_path"
+    fi
+    if is_there "$compared_path"; then host_how={{ m("file.change") }}; else host_how={{ m("file.create") }}; fi
 }
 
 # want_host_directory PATH [MODE [OWNER]]: ensures that the directory exists. Its contents are left unchanged.
@@ -125,7 +130,8 @@ need_real_path() {
     if ask_once is_real_directory "${1%/*}"; then return 0; fi
     real_path=$(readlink -m "${1%/*}/")
     real_path=${real_path%/}/${1##*/}
-    case $1:$real_path in "$1:$1" | /lib/*":/usr$1") return 0 ;; esac
+    if [ "$real_path" = "$1" ]; then return 0; fi
+    case $1 in /lib/*) if [ "$real_path" = "/usr$1" ]; then return 0; fi ;; esac
     need_failed {{ fault("files.linked", path=v("$1"), real=v("$real_path")) }} {{ m("files.linked_do", real=v("$real_path")) }}
     return 1
 }
@@ -174,11 +180,11 @@ print_host_file_edits() {
     if may_show_content "$1"; then print_manual_edits "$1" '' | shorten_diff; fi
 }
 
-# expect_banner_to_stay: reports that the next boot replaces the described /etc/issue, if it does.
+# expect_banner_to_stay: reports a manual task if pvebanner would replace the described /etc/issue at the next boot.
 expect_banner_to_stay() {
     if [ "$phase" != want ]; then return 0; fi
     look_at_unit pvebanner
-    if [ "$unit_load $unit_file" != 'loaded enabled' ]; then return 0; fi
+    if [ "$unit_load" != loaded ] || [ "$unit_file" != enabled ]; then return 0; fi
     actual=''
     leave_to_people {{ fault("files.banner") }} /etc/issue {{ m("files.banner_todo") }} {{ m("files.banner_do") }} false
 }
@@ -186,5 +192,5 @@ expect_banner_to_stay() {
 # is_packaged_file PATH: returns whether the file has the content that an installed package provides.
 is_packaged_file() {
     if [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi && has_packaged_content "$1"
+    read_packaged_file "$1" && has_packaged_content "$1"
 }

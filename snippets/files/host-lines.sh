@@ -1,8 +1,11 @@
 # ---------------------------------------------------------------------------
 # The single lines of [[file]]. The rest of such a file belongs to a package, so the store has only these lines.
+# print_line_edit prints one view of the edit: the new content, its diff, the record for the store, or the findings,
+# which are faults that it cannot correct. If it refuses a line, it prints the refusals instead, and fails.
 # CHAPTER host-lines {{ digest }}
 
-# want_host_lines PATH FUNCTION: ensures that the file has the lines that FUNCTION prints as "start TEXT", "line TEXT".
+# want_host_lines PATH FUNCTION: ensures that the file has each "line TEXT" that FUNCTION prints, in place of the line
+# that begins with the preceding "start TEXT".
 want_host_lines() {
     if report_line_obstacle "$1" "$2"; then return 0; fi
     line_findings=''
@@ -27,6 +30,7 @@ want_line_edit() {
 # report_line_obstacle PATH FUNCTION: returns whether the lines cannot be set, and reports that. Otherwise it sets
 # $changed_lines to the diff.
 report_line_obstacle() {
+    # The list "paths" has the files that an earlier description has written as a whole.
     if grep -q -s -e "^\(apt-\)\{0,1\}files .*$(print_path_pattern "$1")" "$state_dir/paths"; then
         require_twice need_failed {{ fault("files.other_form", path=v("$1")) }} {{ m("files.other_form_do") }}
     elif ! is_there "$1" && ! may_be_created_earlier "$1"; then

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # The links and the absent paths of [[file]]. The file or link that they displace is kept as the original.
+# is_ours is true unless someone has changed the path since we wrote it. is_first is true if it equals the original.
 # CHAPTER host-links {{ digest }}
 
 # want_host_link PATH TARGET: ensures that PATH is a symbolic link to TARGET.

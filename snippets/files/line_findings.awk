@@ -3,6 +3,10 @@
 #   overridden  our line, and another one that sets the same key
 #   order       two of our lines, which the description has in the opposite order
 # The numbers are those in the present file. With IsChanging, and for "order", they are those in the new file.
+#
+# It runs after the edit in lines.awk. Keys has the WantedCount described keys, and then those no longer described.
+# Wanted[KEY] is a key's described line, Place[KEY] its number in New, and First[KEY] the line that it has replaced.
+# Appended lines have numbers above OldCount. Order has all numbers in the new order, and Owner those that have a key.
 
 function print_findings(    i, number) {
     for (i = 1; i <= OrderCount; i++) if (Order[i] in New) NewNumber[Order[i]] = ++number
@@ -21,9 +25,12 @@ function print_finding(kind, numbers, key,    count, list, i, shown) {
 function print_overriding_line(key,    ours, other) {
     ours = Place[key]
     other = find_in_section(key, 1)
-    if (other) print_finding("overridden", ours "," other, key)
-    else if (!(is_active(New[ours]) && matches_key(New[ours], key)) && (other = find_in_section(key, -1)))
-        print_finding("overridden", other "," ours, key)
+    if (other) {
+        print_finding("overridden", ours "," other, key)
+    } else if (!is_active(New[ours]) || !matches_key(New[ours], key)) {
+        other = find_in_section(key, -1)
+        if (other) print_finding("overridden", other "," ours, key)
+    }
 }
 
 # Returns the number of the nearest active line in that direction that has the key and differs from ours, or 0.

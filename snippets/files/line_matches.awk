@@ -3,6 +3,9 @@
 #   several    the key matches all of these lines
 #   indented   the line has another indentation; KEY is the key that would match it
 #   continued  the line continues on the next one
+#
+# A key is the start of a line, such as "Port ", and Wanted[KEY] is the described line. New has the file's OldCount
+# lines, and IsWritten[KEY, TEXT] marks a text that we wrote earlier. A line is free until take_line gives it to a key.
 
 # A line that we have written, or that is as described, needs no key to match.
 function find_own_line(key,    i, outdated, equal) {
@@ -16,35 +19,38 @@ function find_own_line(key,    i, outdated, equal) {
     else if (equal) take_line(key, equal)
 }
 
-function find_matching_line(key,    found, kind, indented) {
-    found = list_matches(key, 1)
-    if (has_several(found)) kind = "several"
-    else if (found != "" && is_continued(found + 0, Wanted[key])) kind = "continued"
-    else if (found == "" && (found = list_matches(key, 0)) != "") kind = "indented"
+function find_matching_line(key,    numbers, kind, indented) {
+    numbers = list_matches(key, 1)
+    if (has_several(numbers)) kind = "several"
+    else if (numbers != "" && is_continued(numbers + 0, Wanted[key])) kind = "continued"
+    else if (numbers == "") {
+        numbers = list_matches(key, 0)
+        if (numbers != "") kind = "indented"
+    }
     if (kind != "" && Overwrite) {
-        found = list_literal_matches(key)
-        kind = has_several(found) ? "several" : ""
+        numbers = list_literal_matches(key)
+        kind = has_several(numbers) ? "several" : ""
     }
     if (kind == "indented") {
-        indented = New[found + 0]
-        refuse(kind, found + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
-    } else if (kind != "") refuse(kind, found, key)
-    else if (found != "") take_line(key, found)
+        indented = New[numbers + 0]
+        refuse(kind, numbers + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
+    } else if (kind != "") refuse(kind, numbers, key)
+    else if (numbers != "") take_line(key, numbers)
 }
 
 # Lists the matching lines that have the key's indentation, or those that have another one.
-function list_matches(key, is_aligned,    i, found) {
+function list_matches(key, is_aligned,    i, numbers) {
     for (i = 1; i <= OldCount; i++) {
         if (!is_free(i) || (get_indentation(New[i]) == get_indentation(key)) != is_aligned) continue
-        if (matches_key(New[i], key)) found = add_number(found, i)
+        if (matches_key(New[i], key)) numbers = add_number(numbers, i)
     }
-    return found
+    return numbers
 }
 
 # With Overwrite, a key that would be refused selects the lines that start with it, character for character.
-function list_literal_matches(key,    i, found) {
-    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) found = add_number(found, i)
-    return found
+function list_literal_matches(key,    i, numbers) {
+    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) numbers = add_number(numbers, i)
+    return numbers
 }
 
 # Indentation is not compared. A comment needs the same comment sign, so that "#Port" skips "# Port to listen on".
@@ -80,6 +86,7 @@ function squeeze(text) {
     return text
 }
 
+# A line continues after a backslash, or if it is an assignment and the next line is indented further.
 function is_continued(number, new_line,    line, i) {
     line = New[number]
     if (is_comment(line)) return 0

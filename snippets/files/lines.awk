@@ -19,7 +19,7 @@ Part == "file" { Old[++OldCount] = $0 ""; next }
 $1 == "start" {
     Key = Text
     if (!(Key in History)) Keys[++KeyCount] = Key
-    History[Key] = History[Key] ""
+    History[Key] = History[Key] "" # creates the element, which collects the "written" lines of the key
     if (Part == "record") IsRecorded[Key] = 1
 }
 $1 == "line" { Wanted[Key] = Text; WantedCount++ }
@@ -71,7 +71,8 @@ function take_line(key, number) {
 
 # If a package has replaced the file (IsPackaged), its line becomes the original one.
 function remember_original(key) {
-    if (key in IsRecorded && (!IsPackaged || key in Place && (key, New[Place[key]]) in IsWritten)) return
+    if (key in IsRecorded && !IsPackaged) return
+    if (key in IsRecorded && key in Place && (key, New[Place[key]]) in IsWritten) return
     if (key in Place) First[key] = New[Place[key]]
     else delete First[key]
 }

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described files for sshd. They must not lock out the administrator, or the nodes' logins to each other.
+# In the preview, a program sees the future files ($sshd_candidates) in place of the real ones.
 # CHAPTER sshd-files {{ digest }}
 
 # need_valid_sshd_files PATH FUNCTION...: requires that sshd accepts these files, and still lets root log in.
@@ -24,10 +25,10 @@ need_root_logins_kept() {
     new_blockers=$(list_new_blockers pubkey)
     if [ -n "$new_blockers" ]; then
         case $new_blockers in
-            *'port lack '*':22 '*) set -- "$line_break"{{ m("login.member_port_do") }} ;;
-            *) set -- '' ;;
+            *'port lack '*':22 '*) member_port_advice=$line_break{{ m("login.member_port_do") }} ;;
+            *) member_port_advice='' ;;
         esac
-        need_failed {{ fault("files.locks_out") }} {{ m("files.locks_out_do") }}"$1" '' "$new_blockers"
+        need_failed {{ fault("files.locks_out") }} {{ m("files.locks_out_do") }}"$member_port_advice" '' "$new_blockers"
     fi
     if has_administrator_key || will_provide key; then return 0; fi
     new_blockers=$(list_new_blockers password | grep -v -e '^listenaddress ')

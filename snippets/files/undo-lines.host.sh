@@ -1,5 +1,6 @@
 # --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
-# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
+# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains.
+# Twins are identical lines, of which any may be ours. They are never restored.
 
 # shellcheck disable=SC2016 # awk text
 awk_lines={{ awk("files/lines", "files/line_matches", "files/line_findings") }}
@@ -66,10 +67,11 @@ undo_lines() {
         remember_candidate "$1" print_line_edit content "$1" true
         return 0
     elif [ -n "$restored_lines" ]; then
-        set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
-        touched="$touched $2"
+        lines_service=$(sed -n '1s/^service //p' "$state_dir/lines$1")
+        touched="$touched $lines_service"
         differs {{ fault("undo.path", path=v("$1")) }} "$1" {{ m("files.restore_lines") }} \
-            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" \
+            restore_lines "$1" "$lines_service" || return 1
     elif [ -n "$twin_lines" ]; then
         # The record must go before someone removes our line, or a later undo would take its twin.
         differs {{ fault("undo.path", path=v("$1")) }} "$1" {{ m("files.forget_lines") }} '' write_record "$1" true
@@ -91,15 +93,17 @@ describe_restore_lines() {
 describe_line_edit() {
     print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
     printf '%s\n' "--- $1" "+++ $1"
-    if [ -n "$plan_from" ]; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
+    if is_following_plan; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
 }
 
 # number_hidden_lines PATH FUNCTION: prints $change_difference, with a hunk header before each hidden line of the file.
 number_hidden_lines() {
+    # awk reads the file, the plain diff, a line "filtered", and the same diff with its secrets hidden.
     { print_line_edit diff "$1" "$2" && printf '%s\n' filtered "$change_difference"; } | awk '
         Part == "file" { if (!(("-" $0) in number)) number["-" $0] = FNR; next }
         !is_filtered && $0 == "filtered" { is_filtered = 1; next }
         !is_filtered { if (/^-/) removed[++count] = $0; next }
-        /^-/ && (at = number[removed[++seen]]) && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
+        /^-/ { at = number[removed[++seen]] }
+        /^-/ && at && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
         { print }' Part=file "$(existing "$1")" Part=diff -
 }

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # The time servers that chrony has besides the described ones.
+# want_time_service has chosen the unit $time_service. An input line is "UNIT FILE TEXT", or "serve DIRECTIVE".
 # CHAPTER chrony {{ digest }}
 
 # want_chrony_servers disable|enable <<END: ensures that chrony has the described servers, and disables or enables its
@@ -7,14 +8,16 @@
 # chrony's files that [[file]] describes, and the sources in them.
 want_chrony_servers() {
     chrony_input=$(cat)
-    case $time_service:$1 in
-        :*) return 0 ;; # already reported
-        chrony:* | chronyd:*) want_chrony_conf "$1" "$(printf '%s\n' "$chrony_input" | sed -n "s/^$time_service //p")" ;;
-        *:enable) want_time_servers "$time_service" "$chrony_input" ;;
-        *) need {{ check("time.chrony", unit=v("$time_service")) }} {{ m("time.chrony_do") }} false ;;
-    esac
+    if [ -z "$time_service" ]; then return 0; fi # already reported
+    if is_word "$time_service" 'chrony chronyd'; then
+        want_chrony_conf "$1" "$(printf '%s\n' "$chrony_input" | sed -n "s/^$time_service //p")"
+    elif [ "$1" = enable ]; then
+        want_time_servers "$time_service" "$chrony_input"
+    else
+        need {{ check("time.chrony", unit=v("$time_service")) }} {{ m("time.chrony_do") }} false
+    fi
     settle "$time_service" systemctl restart "$time_service"
-    case $time_service:$1 in chrony*:disable) expect_no_other_time_servers ;; esac
+    case $time_service in chrony*) if [ "$1" = disable ]; then expect_no_other_time_servers; fi ;; esac
 }
 
 # want_chrony_conf disable|enable LINES: ensures the content of chrony's configuration. The LINES are "FILE TEXT".
@@ -26,6 +29,8 @@ want_chrony_conf() {
     if [ ! -f "$chrony_file" ]; then return 0; fi
     chrony_directories=$(printf '%s\n' "$chrony_described_files" | sed -n 's|/[^/]*[.]sources$||p' | tr '\n' ' ')
     if [ "$1" = disable ]; then chrony_lines=$(printf '%s\n' "$chrony_lines" | add_time_server_options); fi
+
+    # want_content takes a content without the final x for a failure.
     chrony_content=$(printf '%s\n' "$chrony_lines" | print_with_block 'time servers' last "$chrony_file") &&
         chrony_content=$(printf '%s\n' "$chrony_content" |
             set_other_time_sources "$1" "$chrony_servers$chrony_directories" && printf x) ||

@@ -10,8 +10,9 @@ set_extra_hosts() {
         *"$extra_hosts"*) ;;
         *) provide network "$step" ;;
     esac
-    set -- "$(printf '%s\n' "$extra_hosts" | list_contradicting_hosts | paste -s -d ' ' -)"
-    [ -z "$1" ] || need_failed {{ fault("names.contradicts", entries=v("$1")) }} {{ m("names.contradicts_do") }}
+    contradicting_hosts=$(printf '%s\n' "$extra_hosts" | list_contradicting_hosts | paste -s -d ' ' -)
+    if [ -z "$contradicting_hosts" ]; then return 0; fi
+    need_failed {{ fault("names.contradicts", entries=v("$contradicting_hosts")) }} {{ m("names.contradicts_do") }}
 }
 
 # list_contradicting_hosts <LINES: prints "NAME=ADDRESS" for each entry outside our block that gives one of these names
@@ -30,7 +31,7 @@ list_contradicting_hosts() {
         }' part=want - part=have "$(existing /etc/hosts)"
 }
 
-# want_only_extra_hosts: ensures that our block in /etc/hosts has these lines, and none for the nodes.
+# want_only_extra_hosts: ensures that our block in /etc/hosts has the extra hosts, and no lines for the nodes.
 want_only_extra_hosts() {
     need_hosts_kept
     want_block /etc/hosts names last <<END
@@ -38,7 +39,7 @@ $extra_hosts
 END
 }
 
-# expect_extra_hosts: tests that the first name of each line resolves to its address.
+# expect_extra_hosts: tests that the first name of each extra host resolves to its address.
 expect_extra_hosts() {
     while read -r extra_address extra_name _; do
         expect {{ check("names.extra", name=v("$extra_name"), address=v("$extra_address")) }} 5 \

@@ -1,5 +1,6 @@
 step_names() {
 {% if further %}
+    # /etc/hosts may also give the nodes these described addresses.
     further_addresses={{ further | string }}
 {% endif %}
 {% if extra %}

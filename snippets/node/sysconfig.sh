@@ -35,6 +35,7 @@ want_setting() {
         { setting = $0; sub(/^[ \t]+/, "", setting) }
         setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
         index(setting, name "=") != 1 || done && section != own_section { print; next }
+        # The first assignment gets the value, unless it has it in quotes. Further ones in its section are dropped.
         !done++ {
             own_section = section
             plain = $0

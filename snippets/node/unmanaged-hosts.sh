@@ -7,8 +7,8 @@ need_no_other_hosts_entry() {
     need {{ check("names.not_other", name=v("$1"), address=v("$2")) }} {{ m("names.not_other_do") }} hosts_agree "$2"
 }
 
-# need_own_hosts_entry ADDRESS FQDN: requires of a node outside a cluster that its entry in /etc/hosts, if it has one,
-# passes the test that apply makes later.
+# need_own_hosts_entry ADDRESS FQDN: requires that this node's entry in /etc/hosts, if any, resolves in both directions.
+# This applies only outside a cluster.
 need_own_hosts_entry() {
     if [ "$phase" != need ] || [ "$call" = verify ] || is_member; then return 0; fi
     # Another address has already failed the requirement above.
@@ -46,8 +46,8 @@ tell_loopback_first() {
     case $first_address in 127.* | ::1) note "also: "{{ m("names.loopback", name=v("$node"), address=v("$first_address")) }} ;; esac
 }
 
-# expect_other_names <<END: checks the other nodes' names like expect_names, but they need not resolve. A join goes by
-# address, and afterwards Proxmox VE takes their addresses from pmxcfs (remote_node_ip in PVE::Cluster).
+# expect_other_names <<END: tests that the other nodes' names resolve correctly, if at all. A join goes by address, and
+# afterwards Proxmox VE takes their addresses from pmxcfs (remote_node_ip in PVE::Cluster).
 expect_other_names() {
     if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
     while read -r host_address host_fqdn host_name && [ -n "$host_name" ]; do

@@ -1,5 +1,6 @@
 # ---------------------------------------------------------------------------
 # The effect of the described APT repositories: APT uses them, and no earlier release at their addresses.
+# A source's record has these fields, with tabs: PATH FIRST-LINE LAST-LINE TYPES URI SUITE COMPONENTS KIND RELEASE AGE.
 # CHAPTER apt-effect {{ digest }}
 
 # list_planned_sources RELEASE: prints the records of classify_apt_sources for the node, after the changes so far.
@@ -29,8 +30,9 @@ expect_repository() {
 # $described_sources. pvegen's own files are described, or removed.
 select_older_sources() {
     described=$described_sources awk -F '\t' '
-        $10 != "older" || $1 ~ /\/pvegen-[^\/]*$/ || !index(ENVIRON["described"], FS $5 FS) { next }
-        !index(ENVIRON["described"], FS $5 FS $6 FS) && !seen[$5, $6, $1]++ { print $5, $6, $1 }'
+        { path = $1; uri = $5; suite = $6; age = $10 }
+        age != "older" || path ~ /\/pvegen-[^\/]*$/ || !index(ENVIRON["described"], FS uri FS) { next }
+        !index(ENVIRON["described"], FS uri FS suite FS) && !seen[uri, suite, path]++ { print uri, suite, path }'
 }
 
 # report_older_source 'URI SUITE PATH': reports an entry of an earlier release.
@@ -60,9 +62,10 @@ select_unused_indexes() {
         END {
             for (row = split(ENVIRON["described"], rows, "\n"); row > 0; row--) {
                 $0 = rows[row]
-                if ($7 == "" && !(($5, $6, "") in is_used)) print $6
+                uri = $5; suite = $6
+                if ($7 == "" && !((uri, suite, "") in is_used)) print suite
                 for (i = split($7, components, " "); i > 0; i--)
-                    if (!(($5, $6, components[i]) in is_used)) print $6, components[i]
+                    if (!((uri, suite, components[i]) in is_used)) print suite, components[i]
             }
         }' | sort
 }

@@ -78,18 +78,18 @@ close_apt_lists() {
 # $actual to its errors.
 query_apt() {
     apt_output=$(APT_CONFIG=$apt_dir/first.conf apt-get -c "$apt_dir/apt.conf" -q "$@" 2>&1 </dev/null 8>&-)
-    set -- "$?"
+    apt_query_status=$?
     read_apt_errors "$apt_output"
-    return "$1"
+    return "$apt_query_status"
 }
 
 # download_with_apt URI: returns whether APT can download the file, and sets $actual to its errors.
 download_with_apt() {
     apt_output=$(APT_CONFIG=$apt_dir/first.conf timeout 60 /usr/lib/apt/apt-helper -c "$apt_dir/apt.conf" -q \
         -o Acquire::Retries=0 download-file "$1" "$apt_dir/lists/partial/download" 2>&1 </dev/null 8>&-)
-    set -- "$?"
+    apt_query_status=$?
     read_apt_errors "$(printf '%s\n' "$apt_output" | grep -e '^E:')"
-    return "$1"
+    return "$apt_query_status"
 }
 
 # update_apt_lists: downloads the lists, and fails if any is missing. APT would take packages from the other

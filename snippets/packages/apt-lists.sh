@@ -3,29 +3,6 @@
 # requirement can be tested before the repositories are changed. The node's own lists are neither read nor changed.
 # CHAPTER apt-lists {{ digest }}
 
-# list_future_apt_files: prints the paths of the source files that APT reads after this run, and of the other
-# files that remember_apt_file was given.
-list_future_apt_files() {
-    {
-        for apt_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
-            case $apt_file in
-                # The step "repositories" removes those that it does not name.
-                */pvegen-repository-* | */pvegen-components.*) if comes_to repositories; then continue; fi ;;
-                # APT ignores such names (GetListOfFilesInDir).
-                *[!A-Za-z0-9_.:/-]*) continue ;;
-                *) ;;
-            esac
-            if [ -f "$apt_file" ]; then printf '%s\n' "$apt_file"; fi
-        done
-        printf '%s\n' "${future_apt_files:-}" | sed -n 's/|.*//p'
-    } | sort -u
-}
-
-# read_future_apt_file PATH: prints the content that the file has after this run; see remember_apt_file.
-read_future_apt_file() {
-    read_listed_content "$1" "${future_apt_files:-}"
-}
-
 # read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report. They name the node's
 # files, not their copies.
 read_apt_errors() {
@@ -57,7 +34,8 @@ print_mount_advice() {
     printf '%s ' {{ m("packages.one_medium_do", node=v("$node")) }}
 }
 
-# print_proxy_advice: names the proxy that APT has used with the temporary lists, if any.
+# print_proxy_advice: names the proxy that APT has used with the temporary lists, if any. write_apt_options has set
+# $other_apt_proxy to "PLACE URL" for an undescribed one, and $proxy_option if it has passed one to APT.
 print_proxy_advice() {
     if [ -n "${other_apt_proxy:-}" ]; then
         proxy_place=${other_apt_proxy%% *} proxy_url=${other_apt_proxy#* }

@@ -9,19 +9,20 @@ BEGIN {
     Count = 0
 }
 
+{ Lines = $1 " " $2 " " $3; Types = $4; EntryUri = $5; EntrySuite = $6; EntryComponents = $7; Kind = $8 }
 # The copy of a stanza has all its URIs.
-$4 ~ /(^| )(deb|rpm)( |$)/ && $8 ~ /^(system|security)$/ && !Seen[$1, $2, $6]++ { add_entry() }
+Types ~ /(^| )(deb|rpm)( |$)/ && Kind ~ /^(system|security)$/ && !Seen[Lines, EntrySuite]++ { add_entry() }
 
 END { exit !print_additions() }
 
 function add_entry() {
-    if (!(($5, $6) in Offered)) {
-        Place[++Count] = $1 " " $2 " " $3
-        Uri[Count] = $5
-        Suite[Count] = $6
-        Offered[$5, $6] = ""
+    if (!((EntryUri, EntrySuite) in Offered)) {
+        Place[++Count] = Lines
+        Uri[Count] = EntryUri
+        Suite[Count] = EntrySuite
+        Offered[EntryUri, EntrySuite] = ""
     }
-    Offered[$5, $6] = Offered[$5, $6] " " $7
+    Offered[EntryUri, EntrySuite] = Offered[EntryUri, EntrySuite] " " EntryComponents
 }
 
 function is_base_system(uri, suite) {

@@ -1,4 +1,6 @@
-# --- Installing from the medium of --medium. It is tried first, because an air-gapped node would wait for timeouts
+# --- Installing from the medium of --medium. It is tried first, because an air-gapped node would wait for timeouts.
+# $medium_dir is its folder, and $apt_dir has APT's temporary lists. During the trial, reject_packages only remembers a
+# fault, in $medium_fault_id and its companions.
 
 # call_lacks_packages: the command lacks-packages, whose status tells all_nodes.sh whether this node needs the medium.
 call_lacks_packages() {
@@ -23,6 +25,11 @@ try_medium() {
     medium_date=$(sed -n 's/^Date: //p' "$apt_dir"/lists/*Release | date -u -f - +%F 2>/dev/null | sort | tail -n 1)
 }
 
+# is_medium_on_trial: returns whether try_medium is running.
+is_medium_on_trial() {
+    [ -n "${is_trying_medium:-}" ]
+}
+
 # reject_medium ERRORS: reports that APT cannot use the medium.
 reject_medium() {
     unusable_advice={{ m("packages.not_on_medium_do", cluster=v("$cluster")) }}
@@ -39,7 +46,7 @@ reject_medium() {
 # need_suitable_medium: requires that the medium on trial has the planned versions in intact files, and returns whether
 # it has. For a local file, APT's download only compares the checksum.
 need_suitable_medium() {
-    if [ -z "${is_trying_medium:-}" ]; then return 0; fi
+    if ! is_medium_on_trial; then return 0; fi
     if [ -n "$(list_unplanned_packages)" ]; then
         reject_packages {{ fault("packages.medium_unplanned") }} {{ m("plan.again_do", again=v("$again")) }} "$(format_package_changes)"
         return 1
@@ -55,4 +62,27 @@ need_suitable_medium() {
 list_unplanned_packages() {
     [ -f "$plan_from" ] && read_plan || return 0
     compare_with_plan "$(format_change packages install "$(format_package_changes)" change_packages)"
+}
+
+# reject_packages --fault ID TEXT ADVICE [FOUND]: reports a failed requirement, or stops apply before APT changes
+# anything. A fault of the medium is held back until the node's repositories have failed too.
+reject_packages() {
+    if is_medium_on_trial; then
+        medium_fault_id=$2 medium_fault=$3 medium_advice=$4 medium_errors=${5:-}
+        return 0
+    fi
+    if [ "${medium_fault_id:-$2}" != "$2" ]; then
+        report_package_fault "$medium_fault_id" "$medium_fault" "$medium_advice" "$medium_errors"
+    fi
+    report_package_fault "$2" "$3" "$4" "${5:-}"
+}
+
+# report_package_fault ID TEXT ADVICE FOUND: reports one fault for reject_packages.
+report_package_fault() {
+    if [ "$phase" = need ]; then
+        need_failed --fault "$1" "$2" "$3" '' "$4"
+    else
+        note "id: $1"
+        stop "$2" "$3" "$4"
+    fi
 }

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Installing and removing packages. APT first simulates the change, which is made only if it is known to be safe. No
 # repository is contacted while the packages are as described.
+# $package_changes has the simulated changes, as "install|upgrade|remove NAME OLD NEW". With $uses_medium, the packages
+# come from the medium of --medium. $skipped_sources names the undescribed repositories that were left out.
 # CHAPTER install {{ digest }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -72,29 +74,6 @@ report_packages() {
             failed {{ fault("packages.unwanted", name=v("$described_package")) }}
         fi
     done
-}
-
-# reject_packages --fault ID TEXT ADVICE [FOUND]: reports a failed requirement, or stops apply before APT changes
-# anything. A fault of the medium is held back until the node's repositories have failed too.
-reject_packages() {
-    if [ -n "${is_trying_medium:-}" ]; then
-        medium_fault_id=$2 medium_fault=$3 medium_advice=$4 medium_errors=${5:-}
-        return 0
-    fi
-    if [ "${medium_fault_id:-$2}" != "$2" ]; then
-        report_package_fault "$medium_fault_id" "$medium_fault" "$medium_advice" "$medium_errors"
-    fi
-    report_package_fault "$2" "$3" "$4" "${5:-}"
-}
-
-# report_package_fault ID TEXT ADVICE FOUND: reports one fault for reject_packages.
-report_package_fault() {
-    if [ "$phase" = need ]; then
-        need_failed --fault "$1" "$2" "$3" '' "$4"
-    else
-        note "id: $1"
-        stop "$2" "$3" "$4"
-    fi
 }
 
 # need_idle_package_manager: requires that no installation is running or was interrupted, and returns whether that is
@@ -221,6 +200,7 @@ need_no_unsafe_change() {
     updated_packages=$(select_packages update "$unsafe_changes")
     loader_package=$(select_packages loader "$unsafe_changes")
     if [ -z "$vital_packages$unnamed_packages$updated_packages" ]; then
+        # The upgrade of an ordinary package is safe unless a vital one depends on it.
         updated_packages=$(select_packages upgrade "$unsafe_changes")
         if are_packages_dispensable "$updated_packages"; then updated_packages=''; fi
     fi
@@ -288,13 +268,17 @@ are_packages_dispensable() {
     if [ -z "$1" ]; then return 0; fi
     # shellcheck disable=SC2086 # split into words
     simulate_apt remove $1 || return 1
-    set -- "$(printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes)"
-    [ -z "$(select_packages vital "$1")$(select_packages loader "$1")" ]
+    unsafe_removals=$(printf '%s\n' "$apt_output" | parse_apt_simulation | list_unsafe_changes)
+    [ -z "$(select_packages vital "$unsafe_removals")$(select_packages loader "$unsafe_removals")" ]
 }
 
 # describe_pending_packages: prints the described changes in one line, without their dependencies.
 describe_pending_packages() {
-    printf '%s\n' "${missing_packages:+install$missing_packages}${missing_packages:+${unwanted_packages:+, }}${unwanted_packages:+remove$unwanted_packages}"
+    pending_summary=${missing_packages:+install$missing_packages}
+    if [ -n "$unwanted_packages" ]; then
+        pending_summary="${pending_summary:+$pending_summary, }remove$unwanted_packages"
+    fi
+    printf '%s\n' "$pending_summary"
 }
 
 # format_package_changes: prints $package_changes as a diff, with the lines "-NAME OLD" and "+NAME NEW".

@@ -1,4 +1,5 @@
-# --- The repositories of an installation. An air-gapped node still has those of its installer, and cannot reach them
+# --- The repositories of an installation. An air-gapped node still has those of its installer, and cannot reach them.
+# A source's record has these fields, with tabs: FIRST-LINE LAST-LINE TYPES URIS SUITES COMPONENTS.
 
 # read_package_lists "DESCRIBED...": downloads the lists of all repositories, or else of the described ones, and returns
 # whether that has worked. DESCRIBED are URIs and source files. $skipped_sources then names the other repositories.
@@ -9,6 +10,7 @@ read_package_lists() {
         if update_apt_lists; then return 0; fi
     else
         if update_apt_lists; then return 0; fi
+        # With a described subscription, this function asks for the key that APT's errors in $actual call for.
         if "${subscription_requester:-false}" "$actual"; then return 1; fi
         skipped_errors=$actual
         if [ -n "$1" ] && skipped_sources=$(disable_undescribed_sources "$1") && [ -n "$skipped_sources" ]; then
@@ -28,7 +30,7 @@ select_undescribed_sources() {
             sub(/\/+$/, "", uri)
             return uri
         }
-        # See want_source for these placeholders.
+        # See insert_proxmox_domain for these placeholders.
         function insert_placeholder(uri) {
             sub(/:\/\/download[.][^\/]*/, "://PROXMOX-DOWNLOAD", uri)
             sub(/:\/\/enterprise[.][^\/]*/, "://PROXMOX-ENTERPRISE", uri)
@@ -51,7 +53,7 @@ name_source_servers() {
 
 # reject_impossible_packages: reports that APT's simulation has failed with the errors in $actual.
 reject_impossible_packages() {
-    if [ -n "${is_trying_medium:-}" ]; then
+    if is_medium_on_trial; then
         reject_medium "$actual"
     elif [ -z "${skipped_sources:-}" ]; then
         reject_packages {{ fault("packages.impossible") }} {{ m("packages.impossible_do") }} "$actual"

@@ -1,47 +1,77 @@
 # ---------------------------------------------------------------------------
 # APT repositories. One URI stays enabled for each kind of package. Entries for other URIs are disabled, but stay in
 # their files.
+# A source's record has these fields, with tabs: PATH FIRST-LINE LAST-LINE TYPES URI SUITE COMPONENTS KIND RELEASE AGE.
+# A file's CONTENT, such as $source_text, ends in an extra "x", which protects its final newlines.
 # CHAPTER packages {{ digest }}
 
 # want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository. KIND is
 # proxmox, ceph, system or security. FILE is written only if no existing entries are equivalent. A later step adds the
 # FURTHER components and suites.
 want_source() {
-    source_own=$2 source_further=${3:-} source_disabled=''
+    repository_kind=$1 source_own=$2 source_further=${3:-}
     source_text=$(cat && printf x)
-    case $source_text in
-        *://PROXMOX-*)
-            # The Proxmox repositories are in the same domain as the server for container templates.
-            source_list=/usr/share/perl5/PVE/APLInfo.pm
-            source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null |
-                head -n 1)
-            if [ -z "$source_host" ]; then
-                if [ "$phase" = want ]; then return 0; fi
-                need_failed {{ fault("packages.no_server") }} {{ m("packages.no_server_do", file=v("$source_list")) }}
-                return 0
-            fi
-            source_text=$(printf '%s' "$source_text" |
-                sed "s/PROXMOX-DOWNLOAD/download.$source_host/; s/PROXMOX-ENTERPRISE/enterprise.$source_host/")
-            ;;
-        *) ;;
-    esac
-    source_uri=$(get_source_field 4) source_suites=$(get_source_field 5)
+    insert_proxmox_domain || return 0
+    source_uri=$(get_source_field 4) source_suites=$(get_source_field 5) source_components=$(get_source_field 6)
     source_release=${source_suites%%[ /-]*}
+    want_no_competing_sources
+
+    # A file in the other format, from an earlier description or release, would duplicate the repository.
+    case $source_own in
+        *.sources) source_former=${source_own%.*}.list ;;
+        *) source_former=${source_own%.*}.sources ;;
+    esac
+    if is_there "$source_former"; then want_no_sources "$source_former"; fi
+
+    if [ -n "$has_equivalent_source" ]; then
+        want_no_sources "$source_own"
+    else
+        want_sources "$source_own" "$source_text"
+        if is_testing_changes && is_word "$source_own" "${changing_sources:-}"; then
+            need_source "$source_uri" "$source_suites"
+        fi
+    fi
+    expect_repository "$source_release" "$source_own" "${source_text%x}"
+    if [ "$phase" = want ] && is_word "$repository_kind" 'system security'; then
+        report_dropped_sources "$source_suites $source_components $source_further"
+    fi
+}
+
+# insert_proxmox_domain: replaces the placeholders for Proxmox's servers in $source_text. Fails if they are unknown.
+insert_proxmox_domain() {
+    case $source_text in *://PROXMOX-*) ;; *) return 0 ;; esac
+    # The Proxmox repositories are in the same domain as the server for container templates.
+    source_list=/usr/share/perl5/PVE/APLInfo.pm
+    source_host=$(sed -n 's,.*http://download\.\([a-z0-9.-]*\)/images.*,\1,p' "$source_list" 2>/dev/null | head -n 1)
+    if [ -z "$source_host" ]; then
+        if [ "$phase" = want ]; then return 1; fi
+        need_failed {{ fault("packages.no_server") }} {{ m("packages.no_server_do", file=v("$source_list")) }}
+        return 1
+    fi
+    source_text=$(printf '%s' "$source_text" |
+        sed "s/PROXMOX-DOWNLOAD/download.$source_host/; s/PROXMOX-ENTERPRISE/enterprise.$source_host/")
+    return 0
+}
+
+# want_no_competing_sources: disables the entries that compete with the repository of want_source, and lists them in
+# $source_disabled. Sets $has_equivalent_source if one of the node's own files already has that repository.
+want_no_competing_sources() {
     source_records=$(list_planned_sources "$source_release")
+    source_disabled='' has_equivalent_source='' blocked_uri_start=/ # no URI starts with a slash
     # Without a subscription, any enterprise repository makes every apt-get update fail.
-    source_is_on='' source_shut=/
-    if [ "$1" = proxmox ] && ! has_subscription; then source_shut=https://enterprise.; fi
+    if [ "$repository_kind" = proxmox ] && ! has_subscription; then blocked_uri_start=https://enterprise.; fi
     case $source_uri in
         # The key of a described subscription is requested instead.
-        https://enterprise.*) if is_word subscription "$step_names"; then source_shut=/; fi ;;
+        https://enterprise.*) if is_word subscription "$step_names"; then blocked_uri_start=/; fi ;;
         *) ;;
     esac
-    set -- "$1" "$source_uri" "$source_suites" "$(get_source_field 6)" "$source_shut"
+
+    set -- "$repository_kind" "$source_uri" "$source_suites" "$source_components" "$blocked_uri_start"
     for source_file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         # Each of pvegen's own files is for one kind only.
         case $source_file in */pvegen-*) continue ;; *) ;; esac
         if [ ! -f "$source_file" ]; then continue; fi
-        if process_source_entries test "$source_file" "$@"; then source_is_on=yes; fi
+        if process_source_entries test "$source_file" "$@"; then has_equivalent_source=yes; fi
         source_left=$(process_source_entries print "$source_file" "$@" && printf x) || source_left=''
         if has_content "$source_file" "${source_left%x}" ''; then continue; fi
         source_disabled=$source_disabled$(process_source_entries list "$source_file" "$@")$line_break
@@ -49,20 +79,6 @@ want_source() {
         # One file may have entries of several kinds. The simulation must see all edits, not only the last.
         if is_testing_changes; then provide_content "$source_file" "${source_left%x}"; fi
     done
-    # A file in the other format, from an earlier description or release, would duplicate the repository.
-    case $source_own in
-        *.sources) source_former=${source_own%.*}.list ;;
-        *) source_former=${source_own%.*}.sources ;;
-    esac
-    if is_there "$source_former"; then want_no_sources "$source_former"; fi
-    if [ -n "$source_is_on" ]; then
-        want_no_sources "$source_own"
-    else
-        want_sources "$source_own" "$source_text"
-        if is_testing_changes && is_word "$source_own" "${changing_sources:-}"; then need_source "$2" "$3"; fi
-    fi
-    expect_repository "$source_release" "$source_own" "${source_text%x}"
-    case $phase-$1 in want-system | want-security) report_dropped_sources "$3 $4 $source_further" ;; *) ;; esac
 }
 
 # report_dropped_sources "KEPT...": names the other components and suites of the entries in $source_disabled.
@@ -108,7 +124,8 @@ need_accepted_sources() {
     close_apt_lists
 }
 
-# get_source_field NUMBER: prints that field of the entries that want_source was given, each value once.
+# get_source_field NUMBER: prints that field of the entries that want_source was given, each value once. These
+# records have no PATH.
 get_source_field() {
     printf '%s\n' "${source_text%x}" | read_apt_sources "$source_own" | cut -f "$1" | uniq | paste -s -d ' ' -
 }
@@ -163,7 +180,7 @@ is_uri_available() {
 process_source_entries() {
     # shellcheck disable=SC2016 # awk text
     source_others=$(printf '%s\n' "$source_records" | path=$2 \
-        awk -F '\t' -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v shut="$7" '
+        awk -F '\t' -v mode="$1" -v kind="$3" -v uri="$4" -v suites="$5" -v components="$6" -v blocked="$7" '
         function has_all(have, want, n, i, part) {
             n = split(want, part, " ")
             for (i = 1; i <= n; i++) if (index(" " have " ", " " part[i] " ") == 0) return 0
@@ -172,7 +189,9 @@ process_source_entries() {
         $1 != ENVIRON["path"] { next }
         { Record[++count] = $0 }
         # One stanza may have several URIs and suites, and is disabled as a whole.
-        $5 == uri ? $10 == "older" : $8 == kind || index($5, shut) == 1 { is_competing[$2] = 1 }
+        { first_line = $2; entry_uri = $5; entry_kind = $8; age = $10 }
+        entry_uri == uri && age == "older" { is_competing[first_line] = 1 }
+        entry_uri != uri && (entry_kind == kind || index(entry_uri, blocked) == 1) { is_competing[first_line] = 1 }
         END {
             for (row = 1; row <= count; row++) {
                 $0 = Record[row]

@@ -1,5 +1,7 @@
 # ---------------------------------------------------------------------------
 # Further APT repositories with their keys, and further components of the base system. Each has a file of its own.
+# A CONTENT ends in an extra "x", which protects its final newlines. $lacking_components has a line
+# "PATH FIRST-LINE LAST-LINE SUITE COMPONENT..." for each existing entry that must be copied to add these components.
 # CHAPTER repositories {{ digest }}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -11,7 +13,8 @@ want_repository_file() {
     # The upgrade to Proxmox VE 9 changes the format, and update.sh edits the old file, so undo_paths would keep it.
     case $1 in *.sources) if is_there "${1%.*}.list"; then want_absent "${1%.*}.list"; fi ;; *) ;; esac
     want_further_sources "$1" "$repository_text"
-    case $1:${2:-} in *.asc:* | *:) ;; *) expect_repository "$2" "$1" "${repository_text%x}" ;; esac
+    case $1 in *.asc) return 0 ;; *) ;; esac
+    if [ -n "${2:-}" ]; then expect_repository "$2" "$1" "${repository_text%x}"; fi
 }
 
 # want_further_sources PATH CONTENT: ensures that the file has this content. If it changes, its name without the suffix,
@@ -42,7 +45,7 @@ want_components() {
             want_absent "$components_file"
         fi
     done
-    if [ "$phase $call" = 'want verify' ] && is_managed_by_dpkg; then
+    if is_verifying && is_managed_by_dpkg; then
         expect_components "$@"
     elif [ -z "$lacking_components" ] && [ "$phase" = want ]; then
         same {{ m("packages.has_components") }}
@@ -86,7 +89,7 @@ print_component_entries() {
     done
 }
 
-# need_usable_repositories: requires that APT accepts the future sources, and can download the lists of this step's.
+# need_usable_repositories: requires that APT accepts all sources after the changes, and can read the new ones.
 # It contacts the repositories only if a file or a key changes.
 need_usable_repositories() {
     if ! is_testing_changes || [ -z "${untested_repositories:-}" ]; then return 0; fi
@@ -113,6 +116,7 @@ can_download_new_lists() {
 # can_read_repositories_on_medium: returns whether the medium has them, signed with the described keys.
 can_read_repositories_on_medium() {
     [ -n "${medium_dir:-}" ] && read_medium_lists || return 1
+    # The name of a repository is that of its key file.
     medium_words=$(sed 's,signed-by=[^ ]*/,,; s/[.]asc]//' "$apt_dir/medium.list" | tr '\n' ' ')
     for wanted_word in $untested_repositories $(printf '%s\n' "${lacking_components:-}" | cut -d ' ' -f 4-); do
         is_word "$wanted_word" "pvegen-components $medium_words" || return 1

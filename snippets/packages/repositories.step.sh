@@ -9,7 +9,8 @@ step_repositories() {
         {{ paths[-1] }}
 {% if components or backports %}
     # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
-    # or /etc/apt/sources.list.d/pvegen-components.sources.
+    # or /etc/apt/sources.list.d/pvegen-components.sources. The arguments are the suite, the security suite, the
+    # components and the backports suite; '' means none.
     want_components {{ suite }} {{ security | string }} {{ components | join(" ") | string }} {{ backports | string }}
 {% endif %}
 {% for one in files %}

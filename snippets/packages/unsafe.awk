@@ -29,11 +29,15 @@ BEGIN {
     CephClient = CephClient "|python3?-(module-)?(ceph[-_a-z]*|rados|rbd|rgw))$"
 }
 
-$1 == "install" && is_kernel($2) { print "update", $2 }
-$1 == "upgrade" && $2 !~ CephClient { print (is_vital($2) ? "update" : "upgrade"), $2 }
-$1 == "remove" && $2 == "systemd-boot" && !IsLoaderSpare { print "loader", $2; next }
-$1 == "remove" && $2 != "systemd-boot" && is_vital($2) && !is_spare_kernel($2) { print "vital", $2; next }
-$1 == "remove" && !index(" " Removable " ", " " $2 " ") { print "unnamed", $2 }
+{ Action = $1; Package = $2 }
+Action == "install" && is_kernel(Package) { print "update", Package }
+Action == "upgrade" && Package !~ CephClient { print (is_vital(Package) ? "update" : "upgrade"), Package }
+Action == "remove" && Package == "systemd-boot" && !IsLoaderSpare { print "loader", Package; next }
+Action == "remove" && Package != "systemd-boot" && is_vital(Package) && !is_spare_kernel(Package) {
+    print "vital", Package
+    next
+}
+Action == "remove" && !index(" " Removable " ", " " Package " ") { print "unnamed", Package }
 
 function is_vital(name) {
     return name ~ Vital && (!(name in IsAddOn) || is_kernel(name))

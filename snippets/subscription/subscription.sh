@@ -81,7 +81,8 @@ warn_of_due_date() {
 # refuse_until_subscribed TEXT: fails a requirement and requests the key, if TEXT names an enterprise repository and the
 # subscription is not active. Returns whether that is so. pvegen then asks for the key, and plans again.
 refuse_until_subscribed() {
-    case $phase:$1 in need:*https://enterprise.*) ;; *) return 1 ;; esac
+    if [ "$phase" != need ]; then return 1; fi
+    case $1 in *https://enterprise.*) ;; *) return 1 ;; esac
     if [ -n "${is_subscription_requested:-}" ]; then return 0; fi
     read_subscription
     case $subscription_status in active | unknown) return 1 ;; esac

@@ -1,31 +1,34 @@
 # ---------------------------------------------------------------------------
 # The units of [[service]].
+# look_at_unit examines a unit, and sets $unit_id, $unit_load, $unit_active and $unit_file to its Id, LoadState,
+# ActiveState and UnitFileState. Verbs are systemctl commands, such as "enable start".
 # CHAPTER units {{ digest }}
 
 # want_service UNIT running|stopped|masked [FILE]: ensures that the unit has this state. FILE is its unit file, if the
 # step "files" writes it.
 want_service() {
+    service_id=$1 service_state=$2 service_file=${3:-}
     # Right after a boot, systemd may still be starting the unit.
-    if ! is_unit_settled "$1" && [ "$phase $call" = 'want verify' ]; then
-        wait_for "$1" "$limit_unit" is_unit_settled "$1"
+    if ! is_unit_settled "$service_id" && is_verifying; then
+        wait_for "$service_id" "$limit_unit" is_unit_settled "$service_id"
     fi
     find_service_verbs "$@"
     # An earlier step may have installed the unit, so apply tests the requirements again.
     if [ "$phase" = need ] || [ "$call" = apply ]; then need_service_change "$@"; fi
     if [ "$phase" = need ]; then return 0; fi
     if [ -n "$service_verbs" ]; then
-        report_service "$1" "$2" "$service_verbs"
-        if [ "$call" = apply ]; then expect_service "$1" "$2"; fi
-    elif [ "$unit_load" != not-found ] || is_unit_expected "${3:-}"; then
-        want_entry {{ m("service.has_state", unit=v("$1"), state=v("$2")) }} "$1" "$(print_unit_record)"
-    elif [ "$2" = stopped ]; then
-        point ok "$1" {{ m("unit.skip_missing") }}
+        report_service "$service_id" "$service_state" "$service_verbs"
+        if [ "$call" = apply ]; then expect_service "$service_id" "$service_state"; fi
+    elif [ "$unit_load" != not-found ] || is_unit_expected "$service_file"; then
+        want_entry {{ m("service.has_state", unit=v("$service_id"), state=v("$service_state")) }} "$service_id" "$(print_unit_record)"
+    elif [ "$service_state" = stopped ]; then
+        point ok "$service_id" {{ m("unit.skip_missing") }}
     fi
     # A reboot or a package can change the unit's state between the plan and apply.
-    case $2-$service_verbs in
-        running-enable) conditionally report_service "$1" "$2" start ;;
-        stopped-disable | masked-mask) conditionally report_service "$1" "$2" stop ;;
-        stopped-) if is_unit_expected ''; then conditionally report_service "$1" "$2" 'stop disable'; fi ;;
+    case $service_state-$service_verbs in
+        running-enable) conditionally report_service "$service_id" "$service_state" start ;;
+        stopped-disable | masked-mask) conditionally report_service "$service_id" "$service_state" stop ;;
+        stopped-) if is_unit_expected ''; then conditionally report_service "$service_id" stopped 'stop disable'; fi ;;
     esac
 }
 
@@ -58,7 +61,7 @@ find_service_verbs() {
             *) service_verbs='' ;;
         esac
         # Debian's packages enable and start their services.
-        if [ "$2${3:-}" = stopped ]; then service_verbs='stop disable'; fi
+        if [ "$2" = stopped ] && [ -z "${3:-}" ]; then service_verbs='stop disable'; fi
         return 0
     fi
     case $2-$unit_file in
@@ -83,7 +86,12 @@ find_service_verbs() {
         *) service_verbs=" stop$service_verbs" ;;
     esac
     service_verbs=${service_verbs# }
-    if [ "$2 $unit_load" = 'running not-found' ]; then service_verbs=''; fi
+    if lacks_unit_to_run "$2"; then service_verbs=''; fi
+}
+
+# lacks_unit_to_run STATE: returns whether the unit just examined should run, but does not exist.
+lacks_unit_to_run() {
+    [ "$1" = running ] && [ "$unit_load" = not-found ]
 }
 
 # is_unit_expected [FILE]: returns whether a unit that systemd does not know may come with FILE, or else with a package
@@ -112,7 +120,7 @@ need_service_change() {
         refuse_service {{ fault("service.alias", unit=v("$1"), name=v("$unit_id")) }} {{ m("service.alias_do", name=v("$unit_id")) }}
     elif [ "$2" = masked ] && [ "$unit_file" != masked ] && has_local_unit_file "${3:-}"; then
         refuse_service {{ fault("service.local", unit=v("$1")) }} {{ m("service.local_do") }}
-    elif [ "$2 $unit_load $service_verbs" = 'running not-found ' ]; then
+    elif lacks_unit_to_run "$2" && [ -z "$service_verbs" ]; then
         refuse_service {{ fault("unit.missing", unit=v("$1")) }} {{ m("service.missing_do") }}
     fi
 }
@@ -145,7 +153,7 @@ report_service() {
 expect_service() {
     wait_for "$1" "$limit_unit" is_unit_settled "$1"
     find_service_verbs "$1" "$2"
-    if [ -z "$service_verbs" ] && [ "$2 $unit_load" != 'running not-found' ]; then return 0; fi
+    if [ -z "$service_verbs" ] && ! lacks_unit_to_run "$2"; then return 0; fi
     if [ -n "${missing_secret_files:-}" ]; then
         actual=''
         leave_to_people {{ fault("service.needs_secret", unit=v("$1"), path=v("$missing_secret_files")) }} "$1" \

@@ -1,4 +1,5 @@
 step_web() {
+    # Requires that your SSH client's address keeps its access, with this policy and these allowed and denied networks.
     need_let_in {{ policy }} {{ allow | string }} {{ deny | string }}
     on_change pveproxy
     want_block /etc/default/pveproxy web end {{ text | heredoc }}

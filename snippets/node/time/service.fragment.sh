@@ -1,10 +1,13 @@
 {% if undoes_deletions and chrony_config and not other_servers and not server_text %}
-    want_no_time_serving {{ chrony_unit }} {{ chrony_config }} # ends an earlier serving, with "systemctl restart"
+    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
+    want_no_time_serving {{ chrony_unit }} {{ chrony_config }}
 {% endif %}
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
 {% if masked %}
     # Also runs "systemctl mask" for {{ masked }}, unless it is chosen.
+{% else %}
+    # The empty first argument means that none is masked.
 {% endif %}
 {% if server_text %}
     # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".

@@ -22,6 +22,8 @@ want_time_service() {
             loaded-*) time_off="$time_off $unit" ;;
         esac
     done
+
+    # Choose the first running service, or else the first enabled one, or else the first installed one.
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need {{ check("time.service") }} {{ m("time.service_do", units=v("$*")) }} test -n "$time_service"
@@ -31,6 +33,7 @@ want_time_service() {
     want_units required run "$time_service"
     settle "$time_service" systemctl restart "$time_service"
     if [ "$phase" = need ]; then return 0; fi
+
     for time_unit in $time_running $time_enabled; do
         if [ "$time_unit" = "$time_service" ]; then continue; fi
         time_verbs='disable stop'
