@@ -68,7 +68,7 @@ _SUBJECTS = {
 def render_messages_page() -> str:
     """Returns the generated part of docs/reference/messages.md: each script failure with its fix, by subject."""
     renderer = Renderer()
-    format_text = ScriptMessages(renderer, {})
+    format_text = ScriptMessages(renderer, {"again": "NODE.sh"})
     all_keys = renderer.messages.fields.keys()
     lines = []
     for subject, keys in sorted(_group_messages_by_subject().items()):

@@ -70,3 +70,8 @@ def test_no_page_is_left_from_a_removed_table() -> None:
     assert reference.find_obsolete_pages(DOCS, PAGES) == []
     without_time = {name: text for name, text in PAGES.items() if name != "description/time.md"}
     assert reference.find_obsolete_pages(DOCS, without_time) == [DOCS / "description/time.md"]
+
+
+def test_messages_call_the_script_by_its_usual_name() -> None:
+    assert "sh NODE.sh apply --overwrite" in PAGES["messages.md"]
+    assert "AGAIN" not in PAGES["messages.md"]
