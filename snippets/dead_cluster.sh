@@ -27,7 +27,7 @@ export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 umask 077
 
 cluster={{ cluster | string }}
-# Each node with its addresses.
+# Each node with its addresses, as NODE=ADDRESS,ADDRESS.
 nodes={{ nodes | string }}
 copies=/var/lib/pvegen/$cluster/copies
 database=/var/lib/pve-cluster/config.db

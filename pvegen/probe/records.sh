@@ -3,7 +3,8 @@
 print_records() {
     # Older probes printed no records. This fact tells the importer that they are here.
     fact reads records
-    # A store is named after its cluster. The one that was used last comes first.
+    # A store is the node scripts' folder for one cluster. Its file "paths" lists the files that each step has written,
+    # and "entries" the other settings, as "STEP KEY ...". The store that was used last comes first.
     # shellcheck disable=SC2012 # these names have no special characters
     ls -t /var/lib/pvegen/*/index 2>/dev/null | while read -r store_index; do
         store=${store_index%/index}
@@ -24,6 +25,7 @@ print_last_applied_script() {
 }
 
 # print_guest_references: prints the references in the cluster's record, and which of them have lost their guest.
+# A reference is a setting that names a guest by number. The identity is that guest's UUID or its MAC addresses.
 print_guest_references() {
     awk NF /etc/pve/pvegen-guests | while read -r reference guest identity applied_value; do
         case $reference in deleted:*) continue ;; esac

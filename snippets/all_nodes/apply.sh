@@ -1,4 +1,8 @@
 # --- The command apply
+# A round plans all nodes, gets approval, and applies $driven_nodes: those that this run can change without another
+# console. A node is exposed once it gets a change that can lock the administrator out. A mark is a label on a change in
+# a plan. $results has NODE.plan until that plan is applied, and the folders reviewed/ (the plans of --plan), approved/
+# and applied/ (receipts). "finish STATUS" ends the run: 1 means failed, and 4 that something is left to do.
 
 apply_and_verify() {
     plan_nodes
@@ -8,7 +12,7 @@ apply_and_verify() {
     approve_plans
     record_bundle_date
     apply_plans
-    # A secret can release other changes, and a removal can wait for another one.
+    # A secret can release other changes, and a removal can wait for another one. So up to two rounds follow.
     for _ in 2 3; do
         offer_secrets "$driven_nodes" true || can_remove_more || break
         apply_further_changes || break
@@ -53,10 +57,12 @@ withholds_removals() {
     [ -n "$yes" ] && [ -z "$allows_removals" ]
 }
 
+# can_remove_more: returns whether a node has reported a removal that needs a new plan.
 can_remove_more() {
     ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e ' # TODO by plan'
 }
 
+# are_plans_approved: returns whether the new plans have only changes that were approved in an earlier round.
 are_plans_approved() {
     for covered_node in $driven_nodes; do
         [ -e "$results/approved/$covered_node.plan" ] || return 1
@@ -74,7 +80,7 @@ approve_plans() {
     else
         store_approved_plans "$results"
     fi
-    if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+    if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
         plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
         with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||

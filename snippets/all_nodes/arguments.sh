@@ -80,7 +80,7 @@ need_matching_options() {
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
         reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
-    elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
+    elif [ "$call" = apply ] && [ -z "$yes" ] && [ -z "$reviewed_report" ] && ! has_terminal; then
         plan_option=$(quote_words --plan "$(print_bundle_folder)/$cluster.report")
         reject_usage "There is no terminal on which to confirm the changes. Add --yes, or after plan: $plan_option"
     fi

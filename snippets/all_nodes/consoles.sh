@@ -1,4 +1,5 @@
 # --- Changes that need a node's own console
+# The run drives (applies) the nodes in order, up to the first such change. The remaining nodes wait.
 
 supplied_nodes=''
 
@@ -29,11 +30,12 @@ is_at_console() {
 is_safe_to_drive() {
     awk -v place="${1:-remote}" '
         /^change / {
-            step = $2
-            is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
-            if (place == "console" && $3 == "network") is_listed = 1
+            step = $2; kind = $3
+            is_safe = kind ~ /^(file|directory|unit|object|command|record|removal)$/
+            if (step == "qdevice" && kind == "cluster") is_safe = 1
+            if (place == "console" && kind == "network") is_safe = 1
         }
-        step != "" && !is_listed || place != "console" && $0 == "mark needs-console" { print step; exit 1 }'
+        (step != "" && !is_safe) || (place != "console" && $0 == "mark needs-console") { print step; exit 1 }'
 }
 
 list_waiting_nodes() {

@@ -10,7 +10,7 @@ main() {
     need_own_site
     begin_run
     check_bundle_date
-    if [ "$call" = update ]; then prepare_update; fi
+    if [ "$call" = update ]; then prepare_update; fi # it ends the run
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
     if [ "$call" != verify ]; then supply_missing_packages; fi

@@ -95,7 +95,7 @@ remove_medium_copy() {
         copy=$1
         [ -e "$copy" ] || exit 0
         pgrep -x --ns "$$" --nslist pid apt-get >/dev/null
-        search_status=$?
+        search_status=$? # 1: no apt-get is running
         case $search_status:$(systemctl is-active pvegen-update) in
             1:inactive | 1:failed | 1:unknown) rm -rf "$copy" ;;
             *) echo "an installation may still be using the present copy. Try again when APT has ended." >&2 && exit 1 ;;

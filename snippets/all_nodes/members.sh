@@ -89,7 +89,7 @@ stop_for_manual_steps() {
     cp "$folder/change.sh" "$results/"
     touch -d "@$change_date" "$results/change.sh"
     change_progress=$(cd "$results" && sh change.sh </dev/null 2>&1)
-    change_status=$?
+    change_status=$? # 0: all steps are done; 2: a step is due
     if [ "$change_status" = 0 ]; then return 0; fi
     print_wrapped "$change_progress" ''
     if [ "$change_status" != 2 ]; then finish 1 'Nothing was changed, because change.sh has failed.'; fi

@@ -1,4 +1,6 @@
 # --- Commands and files on the members. The programs in single quotes are for the node's shell
+# Each node's last run leaves NODE.output (TAP), NODE.status, NODE.receipt and perhaps NODE.plan in $results.
+# A node script exits with 0 (done), 1 (failed), 2 (something is pending) or 78 (refused); ssh itself with 255.
 
 # log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
 # (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.

@@ -1,4 +1,6 @@
 # --- Plans
+# "conclude STATUS" ends the run: 0 means done, 1 failed, and 4 that something is left to do.
+# "with_results plan NODES COMMAND" runs the command with these nodes' plan files as its arguments.
 
 # show_plans: the commands check and plan.
 show_plans() {

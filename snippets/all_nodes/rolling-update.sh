@@ -1,4 +1,7 @@
 # --- The command update --all. It runs the steps that update.sh names, as pvegen/remote/update.py does
+# A survey is a run of update.sh without an action: it reads all nodes, and names the next step. The actions are guests
+# (evacuate), packages, reboot, back (return the guests) and mount, which is manual. $results/history lists the steps so
+# far. update.sh exits with 0 (done), 1 (failed), 2 (updates are pending) or 78 (refused).
 
 update_locks=/etc/pve/pvegen-update
 

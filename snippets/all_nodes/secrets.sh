@@ -1,4 +1,6 @@
 # --- Secrets. Their values and new tokens are only in this shell's memory and in pipes
+# A secret's scope is cluster (set once), nodes (one value, set on each node) or node (a value for each). prompt_secret
+# sets $secret_form: line ($secret_value), file ($secret_path), certificate (also $secret_key_path) or token (no input).
 
 offered_secrets='' # a run asks for each secret only once
 

@@ -1,4 +1,6 @@
 # --- One run of update.sh on a member. print_marker and say_as in update.sh define its markers
+# A marker is a line that starts with "pvegen-". The output of each command is between pvegen-begin and pvegen-end.
+# "pvegen-next NODE ACTION" names the next step, and "pvegen-state NODE TEXT" its reason.
 
 # run_update_script NODE ACTION: runs the action, or with '' the survey. It stores the status for has_status, and sets
 # $due_step to the step that the script names.
@@ -24,7 +26,7 @@ run_update_script() {
 # relay_update NODE ACTION <OUTPUT 3>ANSWERS: shows the output, and asks its questions. A console cannot scroll back, so
 # only the warnings of a command stay on the screen, and its last lines if it fails.
 relay_update() {
-    place=script
+    place=script # who prints the current line: the script, or a command
     while IFS= read -r update_line; do
         case $place:$update_line in
             *:pvegen-begin) place='command' && true >"$results/command.output" ;;

@@ -1,4 +1,7 @@
 # --- The command verify, and the last lines of a run
+# The verdict comes from these lines of the receipts: "call COMMAND", "status EXIT-STATUS", "bail ..." (the script
+# stopped early), "step NAME failed", "step NAME waits" (a task is left), and "access NAME" (removed, but can log in).
+# The run ends with 0 (done), 1 (failed) or 4 (something is left to do).
 
 verify_nodes() {
     print_wrapped "Verifying $(join_words "$selected_nodes") ..."
@@ -80,7 +83,7 @@ describe_success() {
 
 # conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.
 conclude() {
-    if [ -z "$new_nodes$undescribed_members" ]; then finish "$@"; fi
+    if [ -z "$new_nodes" ] && [ -z "$undescribed_members" ]; then finish "$@"; fi
     concluded_status=$1
     shift
     if [ "$concluded_status" = 0 ]; then concluded_status=4; fi

@@ -1,4 +1,5 @@
 # --- Keeping the node reachable until the confirmation
+# $state_dir/network has the saved network: "nic NAME MAC MTU", "address NIC CIDR" and "gateway NIC ROUTER".
 
 network_unit=pvegen-install-network.service
 network_timeout=/etc/systemd/system/networking.service.d/pvegen-install.conf

@@ -49,6 +49,7 @@ has_grub_clock() {
 
 # has_encrypted_root: any other volume for whose passphrase the boot waits counts too (crypttab(5)).
 has_encrypted_root() {
+    # The columns are NAME DEVICE KEY-FILE OPTIONS.
     awk '/^[ \t]*[^# \t]/ && $3 ~ /^(none|-)?$/ && $4 !~ /noauto|nofail/' /etc/crypttab 2>/dev/null | grep -q . ||
         lsblk --inverse -n -r -o TYPE "$(findmnt -n --nofsroot -o SOURCE /)" 2>/dev/null | grep -q -x crypt
 }

@@ -1,4 +1,6 @@
 # --- The network. $records is the output of list_network_records.
+# Its lines include "nic NAME MAC MTU", "address NIC CIDR [dynamic]", "gateway NIC ROUTER [dynamic]" and
+# "unsupported TEXT". $state_dir/network has those from before the installation. $address is the described one.
 
 # list_network_records: prints the running network, see install/running_network.awk below.
 list_network_records() {

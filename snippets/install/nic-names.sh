@@ -1,5 +1,6 @@
 # --- The names of the NICs. The link files are in /etc, because the initramfs gets none from /usr/local (hooks/udev in
 # initramfs-tools). Without them it assigns the default names, and two NICs that have exchanged those block each other.
+# $records describes the running network, with a line "nic NAME MAC MTU" for each NIC.
 
 stage_link_files() {
     list_pinnable_nics | while read -r nic mac; do

@@ -19,7 +19,9 @@ call_apt() {
 # prepare_apt: reads the described repositories, and the node's own ones of other kinds, except for CD-ROMs.
 prepare_apt() {
     mkdir -m 700 "$work_dir/sources" && mkdir "$work_dir/lists" && print_signing_key >"$work_dir/key.gpg" || exit 1
-    replaced=$(list_repositories | awk -F '\t' -v kinds=" $source_kinds " 'index(kinds, " " $8 " ") || $5 ~ /^cdrom:/')
+    replaced=$(list_repositories | awk -F '\t' -v kinds=" $source_kinds " '
+        { uri = $5; kind = $8 }
+        index(kinds, " " kind " ") || uri ~ /^cdrom:/')
     list_source_files | while read -r file; do
         disable_apt_sources "$file" "$(say "$replaced" | awk -F '\t' -v file="$file" '$1 == file' | cut -f 2,3)" \
             "$file" >"$work_dir/sources/$(say "$file" | tr / _)"
@@ -41,7 +43,8 @@ list_source_files() {
     done
 }
 
-# list_repositories: prints the records of classify_apt_sources for the node's own files.
+# list_repositories: prints the records of classify_apt_sources for the node's own files. Their first fields, with tabs,
+# are FILE FIRST-LINE LAST-LINE TYPE URI SUITE COMPONENTS KIND.
 list_repositories() {
     list_source_files | while read -r file; do list_apt_entries "$file" "$file"; done | classify_apt_sources "$suite"
 }

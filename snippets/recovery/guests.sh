@@ -1,4 +1,6 @@
 # --- Guests of a node that is off
+# take_guests sets the variables that the other functions print: $from is the dead node, $id the current guest, $disks
+# its disks that this node cannot reach, $replicas the nodes with copies of them, and $requested its HA state.
 
 # list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, on one line.
 list_unreachable_disks() {
@@ -65,6 +67,7 @@ warn_of_overwritten_disks() {
         "replication overwrites the newer data on its disks. To save that first, disable their jobs: pvesr list; pvesr disable JOB"
 }
 
+# take_guests NODE [ID...]: prints how each guest of the dead node can be recovered, and moves the named ones here.
 take_guests() {
     from=$1 released='' replicated=''
     shift
@@ -75,13 +78,15 @@ take_guests() {
     for id in "$@"; do
         [ "$(find_guest_node "$id")" = "$from" ] || refuse "$from has no guest $id."
     done
+
     for conf in $(list_guest_configs "$from"); do
         id=${conf##*/} kind=${conf%/*} tool=qm
         id=${id%.conf} kind=${kind##*/}
         [ "$kind" = qemu-server ] || tool=pct
-        disks=$(list_unreachable_disks "$conf") replicas=$(list_replication_targets "$id" | tr '\n' ' ') since=''
+        disks=$(list_unreachable_disks "$conf")
+        replicas=$(list_replication_targets "$id" | tr '\n' ' ') replica_note=''
         if [ -n "$disks" ] && is_among "$here" "$replicas"; then
-            disks='' since=', with its disks as they were at the last replication'
+            disks='' replica_note=', with its disks as they were at the last replication'
             replicated="$replicated $id"
         fi
         # PVE/HA/Manager.pm: a disabled or ignored resource stays on its node; a stopped one moves, but is not started.
@@ -101,9 +106,9 @@ take_guests() {
         elif is_among "$id" "$*"; then
             [ -z "$blocker" ] || release_from_ha "$guest_kind:$id" || exit 1
             mv "$conf" "/etc/pve/nodes/$here/$kind/" || exit 1
-            say "$id  is here now$since. Start it: $tool start $id"
+            say "$id  is here now$replica_note. Start it: $tool start $id"
         else
-            say "$id  can start here$since: sh dead_cluster.sh guests $from $id"
+            say "$id  can start here$replica_note: sh dead_cluster.sh guests $from $id"
         fi
     done
     [ -z "$replicated" ] || warn_of_overwritten_disks

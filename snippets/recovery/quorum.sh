@@ -1,4 +1,5 @@
 # --- Quorum without some nodes
+# survey_nodes sorts the other nodes into $off, $on (up, but without quorum) and $quorate.
 
 give_quorum() {
     survey_nodes

@@ -1,4 +1,6 @@
 # --- The conditions of a restore
+# $copy is the folder of the chosen copy, and NAME the argument that has selected it. $nodes has NODE=ADDRESSES for each
+# described node. load_corosync_conf sets $corosync_cluster and $corosync_nodes.
 
 # refuse_other_host: refuses a machine that cannot be a described node.
 refuse_other_host() {

@@ -1,3 +1,6 @@
+# The command line and the entry point. $state is "KIND TEXT" for what this node needs, and $kind its first word; see
+# describe_packages. As a kind or an action, "-" means nothing to do, and "!" an error.
+
 # read_arguments ARGUMENT...: sets $action and these variables, which are empty unless their argument is given:
 #   $off, $force     "yes"
 #   $source_dir      the directory of the medium
@@ -66,18 +69,18 @@ is_allowed_early() {
 
 # require_due_action: exits unless the requested action can run now.
 require_due_action() {
-    due=$(select_next_action "$kind")
-    if [ "$due" = "$action" ] || is_allowed_early; then
+    due_action=$(select_next_action "$kind")
+    if [ "$due_action" = "$action" ] || is_allowed_early; then
         return 0
     fi
-    case $due in
+    case $due_action in
         -)
             say "$here ${state#* }."
             exit 0
             ;;
         !) refuse "${state#* }" ;;
         mount) refuse "mount the medium first, and run: $(format_command '')" ;;
-        *) refuse "run \"$(format_command "$due")\" first ($here: ${state#* })." ;;
+        *) refuse "run \"$(format_command "$due_action")\" first ($here: ${state#* })." ;;
     esac
 }
 

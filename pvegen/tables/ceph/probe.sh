@@ -11,7 +11,7 @@ print_ceph() {
     read_ceph_conf | awk 'NF > 1 { print "ceph option", $2 ($2 ~ /^osd_pool_default_(min_)?size$/ ? "=" $3 + 0 : "") }' | sort -u
     if pools=$(list_osd_map); then
         print_ceph_pools "$pools"
-        # Passwords and keys have other names and forms than these tuning options.
+        # Passwords and keys have other names and forms than these tuning options. A line is SECTION NAME VALUE.
         list_ceph_settings | awk '$2 ~ /^[A-Za-z0-9_\/]+$/ {
             is_harmless = $2 ~ /^(osd|mon|mds|bluestore|target)_[a-z_]+$/ && $3 ~ /^([0-9.]+|true|false)$/
             if ($2 ~ /^(osd_mclock_profile|bluestore_compression_(mode|algorithm))$/) is_harmless = 1
@@ -56,13 +56,15 @@ print_ceph_disks() {
 print_ceph_pools() {
     printf '%s\n' "$1" | awk '
         $1 != "pool" { next }
-        $3 == "erasure" { print "ceph erasure-pool", $10 }
+        { type = $3; size = $4; min_size = $5; rule = $6; autoscale = $7; applications = $8; extras = $9; name = $10 }
+        type == "erasure" { print "ceph erasure-pool", name }
         {
-            if ($3 == "replicated" && $8 ~ /rbd/) print "ceph pool", $10
-            print "ceph pool-settings", $10, $4, $5, $7, $6
-            options = ($7 == "on" ? "" : ",pg_num") ($9 == "-" ? "" : "," $9)
-            if (gsub(/,/, " ", options)) print "ceph pool-options", $10 options
+            if (type == "replicated" && applications ~ /rbd/) print "ceph pool", name
+            print "ceph pool-settings", name, size, min_size, autoscale, rule
+            options = (autoscale == "on" ? "" : ",pg_num") (extras == "-" ? "" : "," extras)
+            if (gsub(/,/, " ", options)) print "ceph pool-options", name options
         }'
+    # The pool's name moves from the last column to the first. Names with spaces are skipped.
     list_pool_tuning | awk 'NF == 5 { print "ceph pool-tuning", $5, $1, $2, $3, $4 }'
     list_crush_rules | cut -d ' ' -f 1,2,5- | sed 's/^/ceph rule /'
     list_erasure_coding | awk '$1 == "pool" && NF == 6 { print "ceph erasure-coding", $6, $2, $3, $4, $5 }'

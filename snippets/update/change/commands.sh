@@ -1,3 +1,8 @@
+# The actions of a node's update, in their order: guests, packages, reboot and back. Each records its changes as notes,
+# the lines of the lock file, so that "back" can revert them. $kind is what the node needs: "small" updates keep the
+# guests running, "upgrade" is the next release, and "repair" an unfinished installation; see describe_packages.
+# "refuse" exits before any change, and "fail" after one.
+
 # run_guests: checks that the cluster can spare this node, then takes the guests off it.
 run_guests() {
     require_other_nodes
@@ -152,7 +157,7 @@ run_back() {
 
 # run COMMAND...: prints the command and runs it, without access to the standard input.
 run() {
-    if [ "$1 ${2:-}" = "on_node $here" ]; then
+    if [ "$1" = on_node ] && [ "${2:-}" = "$here" ]; then
         shift 2
     fi
     print_marker begin

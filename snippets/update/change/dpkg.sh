@@ -1,3 +1,5 @@
+# The installation on Debian. During an upgrade, APT uses the next release's sources in the folder $staged_sources.
+
 # install_packages: runs in the systemd unit. It asks no questions, and keeps modified configuration files.
 install_packages() {
     exec >>"$log" 2>&1
@@ -21,7 +23,7 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')
+            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '{ uris = $4 } uris ~ /^file:/')
             print_with_next_ceph "$file" | disable_apt_sources "$file" "$media" |
                 sed "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
                     >"$staged_sources/${file##*/}" || return 1
@@ -32,7 +34,7 @@ stage_sources() {
 # print_with_next_ceph FILE: prints the source file, with $ceph_release in the addresses of its Ceph repositories.
 print_with_next_ceph() {
     ceph_lines=$(list_apt_entries "$1" "$1" | classify_apt_sources "$suite" |
-        awk -F '\t' '$8 == "ceph" { print $2 "," $3 }')
+        awk -F '\t' '{ first_line = $2; last_line = $3; kind = $8 } kind == "ceph" { print first_line "," last_line }')
     sed "$(for range in $ceph_lines; do say "$range s,\\([^/]/ceph-\\)[a-z]*,\\1$ceph_release,g"; done)" "$1"
 }
 

@@ -1,3 +1,7 @@
+# Moving guests off this node and back. A guest is "TOOL ID", where TOOL is qm or pct. The noted guests are those that
+# were running here. A PLAN has a line "TOOL ID METHOD TARGETS TEXT" for each guest. The methods are migrate, shutdown,
+# ha-migrate (HA selects the target), ha-request (this script does) and ha-shutdown. $off and $force are the options.
+
 # evacuate_guests PLAN: carries out the result of plan_guests, and fails if a guest still runs on this node.
 evacuate_guests() {
     move_guests_away "$1"
@@ -10,7 +14,7 @@ evacuate_guests() {
 # move_guests_away PLAN: migrations come first where possible, because they may need a guest that is shut down.
 move_guests_away() {
     carry_out_plan "$1" migrate
-    staying_guests=$(say "$1" | awk '$3 ~ /shutdown$/' | filter_guests is_local_guest)
+    staying_guests=$(say "$1" | awk '{ method = $3 } method ~ /shutdown$/' | filter_guests is_local_guest)
     # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop before it.
     if say "$1" | grep -q '^[a-z]* [0-9]* ha-shutdown '; then
         have_guests_left "$1" migrate && shut_down_in_order "$staying_guests" || return 1
@@ -60,6 +64,7 @@ migrate_guest() {
 
 # request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
 request_migration() {
+    # 180 seconds are the default timeout.
     if [ "$2" = pct ] && [ "$(get_shutdown_timeout pct "$3")" != 180 ]; then
         run on_node "$1" pct migrate "$3" "$4" --restart --timeout "$(get_shutdown_timeout pct "$3")"
     elif [ "$2" = pct ]; then

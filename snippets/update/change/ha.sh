@@ -1,3 +1,6 @@
+# Changes to HA. Each is first recorded as a note in the lock file, such as "changed disarm", and only noted changes are
+# reverted. The CRM is the cluster's HA manager, and the LRM its agent on each node. TOOL is qm or pct.
+
 # enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
 enter_maintenance() {
     is_in_maintenance && return 0

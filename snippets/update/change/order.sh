@@ -1,3 +1,6 @@
+# Stopping and starting guests by their option "startup". GUESTS has a line "TOOL ID" for each, where TOOL is qm or pct.
+# A group is the guests with the same order. Notes are the lines of the lock file, which a later run reads.
+
 # shut_down_in_order GUESTS: shuts down one group after the other, on any node. It fails if a guest keeps running, and
 # then leaves the remaining groups alone, because that guest may need them.
 shut_down_in_order() {

@@ -1,3 +1,7 @@
+# Running APT. $source_dir is the medium, if there is one. During an upgrade, the next release's sources are staged in
+# $staged_sources; the files $upgrade_started and $upgrade_paused mark its progress. $kind is what the node needs, such
+# as "upgrade", "repair" (of an unfinished installation) or "!" (an error); see describe_packages.
+
 # call_apt get|cache ARGUMENT...: runs apt-get or apt-cache, one at a time, with the sources that apply to this run.
 call_apt() {
     program=apt-$1

@@ -1,3 +1,5 @@
+# The installation on ALT Linux. During an upgrade, APT uses the next branch's sources in the folder $staged_sources.
+
 # install_packages: runs in the systemd unit. rpm asks no questions, and keeps modified configuration files.
 install_packages() {
     exec >>"$log" 2>&1

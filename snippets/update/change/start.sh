@@ -1,3 +1,6 @@
+# The action "start". The file $lock has the notes of "stop": the nodes and guests that were running, "changed WHAT" for
+# each setting to revert, and "released" once all guests were off. $force skips waits, and accepts missing nodes.
+
 # run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
 run_start() {
     # Without quorum, this node's copy of the notes may be outdated.
@@ -102,7 +105,8 @@ require_noted_nodes() {
     fi
 }
 
-# finish_start UNRETURNED: deletes the notes, unless something is left to do.
+# finish_start UNRETURNED: deletes the notes, unless something is left to do. UNRETURNED names the guests that could not
+# be migrated back, or is empty.
 finish_start() {
     if has_note 'changed disarm'; then
         wait_for 300 'HA to be armed' is_ha_armed || fail_on_silent_ha

@@ -1,3 +1,6 @@
+# The action "stop". It records each change as a note, a line in the file $lock, so that "start" can revert it.
+# ANSWERS and assessments are the nodes' lines "guest TOOL ID" (it is running), "warning TEXT" and "obstacle TEXT".
+
 run_stop() {
     require_no_update
     if [ -n "$stop_node" ]; then

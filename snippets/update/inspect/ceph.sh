@@ -16,6 +16,7 @@ describe_ceph_problem() {
         return
     fi
     say "$ceph_status" | awk '
+        # The records: health RATING, manager true|false, check CODE MESSAGE, pgs CATEGORY COUNT STATE.
         $1 == "health" { health = $2 }
         $1 == "manager" { has_manager = ($2 == "true") }
         $1 == "check" && $2 ~ /^((MON|OSD)_DOWN|FS_DEGRADED)$/ { down = substr($0, length($1 $2) + 3) }

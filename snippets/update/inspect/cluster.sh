@@ -2,7 +2,7 @@ is_clustered() {
     [ -e /etc/corosync/corosync.conf ]
 }
 
-# query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
+# query_api PATH [OPTION...]: prints a line for each value of the API's answer, such as "/0/type vzdump".
 query_api() {
     pvesh get "$@" --output-format json </dev/null | flatten_json
 }
@@ -73,8 +73,9 @@ output_contains() {
 list_running_tasks() {
     tasks=$(query_api "/nodes/${1:-$here}/tasks" --source active) || return 1
     say "$tasks" | awk -F '[/ ]' '
-        $3 == "type" { type[$2] = $4 }
-        $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
+        { task = $2; key = $3; value = $4 }
+        key == "type" { type[task] = value }
+        key == "status" && value == "RUNNING" { running[task] = 1 }
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
@@ -119,7 +120,7 @@ require_quiet_cluster() {
 
 # require_other_nodes: refuses unless the other nodes can take over from this one.
 require_other_nodes() {
-    survey_nodes
+    survey_nodes # sets $unreachable_nodes and $older_nodes
     require_no_other_update
     [ -z "$unreachable_nodes" ] || refuse "these nodes are offline or unreachable by SSH:$unreachable_nodes"
     if [ -z "$off" ] && [ -n "$older_nodes" ]; then

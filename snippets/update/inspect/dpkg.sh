@@ -1,3 +1,6 @@
+# Packages and kernels on Debian. $oldest_major is the lowest described Proxmox VE version, so a node below it needs the
+# upgrade. $checker is Proxmox's program for that upgrade. SIMULATION is the output of "apt-get -s dist-upgrade".
+
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
     command -v "$checker" >/dev/null ||
@@ -65,9 +68,10 @@ list_repository_faults() {
 # check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.
 check_monitor_roles() {
     monitor_roles=$(query_api /access/roles | awk -F '[/ ]' '
-        $3 == "roleid" { name[$2] = $4 }
-        $3 == "special" && $4 == 1 { is_built_in[$2] = 1 }
-        $3 == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[$2] = 1 }
+        { row = $2; key = $3; value = $4 }
+        key == "roleid" { name[row] = value }
+        key == "special" && value == 1 { is_built_in[row] = 1 }
+        key == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[row] = 1 }
         END { for (row in has_privilege) if (!(row in is_built_in)) print name[row] }' | sort)
     are_roles_described=true
     for role in $monitor_roles; do
@@ -86,6 +90,7 @@ get_major_version() {
     dpkg-query -W -f '${Version}\n' pve-manager | sed 's/[.].*//'
 }
 
+# is_partly_installed: whether a package is half installed or configured, awaits triggers, or must be reinstalled.
 is_partly_installed() {
     dpkg-query -W -f '${db:Status-Abbrev}\n' | grep -q -e '^.[HUFWt]' -e R
 }

@@ -92,6 +92,8 @@ describe_running_network() {
 }
 
 # describe_etcnet_files: what the running network does not show. It follows etcnet's ifup, ifup-common and network.init.
+# The records are "configured NAME", "dhcp NAME", "mac NAME" (its address is set), "resolver NAME OPTION VALUE...",
+# "expected FILE ADDRESS-OR-ROUTE", and "manual TEXT" for a setting that the administrator must convert.
 describe_etcnet_files() {
     for global_file in /etc/net/if*-local* /etc/net/netup-* /etc/net/netdown-* /etc/net/iftab* \
         /etc/net/ifaces/sysctl.conf /etc/net/ifaces/default/iplink* /etc/net/ifaces/default/sysctl.conf; do
@@ -140,7 +142,8 @@ describe_etcnet_interface() {
                     sub(/^(add|append|replace|change) +/, "")
                     sub(/^(to|unicast|blackhole|unreachable|prohibit|throw|local) +/, "")
                     sub(/^(0|0[.]0[.]0[.]0|::)\/0/, "default")
-                    sub(file ~ /address$/ ? "/.*" : $1 ~ /:/ ? "/128$" : "/32$", "", $1)
+                    host_prefix = $1 ~ /:/ ? "/128$" : "/32$"
+                    sub(file ~ /address$/ ? "/.*" : host_prefix, "", $1)
                     if ($1 != "del") print "expected", file, tolower($1)
                 }'
                 ;;

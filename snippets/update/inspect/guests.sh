@@ -1,8 +1,12 @@
+# The state of guests. A guest is "TOOL ID", where TOOL is qm or pct. Notes are lines of the lock file. They name the
+# guests that were running at the start (the noted guests), and each process that got a shutdown request.
+
 # list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped, or
 # that HA is about to start or migrate. If the guests cannot be listed, one may be running: its ID is "?".
 list_running_guests() {
     {
-        # A VM without a name is called "VM 100", so the columns are counted from the end.
+        # A VM without a name is called "VM 100", so the columns are counted from the end: STATUS MEMORY DISK PID.
+        # After a failure, an empty heading and a row for the unknown guest follow.
         { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
             awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
         { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print "pct", $1 }'

@@ -1,5 +1,7 @@
 # HA works asynchronously. Commands wait in /etc/pve/ha/crm_commands, and the manager publishes its state in
 # manager_status after each round, about every ten seconds (manage in PVE::HA::Manager).
+# The LRM is HA's agent on a node. A guest is "TOOL ID" here (qm 100), and a service or SID for HA (vm:100). Notes are
+# the lines of the lock file: the guests that were running, and this script's own changes, such as "changed disarm".
 
 format_ha_id() {
     case $1 in qm) say "vm:$2" ;; *) say "ct:$2" ;; esac
@@ -113,7 +115,8 @@ list_ha_obstacles() {
     # Node affinity also blocks the nodes that are merely not preferred, but only while a preferred one is available
     # (get_resource_motion_info in PVE::HA::Helpers).
     say "$precondition" | list_blocked_nodes |
-        awk '$2 != "node-affinity" { print $1, "is excluded by an HA rule for " $3 }'
+        awk '{ node = $1; cause = $2; sid = $3 }
+            cause != "node-affinity" { print node, "is excluded by an HA rule for " sid }'
 }
 
 # query_precondition TOOL ID: prints the migration precondition. Containers have one only from Proxmox VE 9 on.
@@ -126,7 +129,7 @@ query_precondition() {
 }
 
 # list_blocked_nodes <PRECONDITION: prints "NODE CAUSE SID" for each node to which HA refuses a requested migration.
-# The key has underscores for VMs, and hyphens for containers.
+# It reads "/not_allowed_nodes/NODE/blocking-ha-resources/INDEX/KEY VALUE". For containers, the first key has hyphens.
 list_blocked_nodes() {
     awk '
         split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" {
@@ -207,8 +210,9 @@ has_ha_settled() {
 list_ha_transitions() {
     ha_services=$(read_ha_services) || return 1
     say "$ha_services" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
-        !NF || $3 ~ /^(started|stopped|error)$/ { next }
-        $2 "" == here || $4 "" == here || index(noted " ", " " substr($1, 4) " ") { print $1, $3, $5 }'
+        { service = $1; node = $2; state = $3; target = $4; uid = $5; id = substr(service, 4) }
+        !NF || state ~ /^(started|stopped|error)$/ { next }
+        node "" == here || target "" == here || index(noted " ", " " id " ") { print service, state, uid }'
 }
 
 list_busy_ha_guests() {

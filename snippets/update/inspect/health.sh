@@ -1,3 +1,6 @@
+# Comparing verify before and after an update. The earlier failures are notes, lines of the lock file; the note
+# "format 2" shows that the update has begun. A failure's ID is its message key, with "|" before each value.
+
 # list_verify_failures [SCRIPT]: runs the node's own script, by default the one beside this script. Prints "STEP: TEXT"
 # for each failure, followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the
 # last field, because the update may change it.

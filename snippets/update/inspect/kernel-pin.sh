@@ -1,3 +1,5 @@
+# A described pin is either one kernel release, which ends in -pve, or a series, whose newest release is pinned.
+
 # list_described_pins: prints "NODE PIN" for each node that has a kernel release or series in the description.
 list_described_pins() {
     say {{ kernel_pins }}

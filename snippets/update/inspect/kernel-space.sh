@@ -1,9 +1,10 @@
 # describe_kernel_space_problem: prints the first place that is too full for the kernels of this update, and the fix.
 describe_kernel_space_problem() {
     list_kernel_space 2>/dev/null | awk '
-        $2 > $1 && !count++ {
-            free = int($1 / 1024)
-            needed = int(($2 + 1023) / 1024)
+        { free_kib = $1; needed_kib = $2 }
+        needed_kib > free_kib && !count++ {
+            free = int(free_kib / 1024)
+            needed = int((needed_kib + 1023) / 1024)
             sub(/^[^ ]* [^ ]* /, "")
             printf "%s has %d MiB free, but the new kernel needs about %d MiB.", $0, free, needed
             print " Remove old kernels or other files, and run this command again."

@@ -1,3 +1,6 @@
+# Faults of the medium in $source_dir. "error TEXT" stops the update; "notice TEXT" does not. SIMULATION is the output
+# of "apt-get -s dist-upgrade". Fields 1, 5 and 6 of a source entry are its file, URI and suite.
+
 # list_medium_faults MAJOR SIMULATION: prints lines for check_repositories about what a medium lacks. MAJOR is the
 # wanted Proxmox VE version.
 list_medium_faults() {

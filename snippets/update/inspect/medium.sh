@@ -1,5 +1,6 @@
 # One medium is carried from node to node. Each node records "MEDIUM-ID MAJOR KIND TEXT" whenever it reads its state
-# with the medium, and answers from that record while the medium is elsewhere.
+# with the medium, and answers from that record while the medium is elsewhere. KIND is that of describe_packages.
+# $source_dir is the medium's directory. With the action "due", another node asks this one about $wanted_medium.
 medium_record=/var/lib/pvegen-update.medium medium_id=''
 
 # select_medium: sets $medium_id, and refuses if the action needs a medium that is not mounted.

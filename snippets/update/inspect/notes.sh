@@ -1,3 +1,5 @@
+# Reading the notes, the lines of the file $lock. take_update_lock and take_stop_lock list them.
+
 holds_update_lock() {
     [ -e "$lock" ]
 }

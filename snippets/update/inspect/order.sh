@@ -1,10 +1,15 @@
 # Guests start in ascending order of their option "startup", and those without an order last. They stop in reverse
 # (get_start_stop_list in PVE::API2::Nodes). A group is the guests with the same order.
+# A guest is "TOOL ID", where TOOL is qm or pct. The noted guests are those that were running when the update began.
 
 # get_startup_setting TOOL ID order|up|down DEFAULT: follows pve_parse_startup_order in PVE::JSONSchema.
 get_startup_setting() {
-    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" startup | tr , '\n' |
-        sed -n -e 's/^[0-9]/order=&/' -e "s/^$3=0*\([0-9][0-9]*\)\$/\1/p" | tail -n 1 | grep . || say "$4"
+    startup_key=$3 startup_default=$4
+    startup_config=$(format_config_path "$1" "$2" "$(find_guest_node "$2")")
+    # The option looks like "order=2,up=30". A bare number is the order, and the last value of a key counts.
+    get_guest_option "$startup_config" startup | tr , '\n' |
+        sed -n -e 's/^[0-9]/order=&/' -e "s/^$startup_key=0*\([0-9][0-9]*\)\$/\1/p" |
+        tail -n 1 | grep . || say "$startup_default"
 }
 
 # get_shutdown_timeout TOOL ID: a short "down" is meant to force the guest off early, which this script never does.
@@ -47,6 +52,7 @@ filter_guests() {
     done
 }
 
+# is_local_guest TOOL ID: this and the next tests are for filter_guests, so they take TOOL even if they do not use it.
 is_local_guest() {
     [ "$(find_guest_node "$2")" = "$here" ]
 }
@@ -73,7 +79,7 @@ needs_start() {
 list_early_guests() (
     postponed_order=''
     list_noted_guests | filter_guests is_local_guest | add_startup_order | while read -r order tool id; do
-        if [ "${postponed_order:-$order}" != "$order" ]; then
+        if [ -n "$postponed_order" ] && [ "$order" != "$postponed_order" ]; then
             continue
         elif is_ha_guest "$id" && is_in_maintenance; then
             postponed_order=$order

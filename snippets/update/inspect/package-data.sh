@@ -19,8 +19,9 @@ print_package_data() {
         if is_public_keyring "$key_file"; then say "key $key_file $(base64 -w 0 "$key_file")"; fi
     done
     list_source_entries | classify_apt_sources "$suite" | awk -F '\t' '
-        $8 == "system" { print "components", $7 }
-        $8 == "ceph" && match($5, /\/ceph-[a-z]+/) { print "ceph", substr($5, RSTART + 6, RLENGTH - 6) }' | sort -u
+        { uri = $5; components = $7; kind = $8 }
+        kind == "system" { print "components", components }
+        kind == "ceph" && match(uri, /\/ceph-[a-z]+/) { print "ceph", substr(uri, RSTART + 6, RLENGTH - 6) }' | sort -u
     say end
 }
 

@@ -8,6 +8,7 @@
 #   medium     unknown until the medium is mounted
 #   !          an error that the administrator has to fix
 # "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
+# $kind is this node's latest KIND. $source_dir is the medium, and $staged_sources has the next release's APT sources.
 describe_packages() {
     if is_installing; then
         say 'repair packages are being installed'
@@ -159,7 +160,8 @@ list_kept_back_packages() {
 
 # classify_updates OUTPUT NOTICES ERRORS: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
-    changed=$(say "$1" | list_changed_packages)
+    update_simulation=$1 update_notices=$2 update_errors=$3
+    changed=$(say "$update_simulation" | list_changed_packages)
 {% if by_rpm %}
     changed=$(say "$changed" "$(find_newer_kernel | sed 's/ .*//; s/^/kernel-image-/')")
 {% endif %}
@@ -167,37 +169,37 @@ classify_updates() {
     updates="$count updates are available"
     [ "$count" -ne 1 ] || updates='1 update is available'
     major=$(get_major_version)
-    offered=$(get_offered_major "$1")
+    offered=$(get_offered_major "$update_simulation")
     reboot_reason=$(describe_reboot_reason)
-    first=$([ "$major" -ge "$oldest_major" ] || say -first)
-    if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
+    kind_suffix=$([ "$major" -ge "$oldest_major" ] || say -first)
+    if say "$update_simulation" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
         result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
     elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
         result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
-    elif [ -n "$3" ]; then
-        result="! $3"
+    elif [ -n "$update_errors" ]; then
+        result="! $update_errors"
     elif [ "$offered" != "$major" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
     elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
-        result="small$first $updates, no reboot needed"
+        result="small$kind_suffix $updates, no reboot needed"
     elif [ "$count" -gt 0 ]; then
-        result="packages$first $updates"
+        result="packages$kind_suffix $updates"
 {% if kernel_pins %}
     elif due_pin=$(find_due_pin); then
         result=$(describe_due_pin "$due_pin")
 {% endif %}
     elif [ -n "$reboot_reason" ]; then
-        result="reboot$first needs a reboot: $reboot_reason"
-    elif [ -n "$first" ]; then
+        result="reboot$kind_suffix needs a reboot: $reboot_reason"
+    elif [ -n "$kind_suffix" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
     elif [ -e "$upgrade_paused" ]; then
         result='packages has yet to switch its APT sources to the new release'
-    elif [ -n "$2" ]; then
+    elif [ -n "$update_notices" ]; then
         result='- has no installable updates'
     else
         result='- is up to date'
     fi
-    say "$result${2:+; $2}"
+    say "$result${update_notices:+; $update_notices}"
 }
 
 is_described_major() {

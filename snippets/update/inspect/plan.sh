@@ -1,5 +1,7 @@
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
 # It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
+# With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. TOOL is qm or pct.
+# TARGETS is "-", or the possible nodes with commas. The functions below read $free_memory and $has_maintenance.
 plan_guests() {
     free_memory=$(list_free_memory)
     has_maintenance=$(can_use_maintenance && say yes)

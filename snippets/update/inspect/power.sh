@@ -1,5 +1,7 @@
 # "stop" keeps its notes in the folder of the update lock until "start" has finished: in NODE.stop, or in
 # all_nodes.stop. No node has such a name, so an older update.sh takes the file for another node's lock, and refuses.
+# A note is a line that names a running guest or node, or a change to revert. A guest is "TOOL ID", with qm or pct.
+# ANSWERS is the output of ask_nodes, and PLAN that of plan_guests: "TOOL ID METHOD TARGETS TEXT".
 
 # get_stopped_node: prints the node that "stop --node" has taken out of service, if there is one.
 get_stopped_node() {

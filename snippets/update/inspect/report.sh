@@ -1,4 +1,5 @@
 # These functions print only markers, from which `pvegen update` composes its summary.
+# A marker is a line "pvegen-WORD ...". The noted guests are those that were running at the start. TOOL is qm or pct.
 
 # report_preview: reports the packages that the last survey has found, and what "guests" would do at present.
 report_preview() {

@@ -51,6 +51,7 @@ find_source_files() {
 # ceph_releases.cc). The number of a release is the position of its initial in the alphabet.
 describe_ceph_upgrade() {
     has_ceph || return 0
+    # APT prints "Inst PACKAGE [OLD-VERSION] (NEW-VERSION ...)". A version may start with an epoch.
     # shellcheck disable=SC2046 # the old and the new release
     set -- $(say "$1" | awk '$1 == "Inst" && $2 ~ /^ceph-(mon|osd)$/ && $3 ~ /^\[/ {
         for (n = 3; n <= 4; n++) {
@@ -60,15 +61,16 @@ describe_ceph_upgrade() {
         if ($3 != $4) print $3, $4
     }')
     [ $# -gt 0 ] || return 0
+    old_ceph=$1 new_ceph=$2
     required_ceph=$(list_osd_map | select_value release |
         awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
-    if [ "$2" -lt "$1" ]; then
-        say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"
-    elif [ $(($2 - $1)) -gt 2 ]; then
-        say "error Ceph would not start after an upgrade from $1 to $2. First upgrade it to $(($1 + 2))"
-    elif [ $(($2 - ${required_ceph:-$1})) -gt 2 ]; then
-        say "error Ceph $2 would not start, as the upgrade to $1 is unfinished. Run: ceph osd require-osd-release NAME"
+    if [ "$new_ceph" -lt "$old_ceph" ]; then
+        say "error the update would downgrade Ceph from $old_ceph to $new_ceph. Enable a repository with Ceph $old_ceph"
+    elif [ $((new_ceph - old_ceph)) -gt 2 ]; then
+        say "error Ceph would not start after an upgrade from $old_ceph to $new_ceph. First upgrade it to $((old_ceph + 2))"
+    elif [ $((new_ceph - ${required_ceph:-$old_ceph})) -gt 2 ]; then
+        say "error Ceph $new_ceph would not start, as the upgrade to $old_ceph is unfinished. Run: ceph osd require-osd-release NAME"
     else
-        say "notice this upgrades Ceph from $1 to $2"
+        say "notice this upgrades Ceph from $old_ceph to $new_ceph"
     fi
 }

@@ -1,3 +1,6 @@
+# ALT's repositories in an upgrade from the branch $previous_suite to $suite. The new ones wait in $staged_sources until
+# the packages are installed. A "gap" is a part of the system that gets no updates.
+
 # This file exists while activate_staged_sources is changing the node's repositories.
 final_repositories=$staged_sources/final.save
 # At equal versions, rpm prefers the package of this branch.
@@ -54,14 +57,15 @@ list_repository_faults() {
     # shellcheck disable=SC2016 # awk text
     list_source_entries | classify_apt_sources "$wanted_branch" |
         awk -F '\t' -v suite="$wanted_branch" -v has_updates="$(say "$2" | grep -c '^Inst ')" '
-        $4 ~ /-src$/ { next }
-        { count++; path = $5 "/" $6 "/"; branch = $9; age = $10 }
+        { file = $1; type = $4; path = $5 "/" $6 "/"; branch = $9; age = $10 }
+        type ~ /-src$/ { next }
+        { count++ }
         age == "" { has_other = 1; next }
         branch == suite && path !~ /-i586\// { has_part[path ~ /\/noarch\// ? "noarch" : "native"] = 1 }
         branch == suite { next }
-        !seen[$1, branch]++ {
+        !seen[file, branch]++ {
             is_mixing = has_updates && age == "newer"
-            print (is_mixing ? "error " : "notice ") $1 " has a repository of " branch ", not " suite
+            print (is_mixing ? "error " : "notice ") file " has a repository of " branch ", not " suite
         }
         END {
             if (!count)

@@ -1,3 +1,7 @@
+# Which node and action are next. KIND is what a node needs (see describe_packages): "-" for nothing, "!" for an error,
+# small, packages, reboot, upgrade, repair or medium. "-first" marks the updates that must precede an upgrade.
+# $kind and $state ("KIND TEXT") are those of this node. A node with a file in $lock_dir is being updated.
+
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
 # if it needs the medium first.
 select_next_action() {
@@ -81,6 +85,7 @@ END
     next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
     # This node's error may be a fault of the medium, which would then be carried from node to node forever.
     if [ "$kind" = ! ] && [ "${next#* }" = mount ] && [ ! -e "$lock_dir/${next% *}" ]; then next="$here !"; fi
+    # If this node has the older release too, no other one is older than it.
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
 }
 
@@ -99,7 +104,12 @@ rank_node() {
     if [ -e "$lock_dir/$1" ]; then
         say 0
     else
-        case $2:$3 in *-first) say 1 ;; *:upgrade) say 2 ;; '?':* | !:*) say 4 ;; *) say 3 ;; esac
+        case $2:$3 in
+            *-first) say 1 ;;
+            *:upgrade) say 2 ;;
+            '?':* | !:*) say 4 ;; # no answer, or an error
+            *) say 3 ;;
+        esac
     fi
 }
 
@@ -110,20 +120,21 @@ print_node_state() {
 }
 
 print_next_command() {
+    next_node=${next% *} next_action=${next#* }
     case $next in
         '') say_as routine '' 'Nothing is left to do.' ;;
         *' !' | *' ?')
-            say_as routine '' "Next is ${next% *}. Fix its problem first, see above."
-            if [ -e "$lock_dir/${next% *}" ]; then
+            say_as routine '' "Next is $next_node. Fix its problem first, see above."
+            if [ -e "$lock_dir/$next_node" ]; then
                 say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
         *' mount')
-            say_as routine '' "Next, on ${next% *}, mount the medium and run: $(format_command '')"
+            say_as routine '' "Next, on $next_node, mount the medium and run: $(format_command '')"
             print_marker next "$next"
             ;;
         *)
-            say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            say_as routine '' "Next, on $next_node: $(format_command "$next_action")"
             print_marker next "$next"
             ;;
     esac

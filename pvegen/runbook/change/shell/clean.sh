@@ -1,9 +1,13 @@
+# The step "clean" deletes the files and keys of a removed node. list_blockers_clean prints what must be done first, and
+# do_clean acts; both get the arguments of is_done_clean. FILE is a guest's configuration, and $host is this node.
+
 # is_done_clean NODE RETURNS ADDRESS: RETURNS is empty unless a machine with this name joins afterwards.
 is_done_clean() {
     ! is_member "$1" || return 0
     [ ! -e "/etc/pve/nodes/$1" ] && ! has_unused_root_key "$1" || return 1
     [ -n "${2:-}" ] || [ -z "$(list_jobs_to "$1")" ]
 }
+
 list_blockers_clean() {
     if ! has_quorum; then
         explain_missing_quorum "$1"
@@ -18,24 +22,25 @@ list_blockers_clean() {
 
 # print_recovery FILE NODE [returns]: prints the commands that move a guest of the dead node to a member that has its
 # disks. Otherwise it waits in NODE-saved, where pmxcfs keeps its number taken (path_contain_vm_config in memdb.c).
+# The functions below read $id, $kind (qemu-server or lxc), $replica_node, and for HA $sid and $resource (SID STATE).
 print_recovery() {
     kind=${1%/*} kind=${kind##*/} id=${1##*/} id=${id%.conf}
-    own=$(list_migration_obstacles "$1" "$host" | sed -n -E 's/^(local|disk|bind) [^ ]* ([^:]*).*/\2/p' |
+    local_storages=$(list_migration_obstacles "$1" "$host" | sed -n -E 's/^(local|disk|bind) [^ ]* ([^:]*).*/\2/p' |
         sort -u | paste -s -d ' ' -)
-    copy=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done | sed -n 1p)
+    replica_node=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done | sed -n 1p)
     # HA remembers a guest's node until the guest is ignored (manage in PVE::HA::Manager).
     resource=$(read_ha_resources | awk -v id="$id" '$1 ~ ":" id "$" && $2 != "ignored" { print $1, $2 }')
     sid=${resource% *}
     [ -z "$sid" ] || echo "ha-manager set $sid --state ignored"
-    if [ -z "$own" ]; then
+    if [ -z "$local_storages" ]; then
         print_move "$1" "$host"
-    elif [ -n "$copy" ] && [ -z "${3:-}" ]; then
+    elif [ -n "$replica_node" ] && [ -z "${3:-}" ]; then
         echo "# Guest $id moves to its replica, and loses all changes since the last replication."
-        print_move "$1" "$copy"
+        print_move "$1" "$replica_node"
     else
         saved=/etc/pve/nodes/$2-saved/$kind
-        echo "mkdir -p $saved && mv -n $1 $saved/    # its disks are on $2 ($own); verify later shows how to get it back"
-        [ -z "$copy" ] || print_replica_alternative "$1" "$2"
+        echo "mkdir -p $saved && mv -n $1 $saved/    # its disks are on $2 ($local_storages); verify later shows how to get it back"
+        [ -z "$replica_node" ] || print_replica_alternative "$1" "$2"
     fi
 }
 
@@ -74,9 +79,9 @@ format_guest_start() {
 # print_replica_alternative FILE NODE: prints, as comments, how guest $id moves to its replica instead of waiting. The
 # reversed job then rolls the node's disks back ("zfs recv -F" in volume_import of PVE::Storage::ZFSPoolPlugin).
 print_replica_alternative() {
-    echo "# If these disks are lost, or guest $id cannot wait, move it to its replica on $copy instead. It then loses all"
+    echo "# If these disks are lost, or guest $id cannot wait, move it to its replica on $replica_node instead. It then loses all"
     echo "# changes since the last replication for good: once $2 has joined, replication overwrites the disks there."
-    print_move "$1" "$copy" | merge_boot_starts | sed 's/^/#   /'
+    print_move "$1" "$replica_node" | merge_boot_starts | sed 's/^/#   /'
 }
 
 do_clean() {

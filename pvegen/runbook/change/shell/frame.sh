@@ -26,19 +26,19 @@ run() {
 
 # step NUMBER AFTER CONSOLE RESULT KIND ARG...: lists or runs one step. A step is due if it is not done and step AFTER
 # is. Each kind defines is_done_KIND, list_blockers_KIND (prints what must be done first) and, unless the step is
-# manual, do_KIND.
+# manual, do_KIND. All three get the ARGs. CONSOLE is the node on which to run the step, and RESULT its title.
 step() {
     number=$1 after=$2 console=$3 result=$4 kind=$5
     shift 5
     if [ -n "$is_first_pass" ]; then
-        [ "$kind" != links ] || ! has_links "$conf" "$@" || last_link_step=$number
-        [ "$kind" != out ] || leaving_nodes="$leaving_nodes $1"
+        if [ "$kind" = links ] && has_links "$conf" "$@"; then last_link_step=$number; fi
+        if [ "$kind" = out ]; then leaving_nodes="$leaving_nodes $1"; fi
         return
     fi
     update_state "$@"
     if [ -z "$asked" ]; then
         printf '  %-5s %2s  %-8s %s\n' "$state" "$number" "$console" "$result"
-        [ "$state" != DUE ] || [ "$due" != "$number" ] || blockers=$("list_blockers_$kind" "$@")
+        if [ "$state" = DUE ] && [ "$due" = "$number" ]; then blockers=$("list_blockers_$kind" "$@"); fi
     elif [ "$number" = "$asked" ]; then
         do_step "$@"
     fi
@@ -85,9 +85,9 @@ do_step() {
 # warn_if_script_outdated NODE: warns if this is NODE, and its script in this directory predates the change.
 warn_if_script_outdated() {
     [ "$1" = "$host" ] && [ -f "$folder/$1.sh" ] || return 0
-    found=$1=$(sed -n "2s/^digest='\(.\{12\}\).*/\1/p" "$folder/$1.sh")
+    present_script=$1=$(sed -n "2s/^digest='\(.\{12\}\).*/\1/p" "$folder/$1.sh")
     for known in $scripts; do
-        [ "${known%%=*}" != "$1" ] || [ "$known" = "$found" ] ||
+        [ "${known%%=*}" != "$1" ] || [ "$known" = "$present_script" ] ||
             echo "Warning: $1.sh on this node was built before this change. Copy the new one from pvegen build first."
     done
 }
@@ -159,8 +159,8 @@ is_address_taken() {
 # then the node's replacement.
 is_another_machine() {
     known=$(cat "/etc/pve/nodes/$1/ssh_known_hosts" 2>/dev/null; grep -s -w -e "$1" /etc/pve/priv/known_hosts)
-    shown=$(ssh-keyscan -T 3 "$2" 2>/dev/null | grep -o 'AAAA.*')
-    [ -n "$known" ] && [ -n "$shown" ] && ! printf '%s\n' "$known" | grep -q -F -e "$shown"
+    offered_keys=$(ssh-keyscan -T 3 "$2" 2>/dev/null | grep -o 'AAAA.*')
+    [ -n "$known" ] && [ -n "$offered_keys" ] && ! printf '%s\n' "$known" | grep -q -F -e "$offered_keys"
 }
 
 # format_ssh_command NODE ADDRESS
@@ -208,9 +208,13 @@ explain_quorum_conflicts() {
 
 # --- Main program
 
-asked=${1:-} anyway=${2:-} due='' due_on='' undone='' optional_commands='' blockers='' last_link_step=0 leaving_nodes=''
+# $asked is the number of the step to run, or empty to list all. $anyway is the word "anyway", or the node of "leaving".
+asked=${1:-} anyway=${2:-}
+# The steps collect the first due one with its node and blockers, and the numbers of all that are not done.
+due='' due_on='' undone='' optional_commands='' blockers='' last_link_step=0 leaving_nodes=''
 host=$(uname -n) host=${host%%.*}
 case $0 in */*) folder=${0%/*} ;; *) folder=. ;; esac
+# Any other second argument is a usage error.
 case $asked-$anyway in leaving-* | *- | *-anyway) ;; *) asked=wrong ;; esac
 case $asked in
     help | -h | --help) sed -n 's/^#   //p' "$0"; exit 0 ;;

@@ -1,3 +1,6 @@
+# The step "links" adds or removes one corosync link in $conf. A ROW is a line of list_links. $number is this step, and
+# $last_link_step the latest one whose result the file has. do_links gets the arguments of is_done_links.
+
 # list_links FILE: prints "NODE 0=ADDRESS 1=ADDRESS" for each node. Clusters created with Proxmox VE 4 or 5 may have the
 # node's name in place of an address.
 list_links() {
@@ -35,14 +38,18 @@ is_link_step_done() {
 is_done_links() {
     is_link_step_done "$number"
 }
+
 list_blockers_links() {
     others=$(list_offline_nodes '')
     [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because all nodes need the new corosync.conf."
     has_quorum || echo 'There is no quorum. See: pvecm status'
     are_connected || echo 'Not all nodes are connected on all links. See: corosync-cfgtool -s'
 }
+
 do_links() {
-    move=$1 link=${1#?} added=none gone=none ends=''
+    move=$1 link=${1#?}
+    added=none gone=none # the link's number is in one of them
+    ends=''              # NODE ADDRESS for each node on the new link
     priority=${link#?} link=${link%%:*} priority=${priority#:}
     case $move in +*) added=$link ;; *) gone=$link ;; esac
     shift
@@ -51,19 +58,26 @@ do_links() {
         ends="$ends ${row%% *} ${ring%% *}"
     done
     # Proxmox VE rejects a file that has an interface block for only some links (PVE/Corosync.pm, verify_conf).
-    blocks=''
+    blocks='' # the numbers of the links that need one
     if [ -n "$priority" ] || (load_corosync_conf <"$conf" && printf '%s' "$corosync_options") | grep -q '^interface '; then
         blocks=$(printf '%s\n' "${1#* }" | tr ' ' '\n' | sed 's/=.*//' | tr '\n' ' ')
     fi
     backup=/root/corosync.conf.$(get_corosync_option totem config_version <"$conf")
+
+    # block[depth] is the current section. An interface block is held back until its link number is known.
     awk -v added="$added" -v gone="$gone" -v priority="$priority" -v ends="$ends" -v blocks="$blocks" '
         BEGIN { count = split(ends, word, " "); for (i = 1; i < count; i += 2) address[word[i]] = word[i + 1] }
         /^[ \t]*#/ { print; next }
         /{/ { block[++depth] = $1 }
         block[depth] == "interface" {
             held = held $0 "\n"
-            if ($1 ~ /^(link|ring)number:$/) of = $2
-            if (/}/) { depth--; has[of]; if (of != gone) printf "%s", held; held = of = "" }
+            if ($1 ~ /^(link|ring)number:$/) held_link = $2
+            if (/}/) {
+                depth--
+                has_block[held_link]
+                if (held_link != gone) printf "%s", held
+                held = held_link = ""
+            }
             next
         }
         $1 == "config_version:" { sub(/[0-9]+/, $2 + 1) }
@@ -73,7 +87,7 @@ do_links() {
             if (added != "none" && block[depth] == "node") print "    ring" added "_addr: " address[name]
             count = block[depth] == "totem" ? split(blocks, number, " ") : 0
             for (i = 1; i <= count; i++) {
-                if (number[i] in has) continue
+                if (number[i] in has_block) continue
                 print "  interface {\n    linknumber: " number[i]
                 if (number[i] == added && priority != "") print "    knet_link_priority: " priority
                 print "  }"

@@ -7,6 +7,7 @@ choose_target() {
 }
 
 # print_preparation KIND NAME DETAIL FILE: prints how to remove one obstacle of guest $id, if it prevents the migration.
+# NAME is usually the guest's option, such as scsi0. print_migration sets $id, $tool, $label, $move and $target.
 print_preparation() {
     remove="$tool shutdown $id; $tool set $id --delete $2"
     case $1 in

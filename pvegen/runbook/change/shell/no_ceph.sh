@@ -1,8 +1,14 @@
+# The step "no_ceph NODE" deletes Ceph's entries for a removed node. The first functions advise on a node that leaves.
+
 # For the commands that change Ceph: a node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
 
 # list_ceph_layout: prints the records of the OSD tree after "tree", of the CRUSH rules after "rule", of the
-# erasure-coded pools after "erasure", and of the OSD map.
+# erasure-coded pools after "erasure", and of the OSD map. These are used:
+# - tree ID HOST CLASS up|down in|out ...
+# - rule ID NAME TYPE CLASS STEP...
+# - erasure DATA-CHUNKS CODING-CHUNKS PLUGIN OVERWRITES NAME
+# - pool ID replicated|erasure SIZE MIN-SIZE RULE-ID AUTOSCALE-MODE APPLICATIONS OPTIONS NAME
 list_ceph_layout() {
     list_osd_tree '' | sed 's/^/tree /'
     list_crush_rules | sed 's/^/rule /'
@@ -21,10 +27,12 @@ count_other_osd_hosts() {
 # without the node. For a pool with a device class, only the OSDs of that class count.
 list_pools_over() {
     printf '%s\n' "$ceph_layout" | awk -v node="$1" -v key="$2" '
-        $1 == "tree" && $3 == node { is_on_node[$4]; is_on_node[""] }
-        $1 == "tree" && $3 != node && $6 == "in" {
-            if (!seen[$3, $4]++) hosts[$4]++
-            if (!seen[$3]++) hosts[""]++
+        # The class "" stands for all classes.
+        $1 == "tree" { host = $3; class = $4; is_in = ($6 == "in") }
+        $1 == "tree" && host == node { is_on_node[class]; is_on_node[""] }
+        $1 == "tree" && host != node && is_in {
+            if (!seen[host, class]++) hosts[class]++
+            if (!seen[host]++) hosts[""]++
         }
         $1 == "rule" {
             for (i = 6; i <= NF; i++) {
@@ -35,9 +43,10 @@ list_pools_over() {
         }
         $1 == "erasure" { data_chunks[substr($0, length($1 $2 $3 $4 $5) + 6)] = $2 }
         $1 == "pool" && $6 in per_host {
-            class = class_of[$6]
-            places = hosts[class] * per_host[$6]
-            if (!(class in is_on_node) || (key == "size" ? $4 : $5) <= places) next
+            size = $4; min_size = $5; rule = $6
+            class = class_of[rule]
+            places = hosts[class] * per_host[rule]
+            if (!(class in is_on_node) || (key == "size" ? size : min_size) <= places) next
             name = substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
             pools = pools " " name
             spare_chunks = $3 == "erasure" ? places - data_chunks[name] : 1
@@ -133,6 +142,7 @@ list_running_leftovers() {
 is_done_no_ceph() {
     is_member "$1" || [ ! -e /etc/pve/ceph.conf ] || { list_ceph_status >/dev/null && [ -z "$(list_ceph_leftovers "$1")" ]; }
 }
+
 list_blockers_no_ceph() {
     if ! ceph_status=$(list_ceph_status); then
         echo 'Ceph does not answer. See: ceph -s'
@@ -147,6 +157,7 @@ list_blockers_no_ceph() {
         echo "Start $1 to recover it, if possible. To accept the data loss: sh $0 $number anyway"
     fi
 }
+
 do_no_ceph() {
     if find_ceph_shortage "$1"; then
         echo "These Ceph pools lack copies, and verify fails, until another node has OSDs: $short_pools"

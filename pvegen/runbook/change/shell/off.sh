@@ -1,3 +1,6 @@
+# The step "off" powers off a node that leaves. list_blockers_off NODE [ADDRESS] prints what must be done first.
+# $host is this node, and $number this step. $asked is empty while the steps are only listed.
+
 # is_done_off NODE [ADDRESS]: ADDRESS is given for a node that leaves permanently, and must no longer answer.
 is_done_off() {
     if is_member "$1"; then
@@ -6,6 +9,7 @@ is_done_off() {
         [ -z "${2:-}" ] || ! ping -c 1 -W 1 "$2" >/dev/null 2>&1
     fi
 }
+
 list_blockers_off() {
     if ! is_member "$1"; then
         echo "$1 was removed from the cluster, but still answers at $2. On $1: poweroff"
@@ -19,6 +23,7 @@ list_blockers_off() {
         explain_quorum_conflicts remove "$1"
     fi
 }
+
 # explain_quorum_loss NODE: prints what to do first if the cluster needs the node's vote, because others are offline.
 explain_quorum_loss() {
     others=$(list_offline_nodes "$1")
@@ -33,6 +38,7 @@ explain_quorum_loss() {
         "Without $1, the cluster would lose quorum, because these nodes are offline: ${others% }" \
         "Start them first. If they are dead, remove them first, with a description that still has $1."
 }
+
 # explain_fencing NODE: prints how to suspend HA if the other of two nodes would be fenced when it loses quorum.
 explain_fencing() {
     [ "$(list_members | wc -l)" -eq 2 ] && has_ha && ! is_ha_disarmed || return 0
@@ -41,6 +47,7 @@ explain_fencing() {
         "Without $1, $survivor has no quorum, and HA would reset it. Stop HA there until the next apply; guests keep running." \
         "On $survivor: systemctl stop pve-ha-lrm; systemctl stop pve-ha-crm"
 }
+
 do_off() {
     echo 'Continue on another node: sh change.sh'
     run poweroff

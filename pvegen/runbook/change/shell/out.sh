@@ -1,11 +1,17 @@
+# The step "out NODE" removes a node that is off from the cluster. list_blockers_out prints what must be done first, and
+# do_out acts. $host is this node, and $number this step. $anyway is set if the administrator overrides the blockers.
+
 is_done_out() {
     has_left "$1"
 }
+
 list_blockers_out() {
     [ "$host" != "$1" ] || echo "$1 cannot remove itself. Run this step on another node."
     others=$(list_offline_nodes "$1")
     if has_quorum; then
-        [ -z "$others" ] || [ -n "$anyway" ] || echo "Also offline: ${others% }. Start them first. If they cannot be started: sh $0 $number anyway"
+        if [ -n "$others" ] && [ -z "$anyway" ]; then
+            echo "Also offline: ${others% }. Start them first. If they cannot be started: sh $0 $number anyway"
+        fi
     elif [ -n "$others" ]; then
         explain_missing_quorum "$1"
     fi
@@ -14,12 +20,13 @@ list_blockers_out() {
         has_quorum || [ -n "$others" ] || echo "The edit below needs quorum. On $host: pvecm expected 1; sleep 3"
         printf '%s\n' "$option_advice"
     fi
-    [ -n "$anyway" ] || [ -z "$(list_guest_configs "$1")" ] || {
+    if [ -z "$anyway" ] && [ -n "$(list_guest_configs "$1")" ]; then
         echo "$1 is offline, and still has these guests: $(list_guest_configs "$1" | sed 's#.*/##; s/.conf//' | tr '\n' ' ')"
         echo "If possible, start it and migrate them first. If it is permanently dead: sh $0 $number anyway"
         echo "That also applies if $1 is reinstalled. The next step keeps the configurations of its guests."
-    }
+    fi
 }
+
 do_out() {
     # In a two-node cluster, the remaining node has no quorum.
     has_quorum || { run pvecm expected 1 && wait_for 30 pvecm_sees_quorum; } || return

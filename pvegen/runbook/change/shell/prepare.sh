@@ -1,3 +1,6 @@
+# The step "prepare" admits a member's NEW address in the firewall, and writes the record "OLD NEW" for the later steps.
+# $host is this node, and $folder has its script. $asked is empty while the steps are only listed.
+
 # has_changed_address NODE NEW: succeeds if the cluster has this address for the node, and the node has finished.
 has_changed_address() {
     [ "$(get_member_address "$1")" = "$2" ] || return 1
@@ -50,6 +53,8 @@ is_done_prepare() {
     [ "$(read_address_record "$1")" = "$2 $3" ] || return 1
     ! is_firewall_enabled || is_in_ip_set "$(get_members_ip_set)" "$3"
 }
+
+# list_blockers_prepare NODE OLD NEW: prints what must be done first.
 list_blockers_prepare() {
     others=$(list_offline_nodes '')
     [ -z "$others" ] || echo "Offline: ${others% }. Start them first, because all nodes must learn the new address."
@@ -79,6 +84,8 @@ list_blockers_prepare() {
         echo "This is $host; step $number must be run on $1."
     fi
 }
+
+# do_prepare NODE OLD NEW script|manual
 do_prepare() {
     if [ "$4" = script ]; then
         run env "PVEGEN_NEW_ADDRESS=$3" sh "$folder/$1.sh" check --only bridge --text

@@ -1,3 +1,6 @@
+# The step "readdress" moves this node, $host, from its OLD address to the NEW one. The interface is configured by the
+# node's script in $folder, or manually. The step locks this script's file while it runs.
+
 # have_changed_addresses NODE=NEW...
 have_changed_addresses() {
     for word do
@@ -9,18 +12,22 @@ have_changed_addresses() {
 is_done_readdress() {
     has_changed_address "$1" "$3"
 }
+
+# list_blockers_readdress NODE OLD NEW script|manual: prints what must be done first.
 list_blockers_readdress() {
     if ! flock -n 0 <"$0"; then
         echo "The step is still running in another login. Wait for it, then run: sh $0"
         return
     fi
     list_blockers_prepare "$@"
-    [ "$host $4" != "$1 manual" ] || is_own_address "$3" ||
+    if [ "$host" = "$1" ] && [ "$4" = manual ] && ! is_own_address "$3"; then
         echo "The description does not manage this interface (no key nic). On the console of $1, replace $2 with $3" \
             'in the network configuration (/etc/network/interfaces), and activate it (ifreload -a).'
+    fi
 }
 
-# Each command can be repeated. The record is completed last, so an interrupted step stays due.
+# do_readdress NODE OLD NEW script|manual: each command can be repeated. The record is completed last, so an
+# interrupted step stays due.
 do_readdress() {
     exec 6<"$0"
     flock -w 5 6 || refuse 'The step is still running in another login.'
