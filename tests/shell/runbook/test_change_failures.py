@@ -44,6 +44,13 @@ def shell(tmp_path: Path, functions: str) -> ShellRunner:
     return runner
 
 
+@pytest.mark.parametrize("argument", ["help", "unknown"])
+def test_the_usage_lists_only_commands(tmp_path: Path, argument: str) -> None:
+    pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
+    _, output = pve.call("pve1", argument)
+    assert output and [line for line in output.splitlines() if not line.startswith("sh change.sh")] == []
+
+
 def test_the_script_runs_only_a_due_step_as_root_on_a_member(tmp_path: Path) -> None:
     pve = create_mock_cluster(tmp_path, describe_cluster(1, 2, 3), describe_cluster(1, 3))
     pve.set_offline("pve2")

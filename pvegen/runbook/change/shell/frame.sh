@@ -217,9 +217,9 @@ case $0 in */*) folder=${0%/*} ;; *) folder=. ;; esac
 # Any other second argument is a usage error.
 case $asked-$anyway in leaving-* | *- | *-anyway) ;; *) asked=wrong ;; esac
 case $asked in
-    help | -h | --help) sed -n 's/^#   //p' "$0"; exit 0 ;;
+    help | -h | --help) sed -n '/^set /q; s/^#   //p' "$0"; exit 0 ;;
     leaving | '' | [1-9]*) ;;
-    *) sed -n 's/^#   //p' "$0" >&2; exit 64 ;;
+    *) sed -n '/^set /q; s/^#   //p' "$0" >&2; exit 64 ;;
 esac
 [ "$(id -u)" = 0 ] || refuse 'This script must run as root.'
 # All files of a bundle are dated 1980, so has_left would take every member for a new machine.
