@@ -27,7 +27,8 @@ print_recovery() {
     kind=${1%/*} kind=${kind##*/} id=${1##*/} id=${id%.conf}
     local_storages=$(list_migration_obstacles "$1" "$host" | sed -n -E 's/^(local|disk|bind) [^ ]* ([^:]*).*/\2/p' |
         sort -u | paste -s -d ' ' -)
-    replica_node=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done | sed -n 1p)
+    replica_node=$(for replica in $(list_replication_targets "$id"); do ! is_up "$replica" || echo "$replica"; done |
+        sed -n 1p)
     # HA remembers a guest's node until the guest is ignored (manage in PVE::HA::Manager).
     resource=$(read_ha_resources | awk -v id="$id" '$1 ~ ":" id "$" && $2 != "ignored" { print $1, $2 }')
     sid=${resource% *}
