@@ -3,11 +3,6 @@
 # line, "?" a line of a file that is not merged, and all others are described lines (firewall/model.awk). The output has
 # records "KIND VALUE", such as "text FILE LINE" for the new content and "change FILE LINE" for a difference.
 
-{!# Other scripts have this in their network code. #!}
-{% if manager == "none" %}
-# shellcheck disable=SC2016 # awk text
-awk_addresses={{ awk("shared/words", "shared/addresses") }}
-{% endif %}
 # shellcheck disable=SC2016 # awk text
 awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services", "firewall/overlap") }}
 # shellcheck disable=SC2016 # awk text

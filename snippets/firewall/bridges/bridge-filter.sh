@@ -6,7 +6,12 @@
 # CHAPTER bridge-filter {{ digest }}
 
 # shellcheck disable=SC2016 # awk text
-awk_bridge_filter={{ awk("shared/words", "firewall/bridges/main", "firewall/bridges/rules", "firewall/bridges/iptables", "firewall/bridges/nftables") }}
+awk_bridge_filter={{ awk("firewall/bridges/main", "firewall/bridges/rules", "firewall/bridges/iptables", "firewall/bridges/nftables") }}
+{!# Other scripts have this in their network code. The chapter "firewall", which calls this one, uses it too. #!}
+{% if manager == "none" %}
+# shellcheck disable=SC2016 # awk text
+awk_addresses={{ awk("shared/words", "shared/addresses") }}
+{% endif %}
 
 # need_open_bridges VERDICTS: requires that this output of judge_guest_bridges shows no guests that would be cut off.
 need_open_bridges() {
@@ -54,7 +59,8 @@ judge_guest_bridges() {
         echo '@ guests'
         list_guest_nics "$1"
         query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        echo "unread $1"
 }
 
 # list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for

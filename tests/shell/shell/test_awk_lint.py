@@ -61,6 +61,7 @@ PROGRAMS = {
     "firewall-overlays": ("shared/words", "shared/addresses", "firewall/overlays"),
     "bridge-filter": (
         "shared/words",
+        "shared/addresses",
         *(f"firewall/bridges/{name}" for name in ("main", "rules", "iptables", "nftables")),
     ),
     "firewall-loaded": ("firewall/loaded",),
