@@ -40,7 +40,7 @@ relay_update() {
                 ;;
             *:pvegen-progress\ *) print_progress_line "$1: ${update_line#* }" ;;
             *:pvegen-advice\ * | *:pvegen-option\ * | *:pvegen-refusal\ *) print_for_node "$1" "${update_line#* }" ;;
-            script:pvegen-*) ;;
+            script:pvegen-* | script:) ;;
             *) print_for_node "$1" "$update_line" ;;
         esac
     done

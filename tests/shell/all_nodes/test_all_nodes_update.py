@@ -175,7 +175,7 @@ def test_each_question_reaches_the_administrator(console: Console, declined: str
 @pytest.mark.parametrize(
     ("lines", "shown"),
     [
-        ("pvegen-routine a|pvegen-state pve2 b|pvegen-progress c|pvegen-done back|plain", "plain"),
+        ("pvegen-routine a|pvegen-state pve2 b|pvegen-progress c|pvegen-done back||plain", "plain"),
         ("pvegen-advice a|pvegen-option b|pvegen-refusal c", "a|b|c"),
         ("pvegen-begin|a|W: b|unfinishedpvegen-end|c", "W: b|c"),
         ("pvegen-begin|a|pvegen-end|pvegen-begin|b|pvegen-end|pvegen-failed", "b"),
