@@ -23,7 +23,7 @@ from lab.guest_support import guest, running
 from lab.update_ha_support import MEMORY, prepare
 from lab.updating import NOWHERE, auto_restart_nodes
 
-pytestmark = [pytest.mark.lab, pytest.mark.target("pve-9")]
+pytestmark = [pytest.mark.lab, pytest.mark.real, pytest.mark.target("pve-9")]
 
 LAUNCHER = f"pvegen-bundle {MOUNT}/mypve.tar"
 UPDATE = f"{LAUNCHER} update --all"
@@ -123,7 +123,6 @@ def open_site(lab: MakeLab, folder: Path, count: int) -> Iterator[Site]:
         yield site
 
 
-@pytest.mark.real
 @pytest.mark.release
 def test_two_months_take_one_stick_and_at_most_three_commands_each(lab: MakeLab, tmp_path: Path) -> None:
     with open_site(lab, tmp_path, 3) as site:
