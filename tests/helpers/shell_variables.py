@@ -1,30 +1,19 @@
-"""Finds the shell functions that assign a variable which one of their callers uses.
+"""Finds the variables that shell functions share: those that a callee overwrites, and those that cross files.
 
-POSIX shell has no local variables, so such an assignment overwrites the caller's value, unless a subshell is between.
+POSIX shell has no local variables, so an assignment overwrites the caller's value, unless a subshell is between.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
-from functools import cache
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
-from tree_sitter import Node
+from helpers.shell_processes import Process, read_functions
 
-from helpers.shell_syntax import EXPANSION, PARSER, get_text
-from pvegen.shell.call_graph import split_functions
-
-NAME = re.compile(r"[A-Za-z_]\w*")
-EXPANDED_NAME = re.compile(r"\$\{?([A-Za-z_]\w*)")
-DEFAULT_ASSIGNMENT = re.compile(r"\$\{(\w+):?=")
-COMPUTED_NAME = re.compile(r'"?([a-z_]+_)\$[\w{}]+"?')
-TEMPLATE_STATEMENT = re.compile(r"\{%.*?%\}\n?|\{!#.*?#!\}\n?", re.DOTALL)
-TEMPLATE_VALUE = re.compile(r"\{\{ .*? \}\}", re.DOTALL)
 TOP_LEVEL = "the script's top level"
-WORD_TYPES = ("command_name", "word", "concatenation")
-SUBSHELLS = ("command_substitution", "subshell")
+# No caller continues after one of these.
+EXITING_FUNCTIONS = {"abort_run", "refuse", "stop"}
 
 
 class Overwrite(NamedTuple):
@@ -35,74 +24,12 @@ class Overwrite(NamedTuple):
     callee: str
 
 
-@dataclass
-class Process:
-    """The part of a function that runs in one process: its body, or one of its subshells."""
+class Crossing(NamedTuple):
+    """The function `reader` reads a variable that nothing else in its file assigns. `writer`, in another file, does."""
 
-    assigned: set[str] = field(default_factory=set)
-    used: set[str] = field(default_factory=set)
-    # Any word of a command may be a function that it runs, as in "irreversible want_file ...". The command
-    # "call_$call" is stored as call_*.
-    words: set[str] = field(default_factory=set)
-    subshells: list[Process] = field(default_factory=list)
-
-    def list_processes(self) -> Iterator[Process]:
-        yield self
-        for subshell in self.subshells:
-            yield from subshell.list_processes()
-
-
-@cache
-def _read_function(text: str) -> Process:
-    """Returns the variables and the command words of a shell function."""
-    body = Process(assigned=set(DEFAULT_ASSIGNMENT.findall(text)))
-    # The parser cannot read all expansions, so only their variables are kept.
-    _read_node(PARSER.parse(EXPANSION.sub(_keep_variables, text).encode()).root_node, body)
-    return body
-
-
-def _read_node(node: Node, process: Process) -> None:
-    if node.type == "ERROR" and node.start_point.row != node.end_point.row:
-        raise ValueError(f"cannot parse this shell code: {get_text(node)}")
-    if node.type == "variable_name":
-        process.used.add(get_text(node))
-    elif node.type == "arithmetic_expansion":
-        process.used.update(NAME.findall(get_text(node)))
-    elif node.type == "for_statement":
-        process.assigned.add(get_text(node.child_by_field_name("variable")))
-    elif node.type == "variable_assignment" and not _is_command_prefix(node):
-        process.assigned.add(get_text(node.child_by_field_name("name")))
-    elif node.type == "unset_command":
-        process.assigned.update(get_text(child) for child in node.named_children if child.type == "variable_name")
-    elif node.type == "command":
-        words = [get_text(child) for child in node.named_children if child.type in WORD_TYPES]
-        process.words.update(COMPUTED_NAME.sub(r"\1*", word) for word in words)
-        if words[:1] == ["read"]:
-            names = {word for word in words[1:] if NAME.fullmatch(word)}
-            process.assigned |= names
-            process.used |= names
-    for child in node.named_children:
-        if child.type == "variable_name" and node.type == "variable_assignment" and _is_command_prefix(node):
-            continue
-        if _is_subshell(child):
-            subshell = Process()
-            _read_node(child, subshell)
-            process.subshells.append(subshell)
-            process.used |= subshell.used - subshell.assigned
-        else:
-            _read_node(child, process)
-
-
-def _is_command_prefix(assignment: Node) -> bool:
-    """Returns whether the assignment is for one command only, as in "IFS=: read"."""
-    parent = assignment.parent
-    return parent is not None and parent.type == "command" and bool(get_text(parent.child_by_field_name("name")))
-
-
-def _is_subshell(node: Node) -> bool:
-    """The last command of a pipeline is not counted as a subshell, because ksh93 runs it in the calling process."""
-    in_pipeline = node.parent is not None and node.parent.type == "pipeline" and node.next_named_sibling is not None
-    return node.type in SUBSHELLS or in_pipeline
+    variable: str
+    reader: str
+    writer: str
 
 
 def find_overwrites(files: Iterable[str]) -> set[Overwrite]:
@@ -110,57 +37,71 @@ def find_overwrites(files: Iterable[str]) -> set[Overwrite]:
 
     FILES are the texts of a script's parts. The code outside functions counts as a caller of all of them.
     """
-    functions = _read_functions(files)
+    functions = _merge_functions(files)
     top_level = functions.pop("", Process())
-    found = {
-        Overwrite(variable, TOP_LEVEL, name)
-        for name, function in functions.items()
-        for variable in function.assigned & top_level.assigned
-    }
-    calls = {name: _list_called(function, functions) for name, function in functions.items()}
+    calls = {name: _list_called(function.words, functions) for name, function in functions.items()}
+    returning_calls = calls | {name: set() for name in EXITING_FUNCTIONS}
+
+    found = set()
     for caller, function in functions.items():
+        found |= {Overwrite(variable, TOP_LEVEL, caller) for variable in function.assigned & top_level.assigned}
+        for variable in _find_lost_in_recursion(caller, function, returning_calls):
+            found.add(Overwrite(variable, caller, caller))
         for process in function.list_processes():
-            for callee in _list_reachable(_list_called(process, functions), calls) - {caller}:
+            for callee in _list_reachable(_list_called(process.words, functions), calls) - {caller}:
                 variables = functions[callee].assigned & process.used
                 found |= {Overwrite(variable, caller, callee) for variable in variables}
     return {overwrite for overwrite in found if overwrite.variable != "_"}
 
 
-def _read_functions(files: Iterable[str]) -> dict[str, Process]:
+def _find_lost_in_recursion(name: str, function: Process, calls: Mapping[str, set[str]]) -> Iterator[str]:
+    """Yields the function's variables that it reads after a call which can run the function again."""
+    for variable, words in function.words_before_reading.items():
+        if variable in function.assigned and name in _list_reachable(words & calls.keys(), calls):
+            yield variable
+
+
+def find_crossings(files: Iterable[str]) -> set[Crossing]:
+    """Returns every case in which a value passes from a function of one file to a function of another.
+
+    Constants, which only code outside functions assigns, do not count.
+    """
+    functions_by_file = [read_functions(file) for file in files]
+    writers = defaultdict(set)
+    for functions in functions_by_file:
+        for name, function in functions:
+            for variable in function.list_all_assigned() if name else ():
+                writers[variable].add(name)
+
+    found = set()
+    for functions in functions_by_file:
+        own_names = {name for name, _ in functions}
+        for reader, function in functions:
+            for variable in function.inputs if reader else ():
+                other_writers = writers[variable] - {reader}
+                if variable.islower() and other_writers.isdisjoint(own_names):
+                    found |= {Crossing(variable, reader, writer) for writer in other_writers}
+    return found
+
+
+def _merge_functions(files: Iterable[str]) -> dict[str, Process]:
     """Functions of the same name, such as those for different network managers, are merged."""
     functions: dict[str, Process] = {}
     for file in files:
-        for name, text in _split_top_level_from_functions(_remove_template_syntax(file)):
-            merged, function = functions.setdefault(name, Process()), _read_function(text)
-            merged.assigned |= function.assigned
-            merged.used |= function.used
-            merged.words |= function.words
-            merged.subshells += function.subshells
+        for name, function in read_functions(file):
+            functions.setdefault(name, Process()).merge(function)
     return functions
 
 
-def _split_top_level_from_functions(file: str) -> Iterator[tuple[str, str]]:
-    """Works like split_functions, but the lines directly above a function belong to the top level."""
-    for name, text in split_functions(file):
-        start = ("\n" + text).find(f"\n{name}() {{\n") if name else 0
-        yield from (("", text[:start]), (name, text[start:]))
+def _list_called(words: set[str], functions: Mapping[str, Process]) -> set[str]:
+    called = words & functions.keys()
+    prefixes = tuple(word[:-1] for word in words if word.endswith("_*"))
+    if prefixes:
+        called |= {name for name in functions if name.startswith(prefixes)}
+    return called
 
 
-def _remove_template_syntax(text: str) -> str:
-    return TEMPLATE_VALUE.sub(_keep_variables, TEMPLATE_STATEMENT.sub("", text))
-
-
-def _keep_variables(found: re.Match[str]) -> str:
-    """Returns a word that expands the same variables as the match."""
-    return "".join(f"${{{name}}}" for name in EXPANDED_NAME.findall(found[0])) or "$1"
-
-
-def _list_called(process: Process, functions: dict[str, Process]) -> set[str]:
-    prefixes = tuple(word[:-1] for word in process.words if word.endswith("_*"))
-    return {name for name in functions if name.startswith(prefixes)} | process.words & functions.keys()
-
-
-def _list_reachable(names: set[str], calls: dict[str, set[str]]) -> set[str]:
+def _list_reachable(names: set[str], calls: Mapping[str, set[str]]) -> set[str]:
     waiting, found = set(names), set[str]()
     while waiting:
         name = waiting.pop()
