@@ -39,9 +39,8 @@ results=/run/pvegen/all-nodes
 # --- The start and the end of a run
 
 main() {
-    reached_nodes='' applied_nodes='' has_started='' console_node='' offered_secrets='' exposed_nodes=''
-    has_changed_logins='' is_interrupted='' is_other_site='' supplied_nodes='' report_status='' progress_width=''
-    signed_commit='' site_notice='' medium_folder='' medium_nodes='' keeps_medium=''
+    reached_nodes='' applied_nodes='' has_started='' console_node='' exposed_nodes='' has_changed_logins=''
+    is_interrupted='' is_other_site='' signed_commit='' site_notice='' medium_folder='' keeps_medium=''
     parse_arguments "$@"
     [ "$(id -u)" = 0 ] || refuse 'Run this script as root.'
     need_intact_scripts
@@ -49,7 +48,7 @@ main() {
     need_own_site
     begin_run
     check_bundle_date
-    if [ "$call" = update ]; then prepare_update; fi
+    if [ "$call" = update ]; then prepare_update; fi # it ends the run
     if [ -z "$only" ]; then stop_for_manual_steps; fi
     reach_selected_nodes
     if [ "$call" != verify ]; then supply_missing_packages; fi
@@ -130,6 +129,12 @@ finish() {
 }
 
 # --- The command line
+#   $call                                  check, plan, apply, verify or update
+#   $named_nodes, $only, $reviewed_report  the values of --node, --only and --plan, or empty
+#   $yes, $allows_removals, $updates_all   "yes" with --yes, --allow-removals and --all, or empty
+#   $overrides                             --take-back and --overwrite as given, each after a space
+#   $package_folder                        the DIR of update, or empty
+#   $folder, $own_command                  the folder of this script, and the command that starts it again
 
 parse_arguments() {
     call='' named_nodes='' only='' overrides='' yes='' allows_removals='' reviewed_report='' package_folder=''
@@ -205,7 +210,7 @@ need_matching_options() {
         reject_usage '--allow-removals is only for --yes. A plan that you confirm includes its removals.'
     elif [ -n "$yes" ] && [ -n "$reviewed_report" ]; then
         reject_usage '--plan does not ask, and applies the removals in its plans. Leave out --yes.'
-    elif [ "$call" = apply ] && [ -z "$yes$reviewed_report" ] && ! has_terminal; then
+    elif [ "$call" = apply ] && [ -z "$yes" ] && [ -z "$reviewed_report" ] && ! has_terminal; then
         plan_option=$(quote_words --plan "$(print_bundle_folder)/$cluster.report")
         reject_usage "There is no terminal on which to confirm the changes. Add --yes, or after plan: $plan_option"
     fi
@@ -234,6 +239,8 @@ format_same_command() {
 }
 
 # --- The bundle's signed date, and the cluster's record of the last applied one. No node's clock is used
+# A .sig file has the archive's signature, the line "pvegen-date 1 ARCHIVE-CHECKSUM TIME COMMIT", and that line's
+# signature. The launcher is the command pvegen-bundle, which verifies a bundle and sets PVEGEN_BUNDLE.
 
 date_record=/etc/pve/pvegen-bundle
 printed_mount_point=/usb # the printed instructions unpack a copy, and leave the signature there
@@ -347,6 +354,11 @@ format_time() {
 }
 
 # --- The nodes that take part
+#   $member_nodes    the running cluster, which consists of $described_members and $undescribed_members
+#   $selected_nodes  the described members that --node names; by default all of them
+#   $new_nodes       the nodes that would be selected, but have yet to join
+#   $reached_nodes   the selected nodes that have got their script, and still accept a login
+#   $other_nodes     NODE=ADDRESS for each member
 
 # find_members: compares the description with the running cluster. A run covers $selected_nodes.
 find_members() {
@@ -432,7 +444,7 @@ stop_for_manual_steps() {
     cp "$folder/change.sh" "$results/"
     touch -d "@$change_date" "$results/change.sh"
     change_progress=$(cd "$results" && sh change.sh </dev/null 2>&1)
-    change_status=$?
+    change_status=$? # 0: all steps are done; 2: a step is due
     if [ "$change_status" = 0 ]; then return 0; fi
     print_wrapped "$change_progress" ''
     if [ "$change_status" != 2 ]; then finish 1 'Nothing was changed, because change.sh has failed.'; fi
@@ -467,6 +479,7 @@ deliver_runbook() {
 }
 
 # --- The bundle of another site, whose cluster and nodes have the same names
+# $described_addresses has NODE=ADDRESS as in the build, and $other_nodes as in the running cluster.
 
 # need_own_site: refuses a build in which no member has its present address, unless the run can change that address.
 # A single node changes it with its own script, after a plan that shows it, and gets $site_notice instead.
@@ -517,6 +530,8 @@ need_described_machines() {
 }
 
 # --- Plans
+# "conclude STATUS" ends the run: 0 means done, 1 failed, and 4 that something is left to do.
+# "with_results plan NODES COMMAND" runs the command with these nodes' plan files as its arguments.
 
 # show_plans: the commands check and plan.
 show_plans() {
@@ -564,6 +579,9 @@ need_all_plans() {
 }
 
 # --- Changes that need a node's own console
+# The run drives (applies) the nodes in order, up to the first such change. The remaining nodes wait.
+
+supplied_nodes=''
 
 # find_console_node: sets $console_nodes to the nodes that this run cannot change, $console_node to the first of them,
 # and $driven_nodes to the nodes before it.
@@ -592,11 +610,12 @@ is_at_console() {
 is_safe_to_drive() {
     awk -v place="${1:-remote}" '
         /^change / {
-            step = $2
-            is_listed = $3 ~ /^(file|directory|unit|object|command|record|removal)$/ || step " " $3 == "qdevice cluster"
-            if (place == "console" && $3 == "network") is_listed = 1
+            step = $2; kind = $3
+            is_safe = kind ~ /^(file|directory|unit|object|command|record|removal)$/
+            if (step == "qdevice" && kind == "cluster") is_safe = 1
+            if (place == "console" && kind == "network") is_safe = 1
         }
-        step != "" && !is_listed || place != "console" && $0 == "mark needs-console" { print step; exit 1 }'
+        (step != "" && !is_safe) || (place != "console" && $0 == "mark needs-console") { print step; exit 1 }'
 }
 
 list_waiting_nodes() {
@@ -647,6 +666,10 @@ list_console_commands() {
 }
 
 # --- The command apply
+# A round plans all nodes, gets approval, and applies $driven_nodes: those that this run can change without another
+# console. A node is exposed once it gets a change that can lock the administrator out. A mark is a label on a change in
+# a plan. $results has NODE.plan until that plan is applied, and the folders reviewed/ (the plans of --plan), approved/
+# and applied/ (receipts). "finish STATUS" ends the run: 1 means failed, and 4 that something is left to do.
 
 apply_and_verify() {
     plan_nodes
@@ -656,7 +679,7 @@ apply_and_verify() {
     approve_plans
     record_bundle_date
     apply_plans
-    # A secret can release other changes, and a removal can wait for another one.
+    # A secret can release other changes, and a removal can wait for another one. So up to two rounds follow.
     for _ in 2 3; do
         offer_secrets "$driven_nodes" true || can_remove_more || break
         apply_further_changes || break
@@ -701,10 +724,12 @@ withholds_removals() {
     [ -n "$yes" ] && [ -z "$allows_removals" ]
 }
 
+# can_remove_more: returns whether a node has reported a removal that needs a new plan.
 can_remove_more() {
     ! withholds_removals && with_results receipt "$driven_nodes" grep -q -s -e ' # TODO by plan'
 }
 
+# are_plans_approved: returns whether the new plans have only changes that were approved in an earlier round.
 are_plans_approved() {
     for covered_node in $driven_nodes; do
         [ -e "$results/approved/$covered_node.plan" ] || return 1
@@ -722,7 +747,7 @@ approve_plans() {
     else
         store_approved_plans "$results"
     fi
-    if [ -z "$yes$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
+    if [ -z "$yes" ] && [ -z "$reviewed_report" ] && with_results plan "$driven_nodes" has_planned_changes; then
         # The first lines of the run have left the screen by the time of the question.
         plan_notices=$(printf '%s\n' "${date_notice:-}" "$plan_notices")
         with_results plan "$driven_nodes" confirm_plans "$plan_notices" ||
@@ -868,6 +893,10 @@ describe_progress() {
 }
 
 # --- Secrets. Their values and new tokens are only in this shell's memory and in pipes
+# A secret's scope is cluster (set once), nodes (one value, set on each node) or node (a value for each). prompt_secret
+# sets $secret_form: line ($secret_value), file ($secret_path), certificate (also $secret_key_path) or token (no input).
+
+offered_secrets='' # a run asks for each secret only once
 
 # offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
@@ -983,6 +1012,9 @@ prepare_update() {
 }
 
 # --- The command update --all. It runs the steps that update.sh names, as pvegen/remote/update.py does
+# A survey is a run of update.sh without an action: it reads all nodes, and names the next step. The actions are guests
+# (evacuate), packages, reboot, back (return the guests) and mount, which is manual. $results/history lists the steps so
+# far. update.sh exits with 0 (done), 1 (failed), 2 (updates are pending) or 78 (refused).
 
 update_locks=/etc/pve/pvegen-update
 
@@ -1167,6 +1199,8 @@ stop_update() {
 }
 
 # --- One run of update.sh on a member. print_marker and say_as in update.sh define its markers
+# A marker is a line that starts with "pvegen-". The output of each command is between pvegen-begin and pvegen-end.
+# "pvegen-next NODE ACTION" names the next step, and "pvegen-state NODE TEXT" its reason.
 
 # run_update_script NODE ACTION: runs the action, or with '' the survey. It stores the status for has_status, and sets
 # $due_step to the step that the script names.
@@ -1192,7 +1226,7 @@ run_update_script() {
 # relay_update NODE ACTION <OUTPUT 3>ANSWERS: shows the output, and asks its questions. A console cannot scroll back, so
 # only the warnings of a command stay on the screen, and its last lines if it fails.
 relay_update() {
-    place=script
+    place=script # who prints the current line: the script, or a command
     while IFS= read -r update_line; do
         case $place:$update_line in
             *:pvegen-begin) place='command' && true >"$results/command.output" ;;
@@ -1234,6 +1268,7 @@ print_for_node() {
 
 # $medium_folder is the medium of this run, if any. The nodes in $medium_nodes have it at this path.
 medium_copy=/var/cache/pvegen-medium
+medium_nodes=''
 
 # find_medium: prints the folder of the medium that is given, or beside the bundle. A full mirror does not count.
 find_medium() {
@@ -1326,7 +1361,7 @@ remove_medium_copy() {
         copy=$1
         [ -e "$copy" ] || exit 0
         pgrep -x --ns "$$" --nslist pid apt-get >/dev/null
-        search_status=$?
+        search_status=$? # 1: no apt-get is running
         case $search_status:$(systemctl is-active pvegen-update) in
             1:inactive | 1:failed | 1:unknown) rm -rf "$copy" ;;
             *) echo "an installation may still be using the present copy. Try again when APT has ended." >&2 && exit 1 ;;
@@ -1342,6 +1377,9 @@ release_medium() {
 }
 
 # --- The command verify, and the last lines of a run
+# The verdict comes from these lines of the receipts: "call COMMAND", "status EXIT-STATUS", "bail ..." (the script
+# stopped early), "step NAME failed", "step NAME waits" (a task is left), and "access NAME" (removed, but can log in).
+# The run ends with 0 (done), 1 (failed) or 4 (something is left to do).
 
 verify_nodes() {
     print_wrapped "Verifying $(join_words "$selected_nodes") ..."
@@ -1394,9 +1432,10 @@ describe_older_build() {
 }
 
 # has_unforeseen_failure: returns whether verify has failed in a step in which apply has left no task on any node. Any
-# step may fail while a node is missing.
+# step may fail while a member is offline, or while the first node has another build.
 has_unforeseen_failure() {
-    if [ "$selected_nodes" != "$described_nodes" ] || [ -n "$undescribed_members" ]; then return 1; fi
+    if [ -n "$(list_member_nodes offline)" ]; then return 1; fi
+    if with_results receipt "$selected_nodes" grep -q -x -E -e 'id build[.](other|unrecorded)'; then return 1; fi
     awk '
         $1 == "call" { call = $2 }
         $1 == "step" && call == "apply" && $3 == "waits" { has_task[$2] }
@@ -1422,7 +1461,7 @@ describe_success() {
 
 # conclude STATUS LINE...: finishes the run. It is no success unless the members are the described nodes.
 conclude() {
-    if [ -z "$new_nodes$undescribed_members" ]; then finish "$@"; fi
+    if [ -z "$new_nodes" ] && [ -z "$undescribed_members" ]; then finish "$@"; fi
     concluded_status=$1
     shift
     if [ "$concluded_status" = 0 ]; then concluded_status=4; fi
@@ -1476,6 +1515,8 @@ list_members_left_behind() {
 
 # --- The report: a tar archive with the nodes' receipts, plans and package data, and the facts of one node. It never
 # has a log
+
+report_status='' # the exit status of write_report, once it has run
 
 writes_report() {
     is_word "$call" 'plan apply verify update'
@@ -1619,6 +1660,8 @@ read_report_member() {
 }
 
 # --- Commands and files on the members. The programs in single quotes are for the node's shell
+# Each node's last run leaves NODE.output (TAP), NODE.status, NODE.receipt and perhaps NODE.plan in $results.
+# A node script exits with 0 (done), 1 (failed), 2 (something is pending) or 78 (refused); ssh itself with 255.
 
 # log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
 # (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.
@@ -1820,6 +1863,8 @@ with_results() {
 
 # --- The progress line. It is overwritten in place, because a console cannot scroll back
 
+progress_width=''
+
 # follow_script NODE COMMAND [ARGUMENT...]: runs the node's script, saves its output, and shows its progress.
 follow_script() {
     run_script "$@" | tee "$results/$1.output" | show_progress "$1" "$2"
@@ -1920,7 +1965,8 @@ function end_finding() {
 
 # Returns TEXT with commands that work at this console, or that say where to run them.
 function convert_commands(text,    converted, command) {
-    # apply makes its own plans.
+    # apply finds the medium itself, and makes its own plans.
+    gsub(/ --medium \/[^ ;,\n]+/, "", text)
     if (gsub(/sh [^ ]+[.]sh plan [^;\n]*; sh /, "sh ", text)) gsub(/ --plan [^ ;,\n]+/, "", text)
     while (match(text, /sh [^ ]+[.]sh [a-z]+( FILE| --only [a-z0-9_-]+| --[a-z-]+)*/)) {
         converted = converted substr(text, 1, RSTART - 1)
@@ -2018,6 +2064,9 @@ join_words() {
 }
 
 # --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+#
+# In a plan file, each change is a line "change STEP KIND OBJECT", followed by details such as "mark irreversible". The
+# last line is "code CHECKSUM". The reader may skip the routine changes, but not the decisions, such as removals.
 
 # shellcheck disable=SC2016 # awk text
 awk_console_plans='
@@ -2413,6 +2462,7 @@ has_mark() {
 # conditional change.
 is_plan_covered() {
     awk '
+        # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
         /^(change|code) / {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1
@@ -2543,10 +2593,12 @@ print_login_connection() {
         printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
         return 0
     fi
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
-        login=$(get_parent_process "$login")
+    login_process=$$
+    while [ "${login_process:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login_process/environ" | awk '
+            !is_found && sub(/^SSH_CONNECTION=/, "") && NF { print; is_found = 1 }
+            END { exit !is_found }' && break
+        login_process=$(get_parent_process "$login_process")
     done 2>/dev/null
     return 0
 }
@@ -2597,18 +2649,27 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
-    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
-    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+    if [ -n "$login_client" ]; then
+        printf 'client %s\n' "$login_client"
+        print_logged_login "$login_client" && return 0
+    fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# print_logged_login 'ADDRESS port PORT': prints the lines "account" and "ssh" for this client. Fails unless sshd has
+# logged "Accepted METHOD for USER from ADDRESS port PORT ssh2: TYPE FINGERPRINT".
+print_logged_login() {
+    read_sshd_log | client=$1 awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            method = $2; user = $4; address = $6
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
-            if ($2 == "publickey" && keys == "") exit
-            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
-            print "account " $4 "\nssh", $4, $2 keys
+            if (method == "publickey" && keys == "") exit
+            if (method == "publickey" && user == "root" && index(nodes, "=" address " ")) method = "relayed"
+            print "account " user "\nssh", user, method keys
             is_found = 1
             exit
         }
-        END { exit !is_found }'; then return 0; fi
-    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+        END { exit !is_found }'
 }
 
 # read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
@@ -2694,7 +2755,7 @@ list_medium_files() {
 
 # list_medium_source_files DIRECTORY: prints the paths of the source files. They are unsigned, so never copy them.
 list_medium_source_files() {
-    list_medium_paths "$1" | grep -x -E -e '[a-z]+(/nodes/[^/]+)?/update[.]list'
+    list_medium_paths "$1" | grep -x -E -e '[a-z]+(/(nodes|install)/[^/]+)?/update[.]list'
 }
 
 # print_medium_entries DIRECTORY SOURCE-FILE ROOT: prints new APT entries for the repositories that the file names, on a
@@ -2702,7 +2763,8 @@ list_medium_source_files() {
 # and components are taken, and the keys are the node's. If a name is invalid, it prints only an error, and fails.
 print_medium_entries() {
     # shellcheck disable=SC2016 # awk text
-    read_apt_sources "$2" "$1/$2" | path=$1/$2 root=$3 awk -F '\t' -v release="${2%%/*}" '
+    read_apt_sources "$2" "$1/$2" | path=$1/$2 root=$3 awk -F '\t' -v release="${2%%/*}" \
+        -v line_count="$(grep -a -c -e '^[[:space:]]*[^#[:space:]]' "$1/$2")" '
         function get_keyring(folder) {
             sub(/[.][0-9]+$/, "", folder)
             if (folder ~ /^repository-/) return "/etc/apt/keyrings/pvegen-" folder ".asc"
@@ -2715,6 +2777,7 @@ print_medium_entries() {
             word = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
             name = word "(/" word ")*"
             if (uri !~ ("^file:.*/" release "/" folder "$")) return 0
+            if (uri !~ /\/repository-[^\/]*$/ && index(suite, release) != 1) return 0
             if (components == "") return suite ~ ("^(" name "|[.])?/$")
             return (suite " " components) ~ ("^" name "( " name ")+$")
         }
@@ -2728,7 +2791,7 @@ print_medium_entries() {
             Entries = Entries (Components == "" ? "" : " " Components) "\n"
         }
         END {
-            if (IsInvalid || Entries == "") {
+            if (IsInvalid || NR == 0 || NR != line_count) {
                 print ENVIRON["path"] " is damaged or was edited. Run \"pvegen medium\" again." | "cat >&2"
                 exit 1
             }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a36c00d52aff98fdc03999a84b1249acc5ed4b5ebac2feb1775e88afe82ca306'
+digest='d5d2d8733d6e78dc448c67698fbf72e9b470fe19a3e2130871e4b9df80dacfa9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -174,8 +174,9 @@ END
 step_bridge() {
     need_etcnet # requires that etcnet is installed
     need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
-    need_no_etcnet_profile # requires that no profile overrides the described files
-    need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
+    need_no_etcnet_profile # requires that no etcnet profile overrides the described files
+    # need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS
+    need_interface eth0 'vmbr0'
     need_commands brctl # requires that these commands are installed
     on_change network # names the service to reload if one of the following files changes
     # Writes the files of network_file below. If they or the running network differ, it restarts the network:
@@ -250,7 +251,8 @@ ip -4 route add default via 10.0.0.1 dev vmbr0'
 # Proxmox VE releases from early 2016 read the bridges from /etc/network/interfaces, which nothing else on this system
 # uses. Later releases read the etcnet files. The copy is generated from the same description.
 step_mirror() {
-    reads_interfaces_file pve-common 4.0.63 || return 0 # returns whether the package is older than this version
+    # Only older versions of this package need /etc/network/interfaces beside etcnet's files.
+    reads_interfaces_file pve-common 4.0.63 || return 0
     want_file /etc/network/interfaces <<'END'
 auto lo
 iface lo inet loopback
@@ -286,7 +288,7 @@ step_ssh() {
 AcceptEnv LC_PVE_TICKET
 END
     settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
-    on_change ''
+    on_change '' # the client's configuration needs no reload
     want_block /etc/openssh/ssh_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/ssh_config <<'END'
 SendEnv LC_PVE_TICKET
@@ -380,17 +382,19 @@ step_manager() {
     expect_own_certificate 10.0.0.252 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
-    report_orphaned_guests # reports each such guest, with the command that gives it to a node
-    check_undescribed_backups # checks the backups in a script without the step "backup"
+    report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
+    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
 # Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
 # failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
-    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
+    expect_healthy_disks '' ''
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
-    expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
+    expect_time_source chronyd undescribed # reports a clock that has no source, or is far off
 }
 
 # ===========================================================================
@@ -399,7 +403,7 @@ step_health() {
 
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results f70c592df562ceb75325526a0b73015df4be5f5882a9ae3269d543ea1f4b7b55
+# CHAPTER backup-results 8f096f462bcad4fd06af0eb416aa0cd9107de079ef378f9bf3f7d9b2a8622ce4
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -630,7 +634,7 @@ function print_failure(    upid, status) {
 END { print_failure() }
 '
 
-# check_undescribed_backups: checks the backups in a script without the step "backup". It starts no process on a node
+# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
 # without jobs and guests.
 check_undescribed_backups() {
     if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
@@ -658,7 +662,7 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints the records of the first awk program above.
+# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf
@@ -681,6 +685,7 @@ check_backup_job() {
 # report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
 # no further run, and sends no mail (starting_job in PVE::Jobs).
 report_stalled_backup() {
+    # A task's log is in the folder named by the last digit of its start time, the fifth field of its UPID.
     running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
         { state[$1] = $2 }
         END {
@@ -693,8 +698,8 @@ report_stalled_backup() {
     report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 has stalled on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
 }
 
-# print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in
-# a subshell.
+# print_backup_failure ID TARGET SELECTION GUEST...: prints "GUESTS|ERROR" if the job's last run has failed, and these
+# guests have had no backup since. It must run in a subshell.
 print_backup_failure() {
     backup_state=/var/lib/pve-manager/jobs/vzdump-$1.json backup_target=$2 backup_selection=$3
     shift 3
@@ -708,74 +713,12 @@ print_backup_failure() {
 # ---------------------------------------------------------------------------
 # Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
 # filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
-# CHAPTER bridge-filter 1e44053d6f792fffdb0aece147dde77d06e17de3e48d36bd137efc6507ee8cd1
+# A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
+# already, or is "unclear". The line "unread NODE" means that the node's rules could not be read.
+# CHAPTER bridge-filter ed88ddba25b7d46d9a80451cfa649d1e11f8902643be3c5347446bf9f7a4c384
 
 # shellcheck disable=SC2016 # awk text
 awk_bridge_filter='
-# --- shared/words.awk
-# Lists of words. awk cannot return an array, so a short list is a string
-# with one space between its words.
-
-# Turns any text into such a list. A backslash at the end of a line counts as a space.
-function squeeze_spaces(text) {
-    gsub(/\\[ \t\r]*(\n|$)|[ \t\r\n]/, " ", text)
-    gsub(/  +/, " ", text)
-    sub(/^ /, "", text)
-    sub(/ $/, "", text)
-    return text
-}
-
-function get_first_word(words) {
-    return substr(words, 1, index(words " ", " ") - 1)
-}
-
-function drop_first_word(words) {
-    return substr(words, index(words " ", " ") + 1)
-}
-
-function append_word(words, word) {
-    return words == "" ? word : words " " word
-}
-
-function has_word(words, word) {
-    return word != "" && index(" " words " ", " " word " ") > 0
-}
-
-function count_words(words,    word) {
-    return split(words, word, " ")
-}
-
-# Returns "" if KEYWORD is missing.
-function find_word_after(words, keyword,    at) {
-    at = index(" " words " ", " " keyword " ")
-    return at ? get_first_word(substr(words, at + length(keyword) + 1)) : ""
-}
-
-# Removes the first KEYWORD and the word after it.
-function drop_pair(words, keyword,    at) {
-    at = index(" " words " ", " " keyword " ")
-    if (!at) return words
-    return squeeze_spaces(substr(words, 1, at - 1) drop_first_word(drop_first_word(substr(words, at))))
-}
-
-# Replaces the first word of TEXT that equals OLD, and keeps the spacing. TEXT need not be a list.
-function replace_word(text, old, new,    done, word) {
-    while (match(text, /[^ \t\r\n\\"\047]+/)) {
-        done = done substr(text, 1, RSTART - 1)
-        word = substr(text, RSTART, RLENGTH)
-        text = substr(text, RSTART + RLENGTH)
-        if (word == old) return done new text
-        done = done word
-    }
-    return done text
-}
-
-# Returns true if whatever follows TEXT is part of the name of a file on disk. A path below
-# /proc/sys/net does not count: it names an interface.
-function ends_in_file_path(text) {
-    return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
-}
-
 # --- firewall/bridges/main.awk
 # Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
 # Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
@@ -1052,8 +995,8 @@ function read_nft_rule(rule, text,    words, count, position, word, kind, is_neg
         Rule[rule, "action"] = get_nft_action(word)
         if (Rule[rule, "action"] != "") break
 
-        # A concatenation, a mask or a lookup of a route gives the same words another meaning.
-        kind = text ~ / [.&|\/!] |fib / ? "unknown" : get_nft_condition_kind(word)
+        # A concatenation, a mask, a map or a route lookup gives the same words another meaning.
+        kind = text ~ / [.&|\/!] |map |fib / ? "unknown" : get_nft_condition_kind(word)
         if (kind != "unknown") {
             is_negated = words[position + 1] == "!="
             position += 1 + is_negated
@@ -1091,7 +1034,7 @@ need_open_bridges() {
 
 # need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
 need_open_bridges_for_sysctl() {
-    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    is_testing_changes || return 0
     if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
     need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
 }
@@ -1127,7 +1070,8 @@ judge_guest_bridges() {
         echo '@ guests'
         list_guest_nics "$1"
         query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        echo "unread $1"
 }
 
 # list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for
@@ -1183,11 +1127,11 @@ END
 
 # ---------------------------------------------------------------------------
 # The cables of the described NICs.
-# CHAPTER carrier d4b4536015fdb191d58796865f6929c4a60d7a9898ca80854617210edf8458c4
+# CHAPTER carrier 38935aedd51ec0f0c47ddc0abe0c8cded3ac8f56bb89539783eb6baf7c98a646
 
 # expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
 expect_carriers() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     for carrier_nic in "$@"; do
         # expect_bond_ports reports a bond port. The kernel cannot tell for a NIC that is down (carrier_show in
         # net-sysfs.c), which is a difference from the described network instead.
@@ -1266,12 +1210,12 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # DNS servers that the description does not specify.
-# CHAPTER dhcp-nameservers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
+# CHAPTER dhcp-nameservers d251d8daa1a4209d2b679ec03bd698e0135dc79f47cb23b6c35cc4b6112d25e0
 
 # need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
 # is set.
 need_name_servers() {
-    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    if [ "$phase" != need ] || [ -n "$overwrite" ] || ! does_network_differ; then return 0; fi
     case $network_state in *' route add default '*) ;; *) return 0 ;; esac
     # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
     lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)
@@ -1282,7 +1226,7 @@ need_name_servers() {
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
 # a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
 # PVE::API2::Nodes).
-# CHAPTER failed-guests b61b2ec22ec274e110598517743b473c959dbd8734ba113159372bf546346100
+# CHAPTER failed-guests 0f23fb62c873d71599c001d5533dd8a7e0822eee4d5cfd369b620345b0bba0b0
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
@@ -1293,13 +1237,15 @@ awk_failed_starts='
 # It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
 # (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
 # is "UPID:NODE:PID:TICKS:START:TYPE:ID:USER:". It also reads /proc/stat, for the time of the boot.
+# The times have eight digits, so they can be compared as text. An appended "" makes awk do that.
 
 $1 == "btime" { BootTime = sprintf("%08X", $2) }
 
 split($1, Upid, ":") < 8 || Upid[1] != "UPID" { next }
+{ Start = Upid[5]; Type = Upid[6]; Vmid = Upid[7] }
 
 # This task starts the guests at each boot. If the clock was set forward afterwards, it seems to precede the boot.
-Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
+Type == "startall" && Start "" > LastStartAll "" { LastStartAll = Start }
 
 FILENAME ~ /active$/ { next }
 
@@ -1309,11 +1255,11 @@ FILENAME ~ /active$/ { next }
     if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) Status = ""
 }
 
-Upid[6] == "startall" { StartAllError[Upid[5]] = Status }
+Type == "startall" { StartAllError[Start] = Status }
 
-Upid[6] ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
-    TaskTime[Upid[7]] = Upid[5]
-    StartError[Upid[7]] = Upid[6] ~ /start$/ ? Status : ""
+Type ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    TaskTime[Vmid] = Start
+    StartError[Vmid] = Type ~ /start$/ ? Status : ""
 }
 
 # Returns the error of the first "startall" since the boot, or "". Later ones are bulk starts of selected guests.
@@ -1326,7 +1272,6 @@ function get_startall_error(    time, first) {
 }
 
 END {
-    # The times have eight digits, so they can be compared as text.
     if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
     UntriedError = get_startall_error()
     split(Guests, GuestAt, " ")
@@ -1399,15 +1344,15 @@ remove_file() {
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health f5d77006d01d70b832cf2dd44cf5ade0a35ebb5ca91d54c3bea966e0fdd0d2dd
+# CHAPTER ha-health e8551597fe48dca39032bf8869e1878a3f39f305777e520cbfaaf746db5da7dd
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
 # --- health/disk_nodes.awk
 # Finds the disks that not all nodes have. Nodes and Guests are lists with spaces. The input, in this order:
-#   storage RECORD    from read_storages
-#   job RECORD        from read_sections for replication.cfg
-#   disk RECORD       from list_attached_disks
+#   storage ID TYPE SHARED ENABLED NODES         from read_storages; NODES is "-" for all
+#   job ID TYPE KEY VALUE                        from read_sections for replication.cfg
+#   disk NODE VMID KEY SHARED REPLICATE SOURCE   from list_attached_disks
 #
 # For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s,
 # and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
@@ -1460,6 +1405,7 @@ expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
     look_member
+    # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
     while read -r stranded_guest stranded_key stranded_source; do
         if [ -z "$stranded_guest" ]; then continue; fi
@@ -1500,6 +1446,7 @@ list_stranded_disks() {
         list_attached_disks "$1" "$2" | sed 's/^/disk /'
     } | awk -v Guests="$3" -v Nodes="$4" "$awk_disk_nodes" |
         while read -r disk_guest disk_key disk_others disk_holders disk_source; do
+            # The holders are those of the other nodes that have the disk. A guest that may not move is not stranded.
             if permits_any_node "$disk_guest" "$disk_holders"; then continue; fi
             if ! permits_any_node "$disk_guest" "$disk_others"; then continue; fi
             printf '%s\n' "$disk_guest $disk_key $disk_source"
@@ -1516,7 +1463,7 @@ permits_any_node() {
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 4f69ee09c3706f181acec70d55fadd02c9bf414c46400da5c7dafe7d50617f9d
+# CHAPTER health c8d49d16109aef12e1c2e6400187d680ba1b383c3d064659d6dc02ce38504817
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -1532,6 +1479,7 @@ awk_used_disks='
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd'\''s mount units, one on each line.
 # Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
+# PoolMountPoints lists the mount points of the pools that only other nodes have.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -1665,6 +1613,7 @@ function print_storage(id, type,    path) {
     print_directory(id, path "/images")
 }
 
+# A storage is "ID TYPE SHARED ENABLED NODES", with "-" for all nodes. An option is "ID TYPE KEY VALUE".
 NF == 0 { HasOptions = 1 }
 !HasOptions && $4 == 1 && ($5 == "-" || index("," $5 ",", "," Node ",")) {
     Storage[++Storages] = $1
@@ -1681,8 +1630,8 @@ END {
 }
 '
 
-# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests everything that list_used_disks finds. OWN-POOLS, such as zfs/tank,
-# are described for this node, so that only their free space is tested here.
+# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests the disks below the system and the storages. OWN-POOLS, such as
+# zfs/tank, are described for this node, so only their free space is tested here. MOUNT-POINTS are other nodes' pools.
 expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
@@ -1701,10 +1650,10 @@ expect_healthy_disks() {
     done <<END
 $used_disks
 END
-    report_degraded_arrays
+    report_degraded_arrays "$used_groups"
 }
 
-# list_used_disks MOUNT-POINTS: prints the result of the awk program above. It accesses no storage.
+# list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.
 list_used_disks() {
     pool_mount_points=$1
     # Only an enabled mount unit counts.
@@ -1762,8 +1711,10 @@ is_zfs_pool_reserved() {
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
 expect_used_thin_pool() {
     read_thin_pool "$1" || return 0
-    if [ "${1%/*}" != "${1#*/}" ] || ! is_word "lvmthin/${1#*/}" "$described_pools"; then
-        expect_healthy_thin_pool "lvmthin/$1" "${1%/*}"
+    thin_group=${1%/*} thin_name=${1#*/}
+    # The step "disks" tests a described pool, which has the name of its group.
+    if [ "$thin_group" != "$thin_name" ] || ! is_word "lvmthin/$thin_name" "$described_pools"; then
+        expect_healthy_thin_pool "lvmthin/$1" "$thin_group"
     fi
     # An inactive pool has no percentages.
     if [ -z "$thin_data" ]; then return 0; fi
@@ -1790,7 +1741,8 @@ has_link_in_path() {
     return 1
 }
 
-# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid
+# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid.
+# $used_devices collects the block devices below the system and the storages.
 
 # expect_boot_partitions POOL: tests that the node still boots after one disk of its redundant root pool has failed.
 # Call read_zfs_pool first.
@@ -1827,13 +1779,13 @@ expect_complete_btrfs() {
     used_devices="$used_devices $(printf '%s\n' "$actual" | awk '$1 == "devid" { print $8 }')"
 }
 
-# report_degraded_arrays: reports those below $used_devices and $used_groups. The host also assembles arrays that it
-# finds on guests' disks, and these may well be incomplete.
+# report_degraded_arrays VOLUME-GROUPS: reports the arrays below these groups and $used_devices. The host also assembles
+# arrays that it finds on guests' disks, and these may well be incomplete.
 report_degraded_arrays() {
     if [ ! -e /proc/mdstat ]; then return 0; fi
     degraded_arrays=$(list_degraded_arrays </proc/mdstat)
     if [ -z "$degraded_arrays" ]; then return 0; fi
-    for used_group in $used_groups; do
+    for used_group in $1; do
         used_devices="$used_devices $(query_disks vgs --noheadings -o pv_name "$used_group")"
     done
     lower_devices=$(for used_device in $used_devices; do
@@ -1862,14 +1814,14 @@ report_job_failure() {
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages d5dc4bbda08d58389e32444da9f75e6327e9ba86e714a190977b63e66bc540c3
+# CHAPTER join-storages 36bef76ba2a612b50cd02d0bec5663ee7854575ca4d375d60c3b86962e860652
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
 warn_of_storages_at_risk() {
-    for storage_id in $(list_installer_storages); do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        note "also: ""Joining removes storage $storage_id from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
+    for local_storage in $(list_installer_storages); do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        note "also: ""Joining removes storage $local_storage from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
     done
 }
 
@@ -1877,21 +1829,21 @@ warn_of_storages_at_risk() {
 # without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
 warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
-    for storage_id in $own_storages; do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(get_member_value "storage $storage_id")
+    for local_storage in $own_storages; do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        storage_nodes=$(get_member_value "storage $local_storage")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
-            ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
-            *) note "also: ""The cluster restricts storage $storage_id to other nodes. To keep it on this node, run after the join: pvesm set $storage_id --nodes $storage_nodes,$node" ;;
+            ,,) advise_keeping_storage "$local_storage" "Joining removes storage $local_storage from this node; its data stays on the disks." ;;
+            *) note "also: ""The cluster restricts storage $local_storage to other nodes. To keep it on this node, run after the join: pvesm set $local_storage --nodes $storage_nodes,$node" ;;
         esac
     done
-    for storage_id in local-lvm local-zfs local-btrfs; do
-        if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+    for local_storage in local-lvm local-zfs local-btrfs; do
+        if is_word "$local_storage" "$own_storages ${described_storages:-}"; then continue; fi
+        if [ "$(get_member_value "storage $local_storage")" != - ]; then continue; fi
         storage_nodes=$(get_member_value members |
             parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
-        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $storage_id --nodes $storage_nodes"
+        note "also: ""The cluster has storage $local_storage on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $local_storage --nodes $storage_nodes"
     done
     show
 }
@@ -1941,7 +1893,15 @@ format_pvesm_add() {
 
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 27a2370b200681ec986b56ca18dc98e7c39358afc4f949ab2c16ee41bba360d8
+# A failed test sets $wrong to the fault, and $wrong_do to the fix. $trust is "keys" if the description has the nodes'
+# SSH keys, or "password". $member_said holds the member's state, in these lines:
+#   time SECONDS, version VERSION, members JSON     its clock, its pve-manager, and its /etc/pve/.members
+#   ringNUMBER ADDRESS, link NODE NUMBER ADDRESS    the corosync links; "custom-ports" unless they use the default ones
+#   votes SUM, qdevice yes, quorum-conflict TEXT    the quorum, and each option that would not fit after the join
+#   storage ID NODES                                a storage of the installer
+#   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
+#   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
+# CHAPTER joining 0472de30e117d1c9f23145fe63f40d6c1766f465231be618891eaf279179f340
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -1951,7 +1911,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
-        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+        remember_network_change
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -2032,13 +1992,19 @@ need_member() {
 
 # need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
 need_acceptable_answer() {
-    # This run may still install a host key from the description.
-    if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
+    if may_login_work_later || judge_member; then
         point ok "$step: ""member $join_member responds"
         if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
+}
+
+# may_login_work_later: returns whether the login has failed for lack of a key that this run may still install: root's
+# own, or a host key from the description.
+may_login_work_later() {
+    if [ "$answer" = out ]; then return 0; fi
+    [ "$answer" = other ] && [ "$trust" = keys ]
 }
 
 # has_own_address: returns whether an interface has the described address of this node.
@@ -2051,8 +2017,7 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
+        # The text of the member's files is replaced by the state lines that follow from it.
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             get_member_value corosync.conf | {
@@ -2116,18 +2081,11 @@ judge_member() {
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(get_member_value time)
-    seconds=$(($(date +%s) - ${seconds:-0}))
+    time_there=$(get_member_value time)
+    join_clock_offset=$(($(date +%s) - ${time_there:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
-    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
-        $1 == "members" {
-            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
-            }
-        }')
+    member_facts=$(list_membership_facts)
+
     wrong=''
     if ! is_word same-cluster "$member_facts"; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
@@ -2153,8 +2111,8 @@ judge_member() {
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
-    elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
+    elif [ "${join_clock_offset#-}" -gt "$limit_clock" ]; then
+        wrong="the clock of this node differs by ${join_clock_offset#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     else
@@ -2164,6 +2122,21 @@ judge_member() {
         judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
+}
+
+# list_membership_facts: prints those of these words that hold for the member's cluster: same-cluster, quorum,
+# offline-member, and "listed" and "listed-online" if it already has a node with this node's name.
+list_membership_facts() {
+    printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }'
 }
 
 # find_unresolved_link: prints a host name that the member's corosync.conf has as a link address, and that this node
@@ -2214,6 +2187,8 @@ holds_join_lock() {
 
 # --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
 # packets are then dropped, a single member loses quorum, and HA fences it.
+# This node joins through $join_member, whose state get_member_value reads. The test runs among the requirements, and
+# again just before the join. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
@@ -2311,9 +2286,10 @@ can_test_links() {
 # has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
 has_custom_ports() {
     printf '%s' "$corosync_options" | awk '
-        $2 == "linknumber" { link = $3 }
-        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
-        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        { key = $2; value = $3 }
+        key == "linknumber" { link = value }
+        key == "mcastport" && value != 5405 + link { is_custom = 1 }
+        key == "knet_transport" && value == "sctp" { is_custom = 1 }
         END { exit !is_custom }'
 }
 
@@ -2326,8 +2302,13 @@ is_first_link_ready() {
     ip -o address show | grep -q -F -e " $first_link_address/"
 }
 
+# remember_network_change: records, among the requirements, that this run changes the network. Its links may then need
+# time to come up.
+remember_network_change() {
+    if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+}
+
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
-# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
     if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
         announce 'A corosync link does not work yet. Waiting up to 45 s, because a switch port with spanning tree forwards only 30 s after its link has come up.'
@@ -2415,11 +2396,11 @@ test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
-    link_states=''
+    peer_link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
         if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
-        link_states="$link_states $link_state"
+        peer_link_states="$peer_link_states $link_state"
         case $link_state in
             blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
             down-here) link_text="link $link_number, whose address $own_end is not active on $node" ;;
@@ -2432,13 +2413,15 @@ test_links_of() {
     done <<END
 $link_lines
 END
-    # Among the requirements, an untested link may still pass after the earlier steps.
-    case $phase$link_states in
+    case $peer_link_states in
         *passed*) peer_verdict=passed ;;
-        need*untested*) peer_verdict=untested ;;
         *blocked* | *down*) peer_verdict=blocked ;;
         *) peer_verdict=untested ;;
     esac
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    if [ "$phase" = need ] && [ "$peer_verdict" = blocked ] && is_word untested "$peer_link_states"; then
+        peer_verdict=untested
+    fi
 }
 
 # get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or
@@ -2538,6 +2521,8 @@ close_member_login() {
 }
 
 # --- The member's quorum and HA during a join
+# This node joins through $join_member, by the $join_method ssh or api. get_member_value KEY prints a part of the state
+# that the member has reported. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
 does_quorum_need_this_node() {
@@ -2567,7 +2552,7 @@ judge_quorum_options() {
 # watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
 # (work and shutdown_request in PVE::HA::LRM).
 has_member_active_ha() {
-    ha_facts=$(read_member_ha) || return 0
+    ha_facts=$(read_member_ha) || return 0 # an unknown state counts as active
     case $ha_facts in *'/disarm/state disarmed'*) return 1 ;; esac
     if is_member_ha_master; then return 0; fi
     case $ha_facts in
@@ -2644,12 +2629,14 @@ explain_join_state() {
 }
 
 # --- State-changing functions of a join, on this node and on the member
+# The member is $join_member at $join_address. ask_member sets $answer to the result of root's key login there; "out"
+# means denied. judge_member sets $wrong and $wrong_do, a fault and its fix. $undo is called if the run ends early.
 
 # join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
-    if [ "$answer-$trust" = out-password ]; then send_key; fi
+    if [ "$answer" = out ] && [ "$trust" = password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
     stop_for_unsafe_links
     warn_of_storage_changes
@@ -2693,6 +2680,7 @@ send_key() {
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
+    # The command takes over this node's own lock, or an expired one. It prints the holder of any other, and fails.
     if holder=$(ssh_to "$join_address" "
         cd /etc/pve/priv || exit
         if grep -q -x $node pvegen-join/node || [ -n \"\$(find pvegen-join -prune -mmin +$minutes)\" ]; then
@@ -2703,7 +2691,8 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
+        # Any output now comes from the member's login scripts. The member would add this node, and rsync would then
+        # fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop "root's login on $join_member prints text, which would make the join fail halfway" "It prints: $holder; make root's .bashrc on that node print only on terminals: sed -i '1i [ -t 1 ] || return' /root/.bashrc; then run apply here again."; fi
         return 0
     fi
@@ -2772,6 +2761,8 @@ remove_key_backup() {
 }
 
 # --- Running "pvecm add", which waits for quorum without a limit (finish_join in PVE::Cluster::Setup)
+# A watcher runs beside it for as long as $join_pid_file exists. The join's state is "fine", "waiting" (this node has no
+# quorum), "member-frozen" (the member has none) or "removed". $wrong and $wrong_do are the fault and its fix.
 
 # run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
 # time has run out while this node waits for quorum.
@@ -2889,19 +2880,22 @@ answers_ping() {
 }
 
 # ---------------------------------------------------------------------------
-# Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 6ecd26965d6ce8275491696d14205ba4fe6c01d37fb0673b8b2538c8bb56d097
+# Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
+# A test sets $actual to the value that it has found, which is shown if it fails.
+# CHAPTER membership 9aae47ac0cc2c22b068791f673ad4df4dbf74aa8507d813c9d48a1b09cbe45e1
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
-    before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
+    # These are the steps before the one that --only or --from names. Without either option there are none.
+    skipped_step_names=${step_names%%"$only$from"*}
+    before_pvecm need_failed "$skipped_step_names" "${1:-}"
 }
 
 # before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
 # permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
-    if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
+    if is_word names "$2" && ! is_node_name_resolved "${3:-}"; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
     elif is_word root-login "$2" && [ "$(root_login)" != yes ] &&
         ! grep -q -F -x -e "# BEGIN pvegen $cluster: root login" "$sshd_config"; then
@@ -2910,6 +2904,13 @@ before_pvecm() {
         return 0
     fi
     "$1" "$too_early" "Earlier steps fix this. Run all steps: sh $again apply"
+}
+
+# is_node_name_resolved ADDRESS: returns whether the node's name resolves to an address of its own, which must be this
+# one unless it is empty.
+is_node_name_resolved() {
+    resolves_to_own "$node" || return 1
+    [ -z "$1" ] || [ "$actual" = "$1" ]
 }
 
 # predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
@@ -2942,7 +2943,7 @@ in_quorum() {
 expect_quorum() {
     need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
-    if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
+    if is_verifying && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum
@@ -3042,7 +3043,7 @@ list_copies_by_age() {
 
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
-# CHAPTER network-path 1b7bd809ab8aff8ab04dda2ded44e3f14d3b5bf8047b12d2a7c9ffa9b853abba
+# CHAPTER network-path 5684d1687b3f61db43c90e984e6caf83a575234546bec8c2fcf7d44506fbdbbe
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -3089,7 +3090,7 @@ find_refused_port() {
 }
 
 # is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
-# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all do that.
 is_closed_by_sshd() {
     case $1 in
         *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
@@ -3132,9 +3133,9 @@ expect_open_api_port() {
 # filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
 is_api_port_rejected() {
     ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
-        { gsub(/[][]/, "", $4) }
-        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
-        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        { endpoint = $4; gsub(/[][]/, "", endpoint) }
+        endpoint == address ":8006" || endpoint == "*:8006" || endpoint == ":::8006" { is_listening = 1 }
+        endpoint == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
         END { exit !is_listening }' || return 1
     # pveproxy may have started since the first attempt.
     [ "$(get_port_state "$2" 8006)" = closed ]
@@ -3143,9 +3144,9 @@ is_api_port_rejected() {
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests b8e218122f6420a6937d6762d31f7e864565d5abd2516990996b985c44c22e8f
+# CHAPTER orphaned-guests 2a843c23cd3f4daf376a081e6e45ec22738d9c9ed7ac944c7c553501b947ce87
 
-# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+# report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
     if [ "$phase" != want ]; then return 0; fi
     look_member
@@ -3179,17 +3180,20 @@ advise_on_orphan() {
             *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
         esac
     fi
+    shift 2
     if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
-        failed "$3" "$4" "$5" help "$orphan_task"
+        failed "$@" help "$orphan_task"
     else
-        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+        report_task "$@" "TODO by hand: $orphan_task"
     fi
 }
 
 # print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
 print_orphan_return() {
-    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
-        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks | awk '
+        { is_current = ($4 == "-"); key = $5; source = $6 }
+        !is_current || key ~ /^unused/ || source ~ /^\/|:iso\// { next }
+        source ~ /:/ { sub(/:.*/, "", source); print source }'); do
         if ! has_storage_state "$orphan_storage" 'active|1'; then
             printf '%s\n' "make storage $orphan_storage active on $node: import its pool, or create it again if its disks are lost. Then verify again. See there: pvesm status"
             return 0
@@ -3216,29 +3220,32 @@ print_orphan_move() {
 
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers e6912d0c26f75b07470d3acaa5d251333a796e6955f629ee7ac1ed969a48c619
+# That login prints two lines: "pvegen", which ssh_to sends as the console ticket, and "pvegen-facts TIME KEY-CHECKSUM
+# API-STATUS". $compared_peers lists the peers whose facts have arrived, and one further list exists for each fault.
+# CHAPTER peers 076e79dfc94695cb0c6c21130a302c08f617fc93d8b8585deb257ea411d0f284
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
 # migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
     find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
-        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        verified_peer=${other%%=*} verified_address=${other#*=}
+        if ! is_word "$verified_peer" "$online_members"; then continue; fi
         name_to_ssh "$other"
-        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
-        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then
-            explain_failed_login "${other%%=*}" "${other#*=}"
+        expect --fault "ssh.reaches|name=$verified_peer" "root cannot log in to $verified_peer by key, or that login drops LC_PVE_TICKET or prints extra text" \
+        "root can log in to $verified_peer by key, with LC_PVE_TICKET" 0 \
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@$verified_address true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+        if ! is_word "$verified_peer" "$compared_peers"; then
+            explain_failed_login "$verified_peer" "$verified_address"
             continue
         fi
-        expect_open_api_port "${other%%=*}" "${other#*=}"
+        expect_open_api_port "$verified_peer" "$verified_address"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
@@ -3279,6 +3286,7 @@ can_log_in() {
         compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"
     fi
     actual=${actual%"$line_break"}
+    # No line may follow the facts, and only the ticket may precede them.
     case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
     [ "$actual" = pvegen ]
 }
@@ -3331,7 +3339,7 @@ do_clocks_agree() {
 
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health 71c555bf0816a3d10988906ad279886b3b109684f4bee3fbbecab9b856367f65
+# CHAPTER pool-health f4167d15463598905a20d08fbc3211889420e30534e58084af752f87e575725c
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -3354,12 +3362,14 @@ sub(/^errors: */, "") {
 }
 !InTable || !/^\t/ { next }
 
-Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
+{ IsDevice = $1 ~ /^(\/|[0-9]+$)/ }
+Query == "faults" && IsDevice && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
 /^\t[^ ]/ {
-    Class = ++Section == 2 ? "data" : $1
+    Section++
+    Class = Section == 2 ? "data" : $1
     sub(/s$/, "", Class)
 }
 !(Query == "devices" || Query == "" && Class == "data") { next }
@@ -3373,10 +3383,16 @@ Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
     if (IsSubstitution && !SubstitutionIndent) SubstitutionIndent = Indent
 }
 
-/^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
+# Level 1 has the vdevs.
+/^\t  [^ ]/ {
+    if ($1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution) Vdev = $1
+    else Vdev = "single-" Singles++
+}
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+IsDevice {
+    if (SubstitutionIndent && HasOriginal) next
+    if (SubstitutionIndent) HasOriginal = 1
     Device = $1 ~ /^\// ? $1 : $NF
     if (Query == "devices") print Class, Vdev, Device, $2
     else print Vdev, Device
@@ -3421,6 +3437,7 @@ read_zfs_pool() {
     read_kernel_pool_state "$1"
     if [ "$zfs_health" = SUSPENDED ]; then return 0; fi
     zfs_row=$(query_disks zpool list -H -o health,capacity "$1") && zfs_status=$(query_disks zpool status -P "$1")
+    # If zpool fails, a fault that the kernel has named is kept. 124 is a timeout.
     case $?:$zfs_health in
         0:*)
             zfs_health=${zfs_row%%[[:blank:]]*}
@@ -3432,7 +3449,7 @@ read_zfs_pool() {
     esac
 }
 
-# query_zfs_status QUERY: prints a part of $zfs_status. The queries are explained in vdevs.awk above.
+# query_zfs_status QUERY: prints a part of $zfs_status. QUERY is devices, faults, spares, errors, or '' for data vdevs.
 query_zfs_status() {
     printf '%s\n' "$zfs_status" | awk -v Query="$1" "$awk_zfs_vdevs"
 }
@@ -3466,7 +3483,10 @@ $thin_row
 END
             ;;
         124:*) thin_health='unknown, because lvs does not respond' ;;
-        *) return 1 ;;
+        *)
+            thin_health='unknown, because lvs does not respond'
+            return 1
+            ;;
     esac
 }
 
@@ -3480,12 +3500,12 @@ expect_healthy_thin_pool() {
 
 # ---------------------------------------------------------------------------
 # Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
-# CHAPTER quorum 058e9d3aacc40d2a21fea5134753c65106011e910af9c7e9906ebea9ffc5c53c
+# CHAPTER quorum fdf1b0b30718caf342b20988727a55a0202b4d125fba2906def67195757378ab
 
 # need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
 # run. Other causes, such as a stopped corosync, are left to the steps that repair them.
 need_quorum() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -n "${is_quorum_tested:-}" ]; then return 0; fi
+    if ! is_testing_changes || [ -n "${is_quorum_tested:-}" ]; then return 0; fi
     is_quorum_tested=yes
     if [ ! -e /etc/pve/corosync.conf ] || has_quorum; then return 0; fi
     systemctl is-active --quiet corosync || return 0
@@ -3523,7 +3543,7 @@ advise_on_repair_steps() {
         repair_options="--only $repair_step${take_back:+ --take-back}${overwrite:+ --overwrite}"
         # shellcheck disable=SC2086 # split into words on purpose
         /bin/sh "$script_file" check $repair_options </dev/null >/dev/null 2>&1 8>&- 9>&-
-        if [ "$?" = 2 ]; then
+        if [ "$?" = 2 ]; then # changes are pending
             printf '%s\n' "The step $repair_step has changes that may restore quorum. To make them now, run: sh $again apply $repair_options"
         fi
     done
@@ -3532,7 +3552,8 @@ advise_on_repair_steps() {
 
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 75d15de7d23fb4b8aa410d93789ae8476e734efc206fab1d7b90ea00cd5c9359
+# CONFLICTS are lines "FILE:LINE: OPTION: VALUE (EFFECT)", one for each option that does not fit the cluster.
+# CHAPTER quorum-options c0b87ecc9feade43422e9f4e161eb06f3ad7ae46eaecb1e763e511130dd94e81
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
@@ -3542,7 +3563,9 @@ report_quorum_conflicts() {
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+    conflict_id=$3 conflict_text=$4 conflict_condition=$5
+    leave_to_people --fault "$conflict_id" "$conflict_text" "$conflict_condition" \
+        'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
 }
 
 # warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
@@ -3555,7 +3578,8 @@ warn_of_unknown_quorum_options() {
     for quorum_option in $quorum_options; do
         case $quorum_option in
             provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
-            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            last_man_standing | last_man_standing_window | leaving_timeout) ;;
+            auto_tie_breaker | auto_tie_breaker_node) ;;
             *) note_warning "The quorum option $quorum_option in corosync.conf is unknown, so its effect is not checked. See: man votequorum" ;;
         esac
     done
@@ -3582,7 +3606,7 @@ advise_on_local_file() {
 
 # ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
-# CHAPTER root-key 06eee0fd19cca616847b3e0e3b1f6e75a824170fa3e998de8ed571085b22829c
+# CHAPTER root-key 5a394d1f061e12d55c8ac3df5d024f2dcdc321ac33cf0250ec6386eff5335927
 
 # need_described_keys_of NODES: refuses every run except "--only trust", because the description lacks the SSH keys of
 # these nodes. That run creates this node's key.
@@ -3611,25 +3635,27 @@ describe_make_root_key() {
 # make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
 # private key without it.
 make_root_key() {
-    new_key=$(beside /root/.ssh/id_rsa)
+    new_root_key=$(beside /root/.ssh/id_rsa)
     if [ ! -d /root/.ssh ]; then
         keep /root/.ssh ''
         mkdir -m 700 /root/.ssh || cannot_write /root/.ssh
     fi
     keep /root/.ssh/id_rsa.pub ''
     keep /root/.ssh/id_rsa ''
-    rm -f "$new_key" "$new_key.pub"
-    run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
+    rm -f "$new_root_key" "$new_root_key.pub"
+    run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_root_key" ||
+        cannot_write /root/.ssh/id_rsa
     # Only the checksums of the keys are stored.
-    add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
-    add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
-    replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
-    replace "$new_key" /root/.ssh/id_rsa || cannot_write /root/.ssh/id_rsa
+    add_line paths "$step - $(sum_of "$new_root_key") /root/.ssh/id_rsa"
+    add_line paths "$step - $(sum_of "$new_root_key.pub") /root/.ssh/id_rsa.pub"
+    replace "$new_root_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
+    replace "$new_root_key" /root/.ssh/id_rsa || cannot_write /root/.ssh/id_rsa
 }
 
 # ---------------------------------------------------------------------------
-# Root login over SSH.
-# CHAPTER root-login 0b2d059ba0a7b608e510ec66c6c5a4730baef9e826fb683486c8143e81775c9b
+# Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
+# $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
+# CHAPTER root-login 2ea5a5935c47218f46473ee7e9b88764498a4997bbac9190936bb55ec32c4bcd
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -3655,12 +3681,15 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
-# manual task. If the login's method is unknown, a cluster is not held up.
+# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
+# a manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
-    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
-    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
+    case $root_login_method in
+        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
+        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
+    esac
     if [ "$phase" != want ]; then return 1; fi
     leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
 }
@@ -3677,7 +3706,7 @@ want_root_login() {
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
-    if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
+    if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
     else
         # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
@@ -3690,6 +3719,7 @@ END
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
     shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
+    # The advice ends with a Match block for the addresses of the other nodes.
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""
@@ -3757,7 +3787,9 @@ does_sshd_listen() {
 
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 10f85744c3b745f774a824821dd070cf5b8554f76628633d7544911be47fa5f0
+# $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
+# prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
+# CHAPTER storage-health 774f16d3ffedbd2266f24cf23c2303452e106afd8f739b647b899364d0b623c4
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -3781,7 +3813,7 @@ expect_usable_storage() {
 
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
-    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
@@ -3798,7 +3830,7 @@ expect_backup_storages() {
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
 # a guest that starts at boot uses it. See report_inactive_storage for the others.
 report_other_storages() {
-    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    if ! is_verifying || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
@@ -3820,7 +3852,9 @@ report_other_storages() {
 # a removable disk, or belong to other nodes.
 report_inactive_storage() {
     disk_owners=$(list_attached_disks "$node" '*' |
-        awk -v storage="$1:" 'index($6, storage) == 1 && !seen[$2]++ { printf "%s ", $2 }')
+        awk -v storage="$1:" '
+            { guest = $2; volume = $6 }
+            index(volume, storage) == 1 && !seen[guest]++ { printf "%s ", guest }')
     if [ -z "$disk_owners" ]; then
         note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
     else
@@ -3897,7 +3931,7 @@ accepts_writes() {
 
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 2640f8ba801fb20001796c20889e5a09ff096b5a5cc3923f94c8fac4a56f8b28
+# CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -3932,6 +3966,7 @@ want_setting() {
         { setting = $0; sub(/^[ \t]+/, "", setting) }
         setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
         index(setting, name "=") != 1 || done && section != own_section { print; next }
+        # The first assignment gets the value, unless it has it in quotes. Further ones in its section are dropped.
         !done++ {
             own_section = section
             plain = $0
@@ -3973,7 +4008,7 @@ is_as_packaged() {
 
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source e1e12f58278ccfa1630a5ed5b3ad1a4be380879d0f07ff6350b4be24b14b02fc
+# CHAPTER time-source 232636f6fd0783f8e28a1cb154e77f98ede2c3e26b443d263e0150bf488679de
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections='
@@ -3999,18 +4034,23 @@ BEGIN {
 # Both reports list all sources in the same order.
 $1 == "name" { Name[++Names] = $4 }
 $1 == "selection" {
-    State[$3] = $2
+    Address = $3 # "ID#..." while the name is unresolved
+    State[Address] = $2
     Selections++
-    if ($3 ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
+    if (Address ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
 }
 
 # The last valid reply. NTP tests 6 and 7 fail if the server says that it has no time (process_response in ntp_core.c).
-$1 == "reply" && $34 > 0 {
-    Distance[$2] = $15 / 2 + $16
-    IsUnsynchronized[$2] = $26 !~ /11$/
+$1 == "reply" { Address = $2; RootDelay = $15; RootDispersion = $16; Tests5To7 = $26; ValidReplies = $34 }
+$1 == "reply" && ValidReplies > 0 {
+    Distance[Address] = RootDelay / 2 + RootDispersion
+    IsUnsynchronized[Address] = Tests5To7 !~ /11$/
 }
 
-$1 == "source" { print_rejection($4, ($4 in State) ? State[$4] : $3, $7) }
+$1 == "source" {
+    SourceState = $3; Address = $4; Reach = $7
+    print_rejection(Address, (Address in State) ? State[Address] : SourceState, Reach)
+}
 
 # The state "s" (unsynchronised) cannot be trusted: chrony 4.3 also gives it to a server that has never answered.
 function print_rejection(server, state, reach) {
@@ -4021,12 +4061,13 @@ function print_rejection(server, state, reach) {
 }
 '
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
-# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
-# source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
+# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
+# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
+    # Only a description of format 3, which sets $undoes_deletions, makes a node serve the time.
     if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi
@@ -4418,7 +4459,7 @@ is_ha_guest() {
 }
 
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_forbidden_nodes 41cad2c2131ff526a5b71b4523a0fdcfe9bde35442b5c098eac7787711fcb7e7
+# CHAPTER shared-list_forbidden_nodes 16c45f43cfbfc5f10ab236312e5507544525e30f552682c5aa326b511c4b053f
 
 # list_forbidden_nodes VMID NODE...: prints those of the nodes on which HA must not run the guest. Proxmox VE 9 has
 # strict node affinity rules for that, earlier versions have restricted groups. A negative rule lists nodes to avoid.
@@ -4447,12 +4488,13 @@ list_forbidden_nodes() {
                 while (number > 0) add_rules_of(companions[number--])
             }
         }
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $3 == "resources" { gsub(/[a-z]+:/, "", $4); guests[$2, $1] = $4 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        $3 == "affinity" { affinity[$2, $1] = $4 }
+        { name = $1; type = $2; key = $3; value = $4 }
+        type ~ /^(vm|ct)$/ && name == id && key == "group" { applies["group", value] = 1 }
+        key == "resources" { gsub(/[a-z]+:/, "", value); guests[type, name] = value }
+        key == "nodes" { nodes[type, name] = value }
+        key == "restricted" || key == "strict" { strict[type, name] = value }
+        key == "disable" { disabled[type, name] = value }
+        key == "affinity" { affinity[type, name] = value }
         END {
             add_rules_of(id)
             count = split(candidates, names, " ")
@@ -4855,7 +4897,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet e3f46991712cc8194f3c5b76efe5f92cfa9d0c364c448dfb6f0a57d4930729f9
+# RUNTIME 0.13.0 etcnet f9a9765d284ff1b3559cfa3fdeaa893dd37c66f7217f9f041521e550a48b3289
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -4863,7 +4905,7 @@ is_shared_by_api() {
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cc03f756dd854857782a40c6739a9554ec7c44761648c266e3c9417b4980bdaf
+# HANDS 5d14f373591b95f646c932e36c12c035306d738f1e9961b2846bc1c285b432f4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,
@@ -4891,10 +4933,10 @@ is_shared_by_api() {
 # --- Atomic file replacement, which preserves owner, mode and attributes
 
 # write_file PATH CONTENT [MODE] [edited]: replaces or creates the file, and its directory if that is missing. With the
-# mode "link", it creates a symbolic link to CONTENT.
+# mode "link", it creates a symbolic link to CONTENT. An "edited" file also has lines that we do not manage.
 write_file() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    # If someone has changed our lines, the file is still written, but not recorded as ours.
+    # "keep" backs up the original. If someone has changed our lines, the file is written, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"
@@ -4994,6 +5036,9 @@ save_plan() {
 
 # --- Writing the lists of removals; see read_removed_access. Every apply lists the access that it takes away. One at a
 # console also lists its other removals, because the workstation has no other record of them
+#
+# A list has two files: LIST has the names, as "SCRIPT STEP NAME", and LIST.dates has "TIME STEP NAME" for the items
+# that give access. To "end" an entry is to delete it from both. PVEGEN_RUN is set if the workstation runs the script.
 
 # record_cluster_removals LINES: lists objects in /etc/pve, because any node can create them again. Each line is
 # "STEP NAME [TIME]". Without quorum, the node's list takes them.
@@ -5032,16 +5077,18 @@ edit_removal_lines() {
     awk -v action="$1" -v file="$2" -v script="$digest" -v time="${PVEGEN_TIME:-$(date +%s)}" \
         -v is_remote="${PVEGEN_RUN:-}" "$awk_access_items"'
         function append(line) { if (!seen[line]++) lines[++count] = line }
-        function is_listed_by_name() {
-            return is_access_item($1, $2) ? $2 !~ /^user\/[^\/]*\/enabled$/ : is_remote == ""
+        function is_listed_by_name(step, name) {
+            if (is_access_item(step, name)) return name !~ /^user\/[^\/]*\/enabled$/
+            return is_remote == ""
         }
         $0 == "-" { is_item = 1; next }
         !NF { next }
         !is_item { old[++old_count] = $0; next }
-        action == "end" || file == "dates" { is_dropped[$1, $2] }
+        { step = $1; name = $2; item_time = (NF > 2 ? $3 : time) }
+        action == "end" || file == "dates" { is_dropped[step, name] = 1 }
         action == "end" { next }
-        file == "dates" && is_access_item($1, $2) { added[++added_count] = (NF > 2 ? $3 : time) " " $1 " " $2 }
-        file == "names" && is_listed_by_name() { added[++added_count] = substr(script, 1, 16) " " $0 }
+        file == "dates" && is_access_item(step, name) { added[++added_count] = item_time " " step " " name }
+        file == "names" && is_listed_by_name(step, name) { added[++added_count] = substr(script, 1, 16) " " $0 }
         END {
             for (i = 1; i <= old_count; i++) {
                 split(old[i], field, " ")
@@ -5061,6 +5108,9 @@ write_removal_file() {
 }
 
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
+#
+# In the store, $state_dir, first/PATH is the original of a file and written/PATH our last content. The lists "paths"
+# and "units" name what each step has changed. The steps in $undo_steps have an undo function of their own.
 
 # roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
 roll_back() {
@@ -5077,7 +5127,8 @@ roll_back() {
     subtest_end
     tidy
     find_recorded_steps
-    if [ -z "$recorded_steps$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    remaining_records=$(sed '/^#/d' "$state_dir/paths" "$state_dir/units") || stop_for_records
+    if [ -z "$recorded_steps$remaining_records" ]; then remove_store; fi
     finish_rollback
 }
 
@@ -5103,8 +5154,8 @@ roll_back_step() {
         report_kept "$roll_kept"
         if [ -e "$state_dir/$1/end" ]; then /bin/sh "$state_dir/$1/end" >/dev/null 2>&1; fi
     fi
-    if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
-        rm -rf "$switch"
+    if [ "$1" = bridge ] && ! roll_back_network "$roll_paths" "$roll_units"; then
+        rm -rf "$switch" # the directory of the network change
         keep_etc_hosts # its entries match the network that stays active
         return 0
     fi
@@ -5190,7 +5241,7 @@ restore_units() {
 
 # put_back_unit UNIT VERB: runs "systemctl VERB UNIT", unless the unit no longer exists.
 put_back_unit() {
-    if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
+    if [ "$1" = pve-cluster ] && [ "$2" = stop ] && [ -s /root/.ssh/authorized_keys ]; then
         # Root's authorized_keys is a link into /etc/pve, which disappears when pve-cluster stops (PVE/Cluster/Setup.pm:
         # setup_ssh_keys). This sed changes no line, but replaces the link with a regular file.
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh
@@ -5204,7 +5255,7 @@ put_back_unit() {
     changed "$1" "$2"
 }
 
-# --- The lock, log, commands and receipt of a run
+# --- The lock (descriptor 9), log (descriptor 8), commands and receipt of a run
 
 # take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
 # lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
@@ -5247,7 +5298,7 @@ begin_changes() {
         if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
-        "${reference_keeper:-true}"
+        "${reference_keeper:-true}" # a function of scripts that refer to guests
         record_build
     fi
 }
@@ -5274,12 +5325,12 @@ run() {
     run_what=$1
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
-    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+    if [ -z "$allows_commands" ]; then
+        if is_following_plan && is_applying; then
+            stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+        fi
+        case $step in site-*) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;; esac
     fi
-    case $step-$allows_commands in
-        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
-    esac
     stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null
@@ -5325,6 +5376,7 @@ write_receipt() {
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
 #   entries          one line for each change that only its step can undo: STEP KEY DATA
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
+#   sudo/NAME.granted  exists if the account was last applied with sudo
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   journal/         the state before the host step that is running, or that was killed
 #   damage/STEP/     what worked before this step broke something that could not be put back
@@ -5371,7 +5423,7 @@ keep() {
 # keep_original PATH: backs up the file unless the store lists it, and marks the service of on_change as pending.
 keep_original() {
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
-    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+    if ! is_path_in_store "$1"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
         # PATH may once have been a directory with files of ours.
@@ -5529,11 +5581,12 @@ forget_deleted_references() {
 # record_cluster_build BUILD: makes it the last of at most 50 builds in the cluster's list. Without quorum the list
 # stays as it is, and verify reports that. An older script that only corrects drift does not count.
 record_cluster_build() {
-    set -- "$1" /etc/pve/pvegen-builds
+    builds_file=/etc/pve/pvegen-builds
     if ! pmxcfs_is_up; then return 0; fi
-    if [ -f "$2" ] && [ "$(tail -n 1 "$2")" = "$1" ]; then return 0; fi
+    if [ -f "$builds_file" ] && [ "$(tail -n 1 "$builds_file")" = "$1" ]; then return 0; fi
     if is_member && is_last_applied; then
-        { grep -s -v -x -e "$1" "$2" | tail -n 49 && echo "$1"; } 2>/dev/null >"$2.new" && mv -f "$2.new" "$2"
+        { grep -s -v -x -e "$1" "$builds_file" | tail -n 49 && echo "$1"; } 2>/dev/null >"$builds_file.new" &&
+            mv -f "$builds_file.new" "$builds_file"
     fi
 }
 
@@ -5569,6 +5622,10 @@ control_network_service() {
 }
 
 # --- Network change: the part that systemd runs, which outlives the run, its terminal and the login
+# Its state is in the directory $switch, whose files are listed where that variable is set. One file marks the stage:
+# is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored. old/ and new/ hold the network files.
+# State lines are "ip" and "sysctl" commands: "before" has the old network, "state" the described one, and "carried"
+# the undescribed lines that must survive. systemd runs network-back after network-try, however that has ended.
 
 # switch_part: runs the part of the network change that systemd has started the script for, with output to the log.
 switch_part() {
@@ -5607,9 +5664,10 @@ try_new_network() {
 # nothing and needs no confirmation.
 passes_test() {
     lacked=$(print_test_failures)
+    network_test_status=$?
     printf '%s' "$lacked" >"$switch/missing"
     if [ -e "$switch/confirmed" ]; then return 0; fi
-    [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
+    [ "$network_test_status" = 0 ] && [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
 }
 
 # revert_network: restores the old network: its files, what they bring up, and then the rest of the old running state.
@@ -5631,7 +5689,7 @@ revert_network() {
 # old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
-    if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
+    restore_resolver "$switch/resolv.conf" || echo /etc/resolv.conf >>"$switch/not-back"
     for misplaced_path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' "before the next boot, restore $misplaced_path from $state_dir/old-network" >>"$switch/not-back"
@@ -5733,12 +5791,15 @@ in_own_unit() {
 }
 
 # --- Network change: preparing the transaction
+# It fills the directory $switch, from which systemd tries the new network and, if its test fails, restores the old one.
+# The files are listed where that variable is set. The marker is-for-now or is-for-reboot comes last, so an incomplete
+# directory is never used. The store, $state_dir, keeps what a later rollback needs.
 
 # prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
 # space and the network works. The new network has SECONDS to pass its test.
 prepare_network_change() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It must be the same one that was checked at the start.
+    # systemd runs a copy of this script. It must be the same one that was checked at the start. Line 2 has its digest.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
@@ -5766,6 +5827,8 @@ save_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     print_restorable_state >"$switch/before" || cannot_write "$switch"
+    # A revert deletes the described interfaces that this file does not list.
+    grep -q -e '^ip link set ' "$switch/before" || stop 'cannot read the running network, so it could not be restored' 'The network was not changed. See: ip -d link show'
     print_firewall_rules >"$switch/filters" || cannot_write "$switch"
     print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # A rollback restores the state from before our first network change.
@@ -5838,7 +5901,7 @@ END
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
 #   directories  those of their directories that we create or have created; each is removed with its last file
-#   before       the running network before the change, as state lines
+#   before       the running network before the change, as state lines: the commands that would create it
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards
 #   filters      the firewall rules before the change
@@ -5907,7 +5970,7 @@ record_new_network() {
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
-    if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
+    restore_resolver "$switch/resolv.first" || cannot_write /etc/resolv.conf # see roll_back_network
 }
 
 # end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
@@ -5964,8 +6027,15 @@ save_resolver() {
     cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
 }
 
+# restore_resolver COPY: moves the copy to /etc/resolv.conf, if it exists and differs.
+restore_resolver() {
+    if ! is_there "$1" || cmp -s "$1" /etc/resolv.conf; then return 0; fi
+    mv -f "$1" /etc/resolv.conf
+}
+
 # roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
 # all of the files or none: with only some of them, two interfaces could have the same address.
+# The "first" version of a file is its original in the store, into which later manual edits are merged.
 roll_back_network() {
     for restored_path in $1; do
         if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
@@ -5974,7 +6044,11 @@ roll_back_network() {
             tell_left "$restored_path"
             return 1
         fi
-        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
+        # The x preserves trailing newlines. A file without an original is removed.
+        first_text=$(cat "$(existing "$state_dir/first$restored_path")" && printf x) || {
+            failed --fault "switch.no_original|path=$state_dir/first$restored_path" "cannot read the original network file $state_dir/first$restored_path" help 'The network was not changed. Look for a disk error: dmesg | tail'
+            return 1
+        }
         stage "$restored_path" "${first_text%x}"
     done
     if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original
@@ -5997,6 +6071,10 @@ record_described_objects() {
     if [ -z "$access_verdicts" ] && ! has_described_record; then return 0; fi
     case $access_verdicts in *"${line_break}gone "*)
         record_cluster_removals "$(printf '%s\n' "$access_verdicts" | sed -n 's/^gone //p')"
+        ;;
+    esac
+    case $access_verdicts in *"${line_break}disabled "*)
+        record_cluster_removals "$(printf '%s\n' "$access_verdicts" | select_unlisted_disabled_users)"
         ;;
     esac
     save_described_record "$(
@@ -6043,11 +6121,6 @@ has_answer() {
     is_word "$1" "${current_answers:-}"
 }
 
-# is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
-is_only_reading() {
-    [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
-}
-
 # ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
 # arguments. A failure is never remembered. While changes are made, the command always runs.
 ask_once() {
@@ -6065,18 +6138,21 @@ forget_answers() {
     current_answers='' answered_commands=''
 }
 
-# --- Command line
+# --- Command line. Most options set the variable of their name, which is otherwise empty. The others are:
+#   plan FILE   $plan_to      --plan FILE   $plan_from      --ask   $asks
+#   --text      $text is "all". It is "screen" by default on a terminal, and empty for TAP
 
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.
 read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
+    call='' only='' from='' quiet='' text='' argument_count=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
-    verify_follows=''
+    verify_follows='' medium_dir=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
         if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
+        # A branch fails if its word is not valid here. One that takes $value shifts it.
         case $1 in
             -h | --help) call=help && return 0 ;;
             --ask) asks=yes ;;
@@ -6101,6 +6177,10 @@ read_call() {
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
                 case $value in '' | -* | */) false ;; *) shift ;; esac
                 ;;
+            --medium)
+                case $value in '' | [!/]* | *[!A-Za-z0-9_./:+-]*) wrong_call '--medium needs an absolute path without spaces or special characters, such as /usb.' ;; esac
+                medium_dir=$value && shift
+                ;;
             --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
             plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
             --* | secret)
@@ -6109,6 +6189,7 @@ read_call() {
                 ;;
             check | apply | verify | rollback | confirm | steps | help) [ -z "$call" ] && call=$1 ;;
             copy-scripts | network-*) [ -z "$call" ] && call=$1 ;; # only other scripts run these
+            lacks-packages) [ -z "$call" ] && is_word install "$step_names" && call=lacks_packages ;; # and this
             *)
                 case $call in
                     '') command -v "call_$1" >/dev/null && call=$1 ;;
@@ -6122,25 +6203,33 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
-    # The options that a suggested follow-up command must repeat.
+    set_repeated_options
+    if [ -n "$asks" ] && ! fits_ask; then wrong_call '--ask is only for apply, without --plan, --tap and --password-fd.'; fi
+    do_options_fit_command || wrong_call "the command $call does not accept one of the given options"
+}
+
+# set_repeated_options: sets $repeated_options to those that a suggested follow-up command must repeat.
+set_repeated_options() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    repeated_options=$repeated_options${medium_dir:+ --medium $medium_dir}
     if [ -n "${is_part_of_ask:-}" ]; then
         repeated_options=" --ask$repeated_options"
     elif [ -n "$plan_from" ]; then
         repeated_options="$repeated_options --plan $(as_typed "$plan_from")"
     fi
-    if [ -n "$asks" ] && ! fits_ask; then wrong_call '--ask is only for apply, without --plan, --tap and --password-fd.'; fi
-    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
-    # --activate.
+}
+
+# do_options_fit_command: fails if an option has no effect on the command. check and verify accept those of apply.
+do_options_fit_command() {
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
         check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
-        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
-        secret) [ -z "$only$from$overwrite$take_back" ] ;;
-        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
-        *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "the command $call does not accept one of the given options"
+        rollback) [ "$activate" = now ] && [ -z "$from$overwrite$take_back$receipt_file$medium_dir" ] ;;
+        secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;
+        watch) [ "$activate" = now ] && [ -z "$only$from$overwrite$take_back$receipt_file$quiet$medium_dir" ] ;;
+        *) [ "$argument_count" -le 1 ] ;;
+    esac
 }
 
 # fits_ask: returns whether --ask can be combined with the rest of the command line. On a terminal, only --tap clears
@@ -6218,6 +6307,7 @@ want_block() {
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
+    # The final "x" shows want_content that the text is complete.
     block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
         block_content=''
     want_content "$block_path" "$block_content" '' edited
@@ -6239,20 +6329,21 @@ want_no_block() {
 # and "end" moves it to the end. Fails if the block lacks its END line.
 print_with_block() {
     awk -v tag="pvegen $cluster: $1" -v where="$2" '
-        part == "want" { want = want $0 "\n"; next }
+        part == "want" { block = block $0 "\n"; next }
         $0 == "# BEGIN " tag {
-            inside = 1
-            stays = where == "last" || where == "first" && !theirs
-            if (stays) { before = rest; rest = "" }
+            is_in_old_block = 1
+            keeps_place = where == "last" || (where == "first" && !has_foreign_lines)
+            if (keeps_place) { before = rest; rest = "" }
         }
-        inside { inside = $0 != "# END " tag; next }
-        /^# (BEGIN|END) pvegen / { is_ours = $2 == "BEGIN" }
-        !is_ours && NF && !/^[ \t]*#/ { theirs = 1 }
+        is_in_old_block { if ($0 == "# END " tag) is_in_old_block = 0; next }
+        /^# (BEGIN|END) pvegen / { is_in_other_block = ($2 == "BEGIN") }
+        !is_in_other_block && NF && !/^[ \t]*#/ { has_foreign_lines = 1 }
         { rest = rest $0 "\n" }
         END {
-            if (inside) exit 3
-            if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
-            printf "%s", (where != "first" && !stays ? rest want : before want rest)
+            if (is_in_old_block) exit 3
+            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
+            if (keeps_place || where == "first") printf "%s", before block rest
+            else printf "%s", rest block
         }
     ' part=want - part=have "$3"
 }
@@ -6266,10 +6357,14 @@ print_without_blocks() {
 }
 
 # --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
+#
+# In $state_dir, "builds" lists the digests of the applied scripts, and newest.sh is a copy of the last one. STEP/look
+# is the program with which a timer runs that copy. --take-back allows an older script to revert changes.
 
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
+    # A script from a pipe leaves no copy for the timers.
     if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
         failed --fault 'watch.file' 'a timer of pvegen needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
@@ -6287,6 +6382,11 @@ need_newest() {
         awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
     if [ -z "$reverted_changes" ]; then return 0; fi
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied, and would restore the earlier state of: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# is_refused_as_older: returns whether need_newest has found changes that this script would revert.
+is_refused_as_older() {
+    [ -n "${reverted_changes:-}" ]
 }
 
 # find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
@@ -6338,7 +6438,7 @@ list_reverted_changes() {
 may_revert_other_steps() {
     if [ ! -f "$script_file" ]; then return 0; fi
     full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
-    case $? in 0 | 2) ;; *) return 0 ;; esac
+    case $? in 0 | 2) ;; *) return 0 ;; esac # 2 means that changes are pending
     for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
         comes_to "$reverting_step" || return 0
     done
@@ -6381,32 +6481,60 @@ print_check_output() {
     subtest_end
 }
 
-# --- Files: comparing their content, showing the difference and testing whether they can be replaced
+# --- Files: comparing their content, and showing the difference
+#
+# In $state_dir, first/PATH is the original of a file, written/PATH our last content, and "paths" has the checksums of
+# all that we wrote. $stage is set while the files of a network change are collected, to be installed together.
 
 # want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
-# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# protects its final newlines; without it, generating the content has failed. An "edited" file also contains lines
 # that we do not manage.
 want_content() {
-    if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
-    set -- "$1" "${2%x}" "${3:-}" "${4:-}"
-    # check changes nothing, so a file that matched in the first phase still matches.
-    case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
+    case $2 in
+        *x) ;;
+        *) stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a' ;;
     esac
-    if has_content "$1" "$2" "$3"; then
-        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
-        # A manual edit has since been added to the description.
-        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+    content_path=$1 content_text=${2%x} content_mode=${3:-} content_edited=${4:-}
+    if is_checking && has_matched_before "$content_path" "$content_text"; then
+        same "$content_path"
+    elif has_content "$content_path" "$content_text" "$content_mode"; then
+        accept_matching_content
+    else
+        request_new_content
+    fi
+}
+
+# has_matched_before PATH CONTENT: returns whether the file matched in the phase "need", and no step would change it.
+has_matched_before() {
+    case ${matching_files:-} in *"$1>$2<$1"*) ! will_provide content "$1" ;; *) return 1 ;; esac
+}
+
+# accept_matching_content: handles a file of want_content that is as described.
+accept_matching_content() {
+    if [ "$phase" = need ]; then
+        matching_files="${matching_files:-}$content_path>$content_text<$content_path"
         return 0
     fi
-    if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
-        need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
-            "$(print_manual_edits "$1" "$3")"
+    same "$content_path"
+    # A manual edit has since been added to the description.
+    if is_applying && [ -z "$content_edited" ] && [ -z "$stage" ] && ! is_ours "$content_path"; then
+        take_over "$content_path" "$content_text"
     fi
-    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
-    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
-    path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
+}
+
+# request_new_content: handles a file of want_content that differs. Replacing a manual edit needs --overwrite.
+request_new_content() {
+    if [ "$phase" = need ] && [ -z "$content_edited" ] && [ -z "$overwrite" ] && ! is_ours "$content_path"; then
+        need_failed --fault "file.by_hand|path=$content_path" "$content_path was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
+            "$(print_manual_edits "$content_path" "$content_mode")"
+    fi
+    content_how='create'
+    if [ -e "$content_path" ] || will_provide content "$content_path"; then content_how='change'; fi
+    content_change=$(printf '%s' "$content_text" | with_planned_file "$content_path" diff_to_input 3 |
+        hide_in_change "$content_path" "$content_mode" "$content_edited")
+    path_differs "$content_path" "$content_how" "$content_change" \
+        write_file "$content_path" "$content_text" "$content_mode" "$content_edited"
+    if is_checking; then provide_content "$content_path" "$content_text"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
@@ -6423,35 +6551,38 @@ has_content() {
 # path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
 # first phase it tests whether PATH can be replaced, and during a network change it stages the file.
 path_differs() {
-    if [ -z "$stage" ]; then touched="$touched $on_change"; fi
-    case $phase$stage in
-        need)
-            need_safe "$5"
-            ;;
-        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-        *)
-            require_planned "$@"
-            # A new directory comes with its first file.
-            if [ "$4" = make_directory ]; then
-                staged_directories="${staged_directories:-} $1"
-            else
-                stage_file "$5" "${6:-}" "${8:-}"
-            fi
-            ;;
-    esac
+    differing_writer=$4 differing_path=$5 differing_text=${6:-} differing_mode=${7:-} differing_edited=${8:-}
+    if [ -n "$stage" ]; then
+        require_planned "$@"
+        # A new directory comes with its first file.
+        if [ "$differing_writer" = make_directory ]; then
+            staged_directories="${staged_directories:-} $1"
+        else
+            stage_file "$differing_path" "$differing_text" "$differing_edited"
+        fi
+        return
+    fi
+    touched="$touched $on_change" # the services that need a reload
+    if [ "$phase" = need ]; then
+        need_safe "$differing_path"
+    elif [ "$call" = verify ]; then
+        report_path_fault "$1" "$3"
+    else
+        differs "$@"
+    fi
 }
 
-# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
+# report_path_fault WHAT DIFF: fails verify on the difference that path_differs has got.
 report_path_fault() {
-    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
-    if [ "$4" = remove_file ]; then
-        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
-    elif [ "${7:-}" = link ]; then
-        failed --fault "file.wrong_link|path=$5|target=$6" "$5 is not a link to $6"
-    elif [ -e "$5" ]; then
-        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$3"
+    if has_watched_secrets "$2"; then set -- "$1" "$(add_checksum "$2" "$(sum_of "$differing_path")")"; fi
+    if [ "$differing_writer" = remove_file ]; then
+        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$2"
+    elif [ "$differing_mode" = link ]; then
+        failed --fault "file.wrong_link|path=$differing_path|target=$differing_text" "$differing_path is not a link to $differing_text"
+    elif [ -e "$differing_path" ]; then
+        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$2"
     else
-        failed --fault "file.missing|path=$1" "$1 is missing" diff "$3"
+        failed --fault "file.missing|path=$1" "$1 is missing" diff "$2"
     fi
 }
 
@@ -6487,8 +6618,9 @@ difference() {
 
 # print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
 print_manual_edits() {
-    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
-    difference "$state_dir/written$1" "$1" "$1" "$2"
+    harmless_signs='- ' # the old and the unchanged lines come from the description
+    if is_merged_file "$@" || is_private_file "$@"; then harmless_signs=''; fi
+    difference "$state_dir/written$1" "$1" "$1" "$harmless_signs"
 }
 
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
@@ -6502,12 +6634,22 @@ sum_of() {
 
 # is_first PATH: returns whether PATH is as it was before our first change.
 is_first() {
-    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
+    present_checksum=$(sum_of "$1")
+    # A file that cannot be read must not pass for a missing one.
+    if [ -z "$present_checksum" ] && [ -f "$1" ]; then return 1; fi
+    [ "$present_checksum" = "$(sum_of "$state_dir/first$1")" ]
 }
 
 # print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
 print_path_pattern() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
+}
+
+# is_path_in_store PATH: returns whether any step has recorded PATH. Stops the run if that cannot be read.
+is_path_in_store() {
+    stored_path_pattern=$(print_path_pattern "$1") || stop_for_records
+    grep -q -e "$stored_path_pattern" "$state_dir/paths"
+    case $? in 0) ;; 1) return 1 ;; *) stop_for_records ;; esac
 }
 
 # is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
@@ -6529,87 +6671,6 @@ is_ours() {
     case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
 }
 
-# need_safe PATH: requires that the file can be replaced without losing anything.
-need_safe() {
-    if ! need_replaceable "$1" || ! is_there "$1"; then
-        return 0
-    elif [ -L "$1" ] || [ ! -f "$1" ]; then
-        kind=$(stat -c %F "$1")
-        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
-    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
-        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
-    fi
-}
-
-# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
-need_replaceable() {
-    place=${1%/*}
-    until [ -d "$place/" ]; do place=${place%/*}; done
-    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
-    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
-    if is_in_mount_table "$1"; then
-        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
-    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
-    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
-        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
-        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
-    else
-        return 0
-    fi
-    return 1
-}
-
-# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
-is_in_mount_table() {
-    ask_once read_mount_table
-    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
-}
-
-# read_mount_table: sets $mount_table.
-read_mount_table() {
-    mount_table=$(cat /proc/self/mounts)
-}
-
-# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
-# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
-is_closed_to_users() {
-    above=/
-    directory=$(cd -P "$1/" && pwd -P)
-    if [ "$2" = parents ]; then directory=${directory%/*}; fi
-    while [ -n "${directory%/}" ]; do
-        above="$above $directory"
-        directory=${directory%/*}
-    done
-    # shellcheck disable=SC2086 # split into words
-    open_place=$(others_write $above | head -n 1)
-    [ -z "$open_place" ]
-}
-
-# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
-is_unprotected() {
-    if ! is_there "$1"; then return 0; fi
-    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
-    [ -z "$protected" ]
-}
-
-# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
-is_writable_directory() {
-    [ -z "$(find "$1/" -prune ! -writable)" ]
-}
-
-# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
-# everyone out.
-passes_sshd_test() {
-    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
-}
-
-# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
-others_write() {
-    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
-}
-
 # --- Showing text in any alphabet
 
 # decode_escapes TEXT: prints the text for display, with the %XX escapes of in_utf8 decoded. Those of quotes and control
@@ -6624,28 +6685,48 @@ decode_escapes() {
 }
 
 # --- The end of a run: finished, refused, stopped part way or interrupted
+#
+# The exit status is 0 for success, 1 for a failure, 2 if changes or access remain, and 78 for a refusal. The counters:
+#   $bad             failures                      $changes_left      manual tasks
+#   $changes         changes, made or pending      $others_changes    changes that another node's script makes
+#                                                  $deferred_changes  changes that wait for the end of an upgrade
 
 # finish: prints the summary and exits, after all steps have run.
 finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
-    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+    if [ "$deferred_changes" -gt 0 ] && [ $((changes + changes_left + others_changes)) = 0 ]; then
         conclude 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
     fi
-    if [ "$call" = apply ] && [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
-    advised_options=$repeated_options
-    if [ -z "$plan_to$plan_from" ]; then advised_options=" --ask$advised_options"; fi
-    case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.' ;;
-        check-0-0-*) conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
-        check-0-*) conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options" ;;
-        apply-*-0-*) conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
-        verify-*-[!0]*-*) conclude 0 "No check has failed, but manual tasks are left: $changes_left." ;;
+    case $call in
+        check) conclude_check ;;
+        apply) conclude_apply ;;
+        *) conclude_verify ;;
     esac
-    if is_word health "${warned_kinds:-}"; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
-    if is_word jobs "${warned_kinds:-}"; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
+}
+
+# conclude_check: exits with the first summary that applies, as do the next two functions.
+conclude_check() {
+    advised_options=$repeated_options
+    if [ -z "$plan_to" ] && ! is_following_plan; then advised_options=" --ask$advised_options"; fi
+    if [ "$changes" != 0 ]; then end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options"; fi
+    if [ "$changes_left" != 0 ]; then conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change."; fi
+    if [ "$others_changes" != 0 ]; then conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text"; fi
+    conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.'
+}
+
+# conclude_apply: $then_join is a further sentence if other nodes have yet to join.
+conclude_apply() {
+    if [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
+    if [ "$changes_left" = 0 ]; then conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"; fi
+    conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# conclude_verify: manual tasks and warnings do not fail the run.
+conclude_verify() {
+    if [ "$changes_left" != 0 ]; then conclude 0 "No check has failed, but manual tasks are left: $changes_left."; fi
+    if has_warned_of health; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
+    if has_warned_of jobs; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
     conclude 0 'The node is as described and healthy.' 'No check has failed there.'
 }
 
@@ -6717,7 +6798,7 @@ stop() {
 # end_verify_without_pmxcfs: ends verify with one failure if /etc/pve is not mounted. Every object would seem to be
 # missing, and drift detection keeps its earlier findings only if verify has not finished.
 end_verify_without_pmxcfs() {
-    if [ "$phase $call" != 'want verify' ] || pmxcfs_is_up; then return 0; fi
+    if ! is_verifying || pmxcfs_is_up; then return 0; fi
     # After a boot, or during an update, systemd may be starting it.
     forget_answers
     wait_for pve-cluster "$limit_unit" is_unit_idle pve-cluster
@@ -6860,10 +6941,12 @@ print_login_connection() {
         printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
         return 0
     fi
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
-        login=$(get_parent_process "$login")
+    login_process=$$
+    while [ "${login_process:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login_process/environ" | awk '
+            !is_found && sub(/^SSH_CONNECTION=/, "") && NF { print; is_found = 1 }
+            END { exit !is_found }' && break
+        login_process=$(get_parent_process "$login_process")
     done 2>/dev/null
     return 0
 }
@@ -6914,18 +6997,27 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
-    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
-    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+    if [ -n "$login_client" ]; then
+        printf 'client %s\n' "$login_client"
+        print_logged_login "$login_client" && return 0
+    fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# print_logged_login 'ADDRESS port PORT': prints the lines "account" and "ssh" for this client. Fails unless sshd has
+# logged "Accepted METHOD for USER from ADDRESS port PORT ssh2: TYPE FINGERPRINT".
+print_logged_login() {
+    read_sshd_log | client=$1 awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            method = $2; user = $4; address = $6
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
-            if ($2 == "publickey" && keys == "") exit
-            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
-            print "account " $4 "\nssh", $4, $2 keys
+            if (method == "publickey" && keys == "") exit
+            if (method == "publickey" && user == "root" && index(nodes, "=" address " ")) method = "relayed"
+            print "account " user "\nssh", user, method keys
             is_found = 1
             exit
         }
-        END { exit !is_found }'; then return 0; fi
-    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+        END { exit !is_found }'
 }
 
 # read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.
@@ -6933,7 +7025,8 @@ read_sshd_log() {
     timeout 20 journalctl -b -r -q -o cat _UID=0 SYSLOG_IDENTIFIER=sshd SYSLOG_IDENTIFIER=sshd-session 2>/dev/null
 }
 
-# --- Entry point and main loop
+# --- Entry point and main loop. engine/modes.runtime.sh explains $call and $phase. $copy is the path of this script's
+# text, and $again its name in advice. $bad counts the failures, and $top the sections of the output.
 
 # main WORD...: runs the command given on the command line.
 main() {
@@ -6989,7 +7082,14 @@ END
         take_lock 0
         end_earlier_network_change
     fi
-    if [ "$call" = rollback ]; then roll_back; fi
+    if [ "$call" = rollback ]; then roll_back; fi # this exits
+    test_requirements
+    run_described_state
+    finish
+}
+
+# test_requirements: runs the phase "need". If a requirement fails, it refuses any run but verify.
+test_requirements() {
     subtest requirements
     phase=need
     need_same_cluster
@@ -7001,7 +7101,7 @@ END
     need_no_returns
     warn_of_ending_timers
     need_no_journal
-    if [ -n "$plan_from" ]; then need_plan; fi
+    if is_following_plan; then need_plan; fi
     if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -7009,6 +7109,10 @@ END
         if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | convert_tap_to_text | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
+}
+
+# run_described_state: runs the phase "want", and then handles the objects that have left the description.
+run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
@@ -7027,7 +7131,6 @@ END
     else
         find_dropped_objects && warn_of_dropped_objects
     fi
-    finish
 }
 
 # step NAME TITLE: returns whether this step is to run now, and starts it if so.
@@ -7037,11 +7140,12 @@ step() {
         return 1
     fi
     # The host's requirements are always tested.
-    if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
-    if [ "$phase $call" = 'want apply' ]; then
+    if [ "$phase" != need ] || [ "$1" != host ]; then comes_to "$1" || return 1; fi
+    if is_applying; then
         forget_answers
         need_pve_answers
         if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
+        # $step is still the previous step. If it had cluster objects, they now count as applied.
         if [ "${last_cluster_step:-}" = "$step" ]; then record_described_objects "$step"; fi
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
@@ -7059,8 +7163,9 @@ can_leave_test_to_verify() {
 
 # comes_to STEP: returns whether --only or --from select this step.
 comes_to() {
-    set -- "$1" " $step_names "
-    is_word "$1" "${only:-$from ${2#*" $from "}}"
+    steps_after_from=" $step_names "
+    steps_after_from=${steps_after_from#*" $from "} # all steps, without --from
+    is_word "$1" "${only:-$from $steps_after_from}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.
@@ -7098,15 +7203,12 @@ stop_exporting_tmpdir() {
 
 # --- Merging the changes that others have made to a file since we wrote it
 
-# find_last_written PATH [edited]: prints the path of our copy of the file as last written. Scripts up to 0.2.0 kept no
-# copy of a file with marked blocks, so the original is used instead. In that case it fails if the file has lost lines
-# of the original, because such a script may have removed them.
+# find_last_written PATH [edited]: prints the path of our copy of the file as last written. Fails if it is unknown.
 find_last_written() {
     if [ -e "$state_dir/written$1" ]; then
         printf '%s\n' "$state_dir/written$1"
     else
-        existing "$state_dir/first$1"
-        [ -n "$2" ] || ! grep -q -s -v -x -F -f "$1" "$state_dir/first$1"
+        find_base_of_old_script "$1" "$2"
     fi
 }
 
@@ -7117,6 +7219,7 @@ print_foreign_text() {
     undo_pvecm=''
     if [ "$1" = "$sshd_config" ] && ! grep -q -x 'PermitRootLogin yes' "$2"; then
         root_line=$(grep -m 1 -e '^#*PermitRootLogin' "$2")
+        # This sed command changes the line back ("c LINE"), or deletes an added one ("d").
         undo_pvecm="/^PermitRootLogin yes\$/${root_line:+c }${root_line:-d}"
     fi
     print_without_blocks "$1" "$undo_pvecm"
@@ -7125,8 +7228,9 @@ print_foreign_text() {
 # merge_texts THEIRS LAST FIRST: prints FIRST with the changes from LAST to THEIRS applied. If both sides have added
 # lines, all are kept. Fails if both have changed the same line.
 merge_texts() {
-    # diff3 exits with 1 if it has marked a conflict.
-    { awk 1 "$3" | diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
+    # diff3 exits with 1 if it has marked a conflict. One without lines in its part "last" has only additions.
+    { awk 1 "$3" || echo '>>>>>>> failed'; } |
+        { diff3 -m -L theirs -L last -L first "$1" "$2" - || [ "$?" = 1 ] || echo '>>>>>>> failed'; } | awk '
         # Someone has already restored the original lines.
         /^<<<<<<< last$/ { part = "ours"; next }
         /^<<<<<<< theirs$/ { part = "theirs"; next }
@@ -7137,17 +7241,80 @@ merge_texts() {
         part != "ours" { print }'
 }
 
+# --- The mode of a run. $call is the command. A run calls each step twice: with $phase "need" to test its requirements,
+# which changes nothing, and then with $phase "want" for its described state.
+#
+#   Command line       $call     In the phase "want", a difference is     Also set
+#   check              check     reported as a pending change
+#   plan FILE          check     reported, and recorded for the plan      $is_planning, $plan_to
+#   apply              apply     corrected
+#   apply --plan FILE  apply     corrected, if the plan has that change   $plan_from
+#   verify             verify    reported as a failure
+#   rollback           rollback  undone; the records replace the steps
+#
+# With --plan, the last requirement is a silent check in a subshell, which finds the changes that the plan must have.
+# There, both $is_planning and $plan_from are set. "apply --ask" runs "plan" and then "apply --plan". "secret" runs as
+# apply, and the watch as verify. For "steps", $phase is "list".
+
+# is_testing_changes: returns whether the run is testing the requirements of changes, which verify does not make.
+is_testing_changes() {
+    [ "$phase" = need ] && [ "$call" != verify ]
+}
+
+# is_checking: returns whether check or plan is past the requirements, and reports pending changes.
+is_checking() {
+    [ "$phase" = want ] && [ "$call" = check ]
+}
+
+# is_applying: returns whether apply is past the requirements, and makes changes.
+is_applying() {
+    [ "${phase:-}" = want ] && [ "${call:-}" = apply ]
+}
+
+# is_verifying: returns whether verify is past the requirements, and reports differences as failures.
+is_verifying() {
+    [ "$phase" = want ] && [ "$call" = verify ]
+}
+
+# is_changing: returns whether apply or rollback is past the requirements, and makes changes.
+is_changing() {
+    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
+}
+
+# is_making_plan: returns whether changes are being recorded, for a plan or for the comparison with one.
+is_making_plan() {
+    [ -n "${is_planning:-}" ]
+}
+
+# is_following_plan: returns whether --plan restricts the run to the changes of a reviewed plan.
+is_following_plan() {
+    [ -n "${plan_from:-}" ]
+}
+
+# uses_plan: returns whether the run makes or follows a plan, so that its changes get a review.
+uses_plan() {
+    is_making_plan || is_following_plan
+}
+
+# is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
+is_only_reading() {
+    [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
+}
+
 # --- This script has no code to undo or guard host tables, so it only reports what earlier scripts have left
+#
+# The lists in $state_dir: "paths" has lines "STEP SERVICE SHA-256 PATH", "entries" has "STEP KEY DATA", and "units" has
+# "UNIT ENABLED ACTIVE STEP VERB". $record_owners lists the steps that have paths, entries or pending reloads.
 
 # report_left_records: reports what the current step has recorded. Packages stay installed in any case.
 report_left_records() {
     if [ "$phase" != want ] || [ "$step" = install ]; then return 0; fi
     for_each_line note_access "$(list_left_access)"
     # A step without names has left only a reload.
-    set -- "$(list_left_records | awk -v step="$step" '
+    left_record_names="$(list_left_records | awk -v step="$step" '
         NR <= 5 { names = names ", " $0 }
         END { print NR ? substr(names, 3) (NR > 5 ? ", ..." : "") : step }')"
-    leave_access --fault "no_host_code.left|step=$step" "no longer described, but this script has no code to undo it: $1" \
+    leave_access --fault "no_host_code.left|step=$step" "no longer described, but this script has no code to undo it: $left_record_names" \
         'Write format = 3 in the description, or add the empty table [sysctl], and apply it once.'
 }
 
@@ -7196,6 +7363,8 @@ need_rollback_without_host_code() {
 }
 
 # --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
+#
+# $receipt_file is the value of --receipt, $receipt_to the file that is written, and $tap the run's output so far.
 
 # receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {
@@ -7209,10 +7378,10 @@ receipt_begin() {
         fi
     fi
     receipt_to=$receipt_file
-    case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
+    case $call in apply | verify) receipt_to=${receipt_file:-/var/log/pvegen/$cluster.$call.receipt} ;; esac
     if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
     # A killed verify must not leave an earlier receipt that reports success.
-    if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
+    if [ "$call" = verify ] && [ -z "$receipt_file" ]; then forget_receipts verify; fi
 }
 
 # short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
@@ -7235,8 +7404,9 @@ receipt_lines() {
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
         'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
-    for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
-    printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
+    print_warned_kinds
+    # The limits on the number and the length of lines keep the receipt small.
+    list_dropped_objects | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
         TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
@@ -7268,13 +7438,17 @@ probe_node() {
         reach=silent
     fi
     printf 'reach %s %s %s\n' "$1" "$2" "$reach"
-    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
+    # Timestamps count milliseconds since midnight, and midnight may fall between the two. The line after ours has the
+    # difference, which is brought into the range of half a day (43200000) in each direction.
     printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
         print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
 }
 
-# --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
-# text
+# --- Output as TAP version 14, for programs, the log and the receipt. convert_tap_to_text converts it to text
+#
+# Each step is a section ("subtest") of results ("points"). $tap has all output so far, of which $shown lines are on the
+# screen. It is printed unchanged unless $text or $quiet is set. Descriptor 8 is the log. $points, $points_bad and
+# $points_todo count the results of the section; $top counts the run's sections, and $bad its failures.
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.
@@ -7341,19 +7515,20 @@ subtest() {
     out "# Subtest: $1"
 }
 
-# subtest_end: ends the current section of the output.
+# subtest_end: completes the records of the current step, and ends its section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
-    if [ "${phase:-} ${call:-}" = 'want apply' ]; then finish_access_of_step; fi
+    if is_applying; then finish_access_of_step; fi
     if [ -n "${described:-}" ]; then record_applied_keys; fi
     top=$((top + 1))
-    case $points_bad-$points_todo in
-        0-0) sum="ok $top - $subtest_title" ;;
-        0-*) sum="not ok $top - $subtest_title # TODO ""pending changes: $points_todo" ;;
-        *) sum="not ok $top - $subtest_title" ;;
-    esac
     out "    1..$points"
-    out "$sum"
+    if [ "$points_bad" != 0 ]; then
+        out "not ok $top - $subtest_title"
+    elif [ "$points_todo" != 0 ]; then
+        out "not ok $top - $subtest_title # TODO ""pending changes: $points_todo"
+    else
+        out "ok $top - $subtest_title"
+    fi
     subtest=''
     show
 }
@@ -7363,11 +7538,12 @@ subtest_end() {
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
-    case "$1 ${3:-} in ${call:-}" in
-        'not ok TODO by '* | 'not ok TODO'*' in apply')
-            points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1))
+    case "$1 ${3:-}" in
+        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO'*)
+            points_todo=$((points_todo + 1))
+            if [ "${call:-}" = apply ]; then changes_left=$((changes_left + 1)); fi
             ;;
-        'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
     # In TAP, "#" starts a directive unless it is escaped.
@@ -7415,6 +7591,7 @@ same() {
 failed() {
     if [ "$1" = --fault ]; then
         note "id: $2"
+        # The ID is "KEY|VALUES". An older script must not advise removing the objects of a newer one.
         if [ "${2%%\|*}" = exclusive.undescribed ] && is_superseded_verify; then
             point 'not ok' "$3"
             detail help 'This script is older than the last one applied, which may describe the object.'
@@ -7433,9 +7610,19 @@ fail_or_warn() {
     if [ "$call" = verify ] && [ -z "$job_warnings" ]; then
         failed "$2" "$3" "$4" found "$5" help "$6"
     else
-        if ! is_word "$1" "${warned_kinds:-}"; then warned_kinds="${warned_kinds:-} $1"; fi
+        if ! has_warned_of "$1"; then warned_kinds="${warned_kinds:-} $1"; fi
         note_warning "$4. $6"
     fi
+}
+
+# has_warned_of jobs|health: returns whether fail_or_warn has given a warning of this kind.
+has_warned_of() {
+    is_word "$1" "${warned_kinds:-}"
+}
+
+# print_warned_kinds: prints "KIND failed" for each of those kinds, for the receipt.
+print_warned_kinds() {
+    for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
 }
 
 # report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.
@@ -7483,6 +7670,12 @@ changed() {
 }
 
 # --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
+#
+# A row is "WORD STEP TEXT", such as "CHANGE time /etc/chrony.conf". awk_tap sets the variables Tap.... The others are:
+#   form                   screen (the default), all (--text) or tap (--quiet without text)
+#   names                  the changes of the step, which share a row; "warned" is its start up to the last warning
+#   ok_steps, done_steps   the steps that get no row of their own. These three lists have ", " before each item
+#   rows, is_cut           the number of rows so far, and whether --text would show more
 
 # convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
@@ -7520,17 +7713,21 @@ convert_tap_to_text() {
             }
             return joined text
         }
-        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It never breaks a word or a known command, and avoids
-        # breaking the text from a colon to a semicolon. A word that is too long gets a smaller margin.
-        function put(first, text,    room, at, clause, size) {
+        # Returns how much of TEXT goes into ROOM columns, or 0 if its first word is too long. A clause from a colon to
+        # a semicolon moves to the next line if it fits there.
+        function find_break(text, room,    at, clause, size) {
+            for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
+            for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
+            size = index(substr(text, clause + 2) "; ", "; ")
+            return (clause > 0 && clause + size > at && size <= room) ? clause : at
+        }
+        # Wraps TEXT after the prefix FIRST. A word or a known command that is too long gets a smaller margin.
+        function put(first, text,    room, at) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
             text = join_commands(text)
             for (room = width - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
-                for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
-                for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
-                size = index(substr(text, clause + 2) "; ", "; ")
-                if (clause > 0 && clause + size > at && size <= room) at = clause
+                at = find_break(text, room)
                 if (at > 0) line(first substr(text, 1, at))
                 else {
                     at = match(text " ", /[^ ] /)
@@ -7555,17 +7752,32 @@ convert_tap_to_text() {
         }
         # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
-            if (done != "") put("  done    ", substr(done, 3))
-            if (well != "") put("  ok      ", substr(well, 3))
-            if (rows || done well != "") put("", "")
+            if (done_steps != "") put("  done    ", substr(done_steps, 3))
+            if (ok_steps != "") put("  ok      ", substr(ok_steps, 3))
+            if (rows || done_steps != "" || ok_steps != "") put("", "")
             if (is_cut && call != "rollback") put("", ENVIRON["all"])
             put("", text)
-            rows = is_cut = done = well = ""
+            rows = is_cut = done_steps = ok_steps = ""
+        }
+        # Returns the first word of the row for this result, or "" if it needs none.
+        function choose_word(what, how) {
+            if (TapDirective == "SKIP") return call == "rollback" ? "kept" : "skipped"
+            if (TapDirective == "TODO") return (how ~ /^by (hand|plan): / || call != "check") ? "TO DO" : "CHANGE"
+            if (!TapIsOk) return "FAILED"
+            return what ~ /^changed: / ? "done" : ""
+        }
+        # Shortens a list of several names to one row, but keeps its warnings.
+        function shorten(names) {
+            if (length(names) <= 57 || names !~ /., /) return names
+            if (length(warned) > 52) return warned (warned == names ? "" : ", ...")
+            names = substr(names, 1, 54)
+            if (names ~ /^, .* /) sub(/[^ ]*$/, "", names)
+            return names "..."
         }
 
         form == "tap" && !/^    / && TapKind != "subtest" { if (NR > shown) print; next }
         TapKind == "version" { getline; put("", substr($0, 3)); put("", ""); next }
-        TapKind == "subtest" { step = TapStep; names = warned = ""; is_well = 1; next }
+        TapKind == "subtest" { step = TapStep; names = warned = ""; is_step_ok = 1; next }
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
         TapKind == "point" {
@@ -7573,11 +7785,9 @@ convert_tap_to_text() {
             gsub(/\\/, "", what)
             gsub(/\\/, "", how)
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
-            if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
-            else if (TapDirective == "TODO")
-                word = sub(/^by (hand|plan): /, "", how) || call != "check" ? "TO DO" : "CHANGE"
-            else if (!TapIsOk) word = "FAILED"
-            else if (sub(/^changed: /, "", what)) word = "done"
+            word = choose_word(what, how)
+            if (word == "TO DO") sub(/^by (hand|plan): /, "", how)
+            if (word == "done") sub(/^changed: /, "", what)
             if (sub(/^run /, "", how)) what = how
             else if (how != "") what = what ": " how
             sub(/: change$/, "", what)
@@ -7588,7 +7798,7 @@ convert_tap_to_text() {
                 # A command can end with a warning in parentheses, which must not be cut off.
                 if (call == "check" && what == how && how ~ /[)]$/) warned = names
             } else if (word != "") row(word, what)
-            if (word != "") is_well = 0
+            if (word != "") is_step_ok = 0
         }
         TapKind == "key" {
             # The finding of an outdated plan has the same content as its diff.
@@ -7617,16 +7827,10 @@ convert_tap_to_text() {
             if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1
         }
         TapKind == "summary" {
-            if (length(names) > 57 && names ~ /., /) {
-                if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
-                else {
-                    names = substr(names, 1, 54)
-                    sub(names ~ /^, .* / ? "[^ ]*$" : "$", "...", names)
-                }
-            }
-            if (is_well && quiet == "") well = well ", " step
+            names = shorten(names)
+            if (is_step_ok && quiet == "") ok_steps = ok_steps ", " step
             else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
-            else if (names != "" && rows > 4) done = done ", " step
+            else if (names != "" && rows > 4) done_steps = done_steps ", " step
             else if (names != "") row("done", substr(names, 3))
         }
         TapKind == "remark" { end(TapText) }
@@ -7636,11 +7840,11 @@ convert_tap_to_text() {
 # --- Waiting. A wait of more than two seconds is announced
 
 # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
-# it for that many seconds.
+# it for that many seconds. The command may set $actual to what it found.
 expect() {
     if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
     read_fault "$@"
-    shift "$fault_words"
+    shift "$fault_words" # 3 with --fault, otherwise 0
     expect_what=$1 expect_within=$2 expect_hint=$3 actual=''
     shift 3
     expect_failure="$fault_text (waited $expect_within s)"
@@ -7715,11 +7919,15 @@ print_lock_holder() {
 
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
+#
+# A change gets a line "mark WORD" for each word of $change_marks. It waits in $unfiltered_changes until its secrets are
+# hidden, and then moves to $planned_changes. $described_details names the kinds of lines that need no filter, so only
+# changes with the same value are filtered together.
 
 # record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $unfiltered_changes, if a plan is
 # made. The filter for secrets then runs once for many changes.
 record_change() {
-    if [ -z "${is_planning:-}" ]; then return 0; fi
+    if ! is_making_plan; then return 0; fi
     if [ "${described_details:-}" != "${unfiltered_details:-}" ]; then filter_recorded_changes; fi
     has_answer salt || read_salt
     compose_change "$@"
@@ -7729,10 +7937,10 @@ record_change() {
 # filter_recorded_changes: moves the recorded changes to $planned_changes. Fails if the filter has lost any in this run.
 filter_recorded_changes() {
     if [ -n "${unfiltered_changes:-}" ]; then
-        set -- "$(described_details=$unfiltered_details filter_changes "$unfiltered_changes" |
+        filtered_changes="$(described_details=$unfiltered_details filter_changes "$unfiltered_changes" |
             awk '/^change / { print "" } { print }')"
-        if [ -z "$1" ]; then has_lost_changes=yes; fi
-        planned_changes=$planned_changes$1$line_break unfiltered_changes=''
+        if [ -z "$filtered_changes" ]; then has_lost_changes=yes; fi
+        planned_changes=$planned_changes$filtered_changes$line_break unfiltered_changes=''
     fi
     [ -z "${has_lost_changes:-}" ]
 }
@@ -7749,7 +7957,7 @@ irreversible() {
 # conditionally COMMAND...: adds the changes of a step's command to a plan as conditional, without reporting them. Use
 # it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
 conditionally() {
-    if [ -z "$is_planning" ]; then return 0; fi
+    if ! is_making_plan; then return 0; fi
     filter_recorded_changes
     conditional_changes=$(print_changes_of mark_conditional "$@")
     # A command that refuses (78) has no changes. Any other failure must not pass for that.
@@ -7799,8 +8007,9 @@ compose_change() {
         case $mark_lines in *" $change_mark"*) continue ;; esac
         mark_lines="${line_break}mark $change_mark$mark_lines"
     done
-    set -- "${composed_change%%"$line_break"*}"
-    composed_change="change $step $1${line_break}title $change_title$mark_lines${composed_change#"$1"}$line_break"
+    kind_and_object=${composed_change%%"$line_break"*}
+    composed_details=$mark_lines${composed_change#"$kind_and_object"}
+    composed_change="change $step $kind_and_object${line_break}title $change_title$composed_details$line_break"
 }
 
 # describe_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints "KIND OBJECT" and the details. It must run in a
@@ -7852,8 +8061,8 @@ describe_set_unit() {
     printf 'unit %s\n' "$changed_unit"
     for verb in "$@"; do
         # Right after a boot, systemd itself may be starting the unit. Waiting for that needs no place in a plan.
-        if [ -n "$plan_from" ] && [ "$verb ${unit:-} ${unit_state:-}" = "start $changed_unit busy" ] &&
-            [ "$unit_active" != deactivating ]; then continue; fi
+        if is_following_plan && [ "$verb" = start ] && [ "${unit:-}" = "$changed_unit" ] &&
+            [ "${unit_state:-}" = busy ] && [ "$unit_active" != deactivating ]; then continue; fi
         print_plan_command run systemctl "$verb" "$changed_unit"
     done
 }
@@ -7869,7 +8078,7 @@ describe_reload_unit() {
 describe_make_certificate() {
     printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
     # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
-    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
+    if ! is_following_plan && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
         echo 'mark irreversible'
     fi
 }
@@ -7905,7 +8114,7 @@ describe_content() {
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
     printf '%s\n' "file $shown_path" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
-    if [ "$context_lines${4:-}" = 0 ]; then
+    if [ "$context_lines" = 0 ] && [ -z "${4:-}" ]; then
         printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
         return 0
     fi
@@ -7919,6 +8128,8 @@ describe_content() {
 }
 
 # --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
+#
+# A change is a line "change STEP KIND OBJECT" with its details. In awk's input, a line "pending" separates two texts.
 
 # has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
 has_machine_id() {
@@ -7935,7 +8146,7 @@ print_salt() {
     fi
 }
 
-# read_salt: keeps that text for the next calls of print_salt.
+# read_salt: keeps that text for the next calls of print_salt. The "x" protects its final newline.
 read_salt() {
     known_salt=$(print_salt && printf x) && remember_answer salt
 }
@@ -7961,6 +8172,7 @@ filter_changes() {
         printf '%s' "$1"
         return
     fi
+    # awk first gets "NUMBER CHECKSUM-LINE", and appends each of those lines to the change with that number.
     {
         list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
             printf '%s ' "${hidden_line%% *}"
@@ -7989,6 +8201,92 @@ list_hidden_lines() {
 # hide_machine_id <TEXT: hides the salt of the checksums, which a file or a command may contain.
 hide_machine_id() {
     if has_machine_id; then sed "s/$(head -c 32 /etc/machine-id)/(hidden)/g"; else cat; fi
+}
+
+# --- Comparing pending changes with the approved plan. A change is a line "change STEP KIND OBJECT" and its details:
+#   title, info, effect     text for the reader, which is not compared
+#   run COMMAND             the command; "may-run" is the one that is needed if the object's existence was misjudged
+#   -OLD, +NEW              values, or the lines of a diff
+#   before, after, disk     the checksums of a file, or the identity of a disk; "before value" is for a hidden value
+#   mark conditional        the change may not be needed, so a pending one is compared only when it is made
+#   mark unknown            the plan was made without knowing the old values
+
+# compare_with_plan CHANGES: prints "NUMBER new|edited|value|disk|different TITLE" for each change that $approved_plan
+# does not cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan
+# has all of its details for the same step and object. The plan may have more, such as changes that are already made.
+compare_with_plan() {
+    printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
+        # The plan comes first. Its details are stored under the first line of their change.
+        $0 == "pending" { is_pending = 1; next }
+        /^(change|code) / { judge(); change = $0; kind = $3; next }
+        change == "" || $0 == "" || /^(info|effect [1-5]) / { next }
+        /^title / { title = substr($0, 7); next }
+        $0 == "mark conditional" { is_conditional = is_pending; next }
+        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
+        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
+        !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
+        /^may-run / { next }
+        is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
+        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
+        { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
+        END { judge() }
+
+        function is_covered(line,    key) {
+            if ((change, line) in planned) return 1
+            # The options of the command that changes an object follow from its values, which are compared instead.
+            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown) && has_command(line)
+            if (!(change in is_unknown)) return 0
+            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
+            key = line
+            sub(/=.*/, "", key)
+            return line ~ /^(-|before value )/ || (change, key "+") in merged
+        }
+        # Returns whether the plan has this command, apart from its options. A planned "<NAME>" stands for any word.
+        function has_command(line,    actual, size, wanted, i, at) {
+            size = split_command(line, actual)
+            for (i = 1; i <= command_count[change]; i++) {
+                if (split_command(commands[change, i], wanted) != size) continue
+                for (at = 2; at <= size && (wanted[at] "" == actual[at] "" || wanted[at] ~ /^<[A-Z]+>$/);) at++
+                if (at > size) return 1
+            }
+            return 0
+        }
+        function split_command(line, words) {
+            sub(/ --.*/, "", line)
+            return split(line, words, " ")
+        }
+        # Prints the pending change that has just been read, unless each of its lines is covered.
+        function judge(    i, added, is_now, is_lacking, reason, text) {
+            for (i = 1; i <= count; i++) {
+                is_now[pending[i]]
+                if (is_covered(pending[i])) continue
+                added = added "+" pending[i] "\n"
+                is_lacking[classify(pending[i])]
+            }
+            if (added != "" && !is_conditional) {
+                if (!(change in planned_count) || kind == "command" && "different" in is_lacking) reason = "new"
+                else if ("edited" in is_lacking) reason = "edited"
+                else if ("different" in is_lacking) reason = "different"
+                else reason = "disk" in is_lacking ? "disk" : "value"
+                for (i = 1; reason != "new" && i <= planned_count[change]; i++)
+                    if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
+                print ++number, reason, title
+                print_difference(text added)
+            }
+            count = has_values = is_conditional = 0
+        }
+        function classify(line) {
+            if (line ~ /^before value /) return "value"
+            return line ~ /^before / ? "edited" : line ~ /^disk / ? "disk" : "different"
+        }
+        # Checksums and line numbers come last, because a terminal shows only the first lines.
+        function print_difference(text,    line, total, i, is_late) {
+            total = split(text, line, "\n")
+            for (is_late = 0; is_late < 2; is_late++)
+                for (i = 1; i < total; i++)
+                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
+                        print "#" number, line[i]
+        }'
 }
 
 # --- What a change means. Only a saved plan has these marks, so they reach neither TAP nor the comparison with a plan
@@ -8125,6 +8423,10 @@ mark_changes() {
 }
 
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
+#
+# $plan_to and $plan_from are those two files. A plan has a heading of lines "FIELD VALUE", its changes, and a last line
+# "code CHECKSUM". A deviation is a pending change that the plan does not cover. $deviations has a line
+# "NUMBER REASON TITLE" for each, followed by its differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING".
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
@@ -8227,82 +8529,6 @@ get_plan_field() {
     printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
 }
 
-# compare_with_plan CHANGES: prints "NUMBER new|edited|value|disk|different TITLE" for each change that $approved_plan
-# does not cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan
-# has all of its details for the same step and object. The plan may have more, such as changes that are already made.
-compare_with_plan() {
-    printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
-        $0 == "pending" { is_pending = 1; next }
-        /^(change|code) / { judge(); change = $0; kind = $3; next }
-        change == "" || $0 == "" || /^(info|effect [1-5]) / { next }
-        /^title / { title = substr($0, 7); next }
-        $0 == "mark conditional" { is_conditional = is_pending; next }
-        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
-        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
-        !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
-        /^may-run / { next }
-        is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
-        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
-        { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
-        END { judge() }
-
-        function is_covered(line,    key) {
-            if ((change, line) in planned) return 1
-            # The options of the command that changes an object follow from its values, which are compared instead.
-            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown) && has_command(line)
-            if (!(change in is_unknown)) return 0
-            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
-            key = line
-            sub(/=.*/, "", key)
-            return line ~ /^(-|before value )/ || (change, key "+") in merged
-        }
-        # Returns whether the plan has this command, apart from its options. A planned "<NAME>" stands for any word.
-        function has_command(line,    actual, size, wanted, i, at) {
-            size = split_command(line, actual)
-            for (i = 1; i <= command_count[change]; i++) {
-                if (split_command(commands[change, i], wanted) != size) continue
-                for (at = 2; at <= size && (wanted[at] "" == actual[at] "" || wanted[at] ~ /^<[A-Z]+>$/);) at++
-                if (at > size) return 1
-            }
-            return 0
-        }
-        function split_command(line, words) {
-            sub(/ --.*/, "", line)
-            return split(line, words, " ")
-        }
-        function judge(    i, added, is_now, is_lacking, reason, text) {
-            for (i = 1; i <= count; i++) {
-                is_now[pending[i]]
-                if (is_covered(pending[i])) continue
-                added = added "+" pending[i] "\n"
-                is_lacking[classify(pending[i])]
-            }
-            if (added != "" && !is_conditional) {
-                if (!(change in planned_count) || kind == "command" && "different" in is_lacking) reason = "new"
-                else if ("edited" in is_lacking) reason = "edited"
-                else if ("different" in is_lacking) reason = "different"
-                else reason = "disk" in is_lacking ? "disk" : "value"
-                for (i = 1; reason != "new" && i <= planned_count[change]; i++)
-                    if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
-                print ++number, reason, title
-                print_difference(text added)
-            }
-            count = has_values = is_conditional = 0
-        }
-        function classify(line) {
-            if (line ~ /^before value /) return "value"
-            return line ~ /^before / ? "edited" : line ~ /^disk / ? "disk" : "different"
-        }
-        # Checksums and line numbers come last, because a terminal shows only the first lines.
-        function print_difference(text,    line, total, i, is_late) {
-            total = split(text, line, "\n")
-            for (is_late = 0; is_late < 2; is_late++)
-                for (i = 1; i < total; i++)
-                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
-                        print "#" number, line[i]
-        }'
-}
-
 # explain_deviation LINE: sets $deviation and $deviation_lines for a numbered line of $deviations.
 explain_deviation() {
     deviation=${1#* }
@@ -8324,6 +8550,7 @@ label_deviation() {
         planned_new='the plan sets:' present_new='apply would set:' \
         nothing='no such change' empty='(empty)' awk '
         /^$|^.( |$|before |after |@@ |--- |[+][+][+] )/ { next }
+        # The planned lines come first, so there are none if the first line is a present one.
         !count++ && /^[+]/ { print ENVIRON["planned"], ENVIRON["nothing"] }
         {
             label = (/^-/ ? "planned" : "present") (/^.[+]/ ? "_new" : "")
@@ -8340,7 +8567,7 @@ report_deviation() {
 
 # require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
 require_planned() {
-    if [ -z "${plan_from:-}" ]; then return 0; fi
+    if ! is_following_plan; then return 0; fi
     next_change=$(format_change "$@")
     # If the comparison itself fails, for example for lack of memory, the change must not pass.
     if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi
@@ -8378,6 +8605,11 @@ with_commands_allowed() {
 #   network   this step will change the running network or the name resolution
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
+
+# forget_provided: empties the record.
+forget_provided() {
+    provided='' provided_contents=''
+}
 
 # provide KIND NAME: records a result of the current step.
 provide() {
@@ -8438,6 +8670,9 @@ diff_to_input() {
 }
 
 # --- Finding the host steps that have records in the store. An earlier script may have had steps that this one lacks
+#
+# The store is $state_dir. Each line of its lists starts with the step that has made the change. $undo_steps are the
+# steps that revert such a change when it leaves the description.
 
 undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
@@ -8467,16 +8702,11 @@ list_files_with_lines() {
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
     if [ "$phase" = need ]; then need_readable_records; fi
-    provided='' provided_contents=''
+    forget_provided
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then report_left_records; fi
     done
-}
-
-# is_changing: returns whether the run is making changes now.
-is_changing() {
-    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
 }
 
 # stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".
@@ -8499,13 +8729,15 @@ is_host_step() {
 }
 
 # --- Access that the description has withdrawn, but that remains on this node
+#
+# Steps mark it with a comment in $tap, the run's output. Unless something has failed, the run then exits with 2.
 
 # note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
 note_access() {
     note "access: $1"
 }
 
-# note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
+# note_unrevoked NAME: marks the next result as remaining access in verify, and as a pending revocation in check.
 note_unrevoked() {
     if [ "$call" = verify ]; then note_access "$1"; else note_revocation ''; fi
 }
@@ -8539,13 +8771,8 @@ list_remaining_access() {
         printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
         ;;
     esac
-    if [ "$call" != apply ] || [ -n "${secret:-}" ] || [ -z "${dropped_objects:-}" ]; then return 0; fi
+    if [ "$call" != apply ] || [ -n "${secret:-}" ]; then return 0; fi
     if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
-}
-
-# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
-list_deleted_access() {
-    printf '%s\n' "$dropped_objects" | sed -n 's/^access //p'
 }
 
 # join_access_names <NAMES: prints up to twenty different names on one line, and the number of the others.
@@ -8554,7 +8781,92 @@ join_access_names() {
         END { print substr(names, 3) (count > 20 ? " (+" count - 20 ")" : "") }'
 }
 
-# --- Requirements
+# --- Testing whether a file can be replaced safely
+
+# need_safe PATH: requires that the file can be replaced without losing anything.
+need_safe() {
+    if ! need_replaceable "$1" || ! is_there "$1"; then
+        return 0
+    elif [ -L "$1" ] || [ ! -f "$1" ]; then
+        kind=$(stat -c %F "$1")
+        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
+    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
+        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
+    fi
+}
+
+# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
+need_replaceable() {
+    place=${1%/*}
+    until [ -d "$place/" ]; do place=${place%/*}; done
+    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
+    tested_part=all
+    if [ "${step#apt-}" = files ] && [ "$place" = "${1%/*}" ]; then tested_part=parents; fi
+    if is_in_mount_table "$1"; then
+        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
+    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
+        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
+    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
+        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
+    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
+        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
+    else
+        return 0
+    fi
+    return 1
+}
+
+# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
+is_in_mount_table() {
+    ask_once read_mount_table
+    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
+}
+
+# read_mount_table: sets $mount_table.
+read_mount_table() {
+    mount_table=$(cat /proc/self/mounts)
+}
+
+# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
+# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
+is_closed_to_users() {
+    above=/
+    directory=$(cd -P "$1/" && pwd -P)
+    if [ "$2" = parents ]; then directory=${directory%/*}; fi
+    while [ -n "${directory%/}" ]; do
+        above="$above $directory"
+        directory=${directory%/*}
+    done
+    # shellcheck disable=SC2086 # split into words
+    open_place=$(others_write $above | head -n 1)
+    [ -z "$open_place" ]
+}
+
+# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
+is_unprotected() {
+    if ! is_there "$1"; then return 0; fi
+    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
+    [ -z "$protected" ]
+}
+
+# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
+is_writable_directory() {
+    [ -z "$(find "$1/" -prune ! -writable)" ]
+}
+
+# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
+# everyone out.
+passes_sshd_test() {
+    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
+}
+
+# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
+others_write() {
+    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
+}
+
+# --- Requirements, which the phase "need" tests before any change, and manual tasks. CONDITION says in words what must
+# be true. TEXT states the fault, and ID lets programs recognize it. "point" and "same" report one result.
 
 # read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
 # $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.
@@ -8629,6 +8941,10 @@ works() {
 #   PVEGEN_TIME      the workstation's or the signer's time, with which this run lists its removals
 #   PVEGEN_RETURNS   the lines of read_removed_access whose items the workstation's clone has put back since
 #   PVEGEN_APPLIES   set if an apply follows this plan, or this check of a plan
+#
+# An item is "STEP NAME", and an entry is "TIME STEP NAME"; the time 0 means that it never gave access. The cluster and
+# the node each have a list of entries. $described_removals collects the listed items that this script describes, and
+# $returned_access the entries of those that are missing now.
 
 # load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
 load_removed_access() {
@@ -8646,7 +8962,7 @@ is_removed_access() {
 # track_return NAME COMMAND...: notes an item that the current step gives. The command tests whether it is present.
 # apply asks again before the change, because /etc/pve may not have been mounted at its start.
 track_return() {
-    if ! is_removed_access "$1" || [ "$phase $call" = 'want check' ]; then return 0; fi
+    if ! is_removed_access "$1" || is_checking; then return 0; fi
     tracked_item="$step $1"
     described_removals=${described_removals:-}$tracked_item$line_break
     shift
@@ -8656,6 +8972,22 @@ track_return() {
     if [ "$phase" = need ]; then return 0; fi
     late_returns=$(list_refused_returns | name_returns)
     [ -z "$late_returns" ] || stop "This script would give back access that was removed: $late_returns" "$(print_return_advice)"
+}
+
+# track_key_return NAME LINE COMMAND...: works like track_return for an SSH key, and keeps the comment of its LINE.
+track_key_return() {
+    is_removed_access "$1" || return 0
+    tracked_key=$1
+    tracked_comment=$(printf '%s\n' "$2" | awk 'match($0, / AAAA[^ "]+ +/) { print substr($0, RSTART + RLENGTH) }')
+    return_comments="${return_comments:-}$step $tracked_key $tracked_comment$line_break"
+    shift 2
+    track_return "$tracked_key" "$@"
+}
+
+# print_return_comment 'STEP NAME': prints the comment that track_key_return has kept for this item, if any.
+print_return_comment() {
+    printf '%s' "${return_comments:-}" |
+        start="$1 " awk 'index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); exit }'
 }
 
 # list_refused_returns: prints the entries of the returns that nobody has allowed.
@@ -8673,7 +9005,7 @@ need_no_returns() {
     refused_returns=$(list_refused_returns | name_returns)
     if [ -z "$refused_returns" ]; then
         note_warning "This script gives back access that was removed: $all_returns"
-    elif leads_to_changes && [ -z "${reverted_changes:-}" ]; then
+    elif leads_to_changes && ! is_refused_as_older; then
         failed --fault 'returns.refused' "This script would give back access that was removed: $refused_returns" help "$(print_return_advice)"
     else
         note_warning "This script would give back access that was removed: $all_returns"". $(print_return_advice)"
@@ -8689,32 +9021,40 @@ leads_to_changes() {
 
 # print_return_advice: prints the advice. A plan that was made without --take-back does not accept that option.
 print_return_advice() {
-    printf '%s\n' "The description may be outdated: run git pull, and build again. If the return is intended, run: sh $again apply${repeated_options%% --plan *} --take-back"
+    return_options=${repeated_options%% --plan *}
+    if [ -n "${PVEGEN_RUN:-}" ]; then
+        # Only pvegen knows which git command can help, and adds it.
+        printf '%s\n' "First check that the description is current. Only if the return is intended, run: sh $again apply$return_options --take-back"
+    else
+        printf '%s\n' "The description may be outdated: run git pull, and build again. Only if the return is intended, run: sh $again apply$return_options --take-back"
+    fi
 }
 
-# name_returns <ENTRIES: prints the items on one line, each with its latest date.
+# name_returns <ENTRIES: prints the items on one line, each with its latest date, and a key with its comment.
 name_returns() {
     sort -k 2,3 -k 1,1nr | awk 'NF && !seen[$2, $3]++' | while read -r return_time return_step return_name; do
+        return_comment=$(print_return_comment "$return_step $return_name")
+        return_date=$(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC')
         case $return_step in
             accounts) return_name=account/$return_name ;;
             root-keys) return_name=root-key/$return_name ;;
             bundle) return_name=bundle-signer/$return_name ;;
         esac
-        printf '%s, ' "$return_name ($(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC'))"
+        printf '%s, ' "$return_name (${return_comment:+$return_comment, }$return_date)"
     done | sed 's/, $//'
 }
 
 # finish_access_of_step: updates the lists at the end of a step of apply, even if it has stopped part way.
 finish_access_of_step() {
-    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
-    access_before_step=''
+    record_revoked_access
     if [ -z "${described_removals:-}" ] || [ "$points_bad" -gt 0 ] || stays_older; then return 0; fi
     # Each item is present now, or is allowed and waits for something else, as a token does for "secret".
     ended_removals=$(printf '%s' "$described_removals" | grep -e "^$step ") || return 0
     forget_removals "$ended_removals"
 }
 
-# --- Revocations that a refused run holds up
+# --- Revocations that a refused run holds up. Taking access away is urgent, so the refusal shows how to do only that.
+# To find them, the script runs its own check for each step that manages access.
 
 # note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
 note_revocation() {
@@ -8727,7 +9067,9 @@ report_pending_revocations() {
     if [ "$call" = verify ] || [ ! -f "$script_file" ]; then return 0; fi
     returning_steps=$(list_refused_returns | awk '{ printf "%s ", $2 }')
     # The checks below have --only. They only warn of returns, and must not start further checks if they are refused.
-    if [ -n "$only$plan_from" ] && { [ -z "$returning_steps" ] || ! leads_to_changes; }; then return 0; fi
+    if [ -n "$only" ] || is_following_plan; then
+        if [ -z "$returning_steps" ] || ! leads_to_changes; then return 0; fi
+    fi
     if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
@@ -8765,14 +9107,16 @@ may_be_for_other_site() {
 find_revocation() {
     awk "$awk_tap"'
         function restricts(key, old, new,    items, i) {
+            # The expiry 0 means never.
             if (key == "expire") return new + 0 > 0 && (old + 0 == 0 || new + 0 < old + 0)
-            for (i = key ~ /^(groups|privs)$/ ? split(old, items, ",") : 0; i > 0; i--)
-                if (!index("," new ",", "," items[i] ",")) return 1
+            if (key == "groups" || key == "privs")
+                for (i = split(old, items, ","); i > 0; i--) if (!index("," new ",", "," items[i] ",")) return 1
             return (key "=" new) ~ /^(enable=0|privsep=1)$/
         }
         function add_result() { is_found = 1; if (!seen[result]++) names = names ", " result }
         TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_marked = 1; if (TapText != "") node = TapText }
         TapKind == "point" { result = TapText; if (is_marked) add_result(); is_marked = 0 }
+        # A changed option has the lines "-KEY=OLD" and "+KEY=NEW".
         TapKind == "detail" && TapStep == "access" && split(substr(TapText, 2), option, "=") == 2 {
             if (TapText ~ /^-/) before = option[2]
             else if (restricts(option[1], before, option[2])) add_result()
@@ -8781,6 +9125,9 @@ find_revocation() {
 }
 
 # --- Determining what a rollback undoes and what it keeps
+#
+# In $state_dir, first/PATH is the original of a file. "paths" has lines "STEP SERVICE SHA-256 PATH", and "units" has
+# "UNIT ENABLED ACTIVE STEP VERB": the state before a systemctl command, and its verb. The verb "tell" is a reload.
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
 # of these steps, which an earlier script may have had.
@@ -8790,20 +9137,6 @@ earlier_unit_steps='copy time time-service watch'
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
     grep -q -s '^#' "$state_dir/$1"
-}
-
-# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
-# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
-# field.
-convert_old_index() {
-    awk '
-        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
-        !/^#/ && / \// {
-            path = substr($0, index($0, " /"))
-            sum = $8 == "-" ? $7 : "-"
-            gsub(/:[^,]*/, "", $1)
-            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
-        }' "$(existing "$state_dir/index")"
 }
 
 # list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
@@ -8830,30 +9163,35 @@ list_unit_undos() {
         # keep.
         awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
     } | awk -v step="$1" '
+        { unit = $1; verb = $5 }
         # Only the state before our first change matters.
-        !($1 in file) { file[$1] = $2; active[$1] = $3 }
+        !(unit in enabled) { enabled[unit] = $2; active[unit] = $3 }
         $4 != step { next }
-        $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
-        $5 ~ /^(start|tell)$/ && active[$1] !~ /^(active|reloading)$/ { undo("stop") }
-        $5 == "stop" && active[$1] ~ /^(active|reloading|activating)$/ { undo("start") }
-        $5 == "enable" && file[$1] !~ /^enabled/ { undo("disable") }
-        $5 == "disable" && file[$1] == "enabled" { undo("enable") }
-        $5 == "mask" && file[$1] !~ /^masked/ { undo("unmask") }
-        function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
+        verb == "tell" && active[unit] == "active" { undo("reload-or-try-restart") }
+        verb ~ /^(start|tell)$/ && active[unit] !~ /^(active|reloading)$/ { undo("stop") }
+        verb == "stop" && active[unit] ~ /^(active|reloading|activating)$/ { undo("start") }
+        verb == "enable" && enabled[unit] !~ /^enabled/ { undo("disable") }
+        verb == "disable" && enabled[unit] == "enabled" { undo("enable") }
+        verb == "mask" && enabled[unit] !~ /^masked/ { undo("unmask") }
+        function undo(inverse) { if (!seen[unit, inverse]++) print unit ":" inverse }' | tac
 }
 
 # list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
 # commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
 # files.
 list_for_rollback() {
-    path_is=paths unit_is=units reload_is=units
+    list_for_paths=paths list_for_units=units list_for_reloads=units # the list that each kind of record goes into
     # A corosync key without a cluster was left by an interrupted create or join.
     if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
-        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then list_for_units=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then
+            list_for_paths=kept list_for_reloads=nothing
+        fi
     fi
-    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
-    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+    if [ "$2" = "$list_for_paths" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    list_unit_undos "$1" | awk -v asked="$2" -v unit="$list_for_units" -v reload="$list_for_reloads" '
+        { list = (/:reload/ ? reload : unit) }
+        list == asked { print }'
 }
 
 # for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
@@ -8941,11 +9279,14 @@ finish_rollback() {
         fi
     fi
     if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
-    if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
+    if [ "$top" = 0 ] && [ -z "$only" ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
     end 0 "Done. Restored: $changes."
 }
 
 # --- The cluster that a node and its records belong to
+#
+# The store, $state_dir, is /var/lib/pvegen/CLUSTER; its siblings belong to other cluster names. The record,
+# $described_record, lists the applied objects in /etc/pve, and has a line "cluster NAME".
 
 # need_same_cluster: ends the run if this node belongs to another cluster. No step may run then, even to advise: it
 # would take that cluster's objects for deleted ones.
@@ -9042,6 +9383,9 @@ print_store_move() {
 }
 
 # --- systemd units
+#
+# $unit_load, $unit_active and $unit_file are systemd's LoadState, ActiveState and UnitFileState. $seen_units caches the
+# output of query_units, which has six words for each unit.
 
 # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
@@ -9117,14 +9461,16 @@ query_units() {
 want_units() {
     units_rule=$1 units_what=$2
     shift 2
-    if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    if [ "$phase" = need ] && [ "$units_rule" = present ]; then return 0; fi
     prefetch_units "$@"
     for unit in "$@"; do
         # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
-        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
+        if ! find_unit_verbs && is_verifying; then
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
-        if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        if [ "$units_rule" = present ] && [ "$unit_file" = disabled ] && [ -e /etc/debian_version ]; then
+            unit_load=disabled
+        fi
         if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
             unit_load=loaded unit_verbs=enable
             if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
@@ -9152,23 +9498,24 @@ want_unit() {
         # shellcheck disable=SC2086 # split into words
         differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
         # A unit that runs but is not enabled is stopped after a reboot.
-        if [ "$units_what $unit_verbs" = 'run enable' ]; then
+        if [ "$units_what" = run ] && [ "$unit_verbs" = enable ]; then
             conditionally differs "$unit" start '' set_unit "$unit" start
         fi
         if [ "$call" != apply ]; then return 0; fi
         find_unit_verbs
     fi
-    case $unit_verbs-$unit_active-$unit_state in
-        -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
-        -*) same "$unit is enabled" ;;
-        *)
-            unit_wrong="$unit is not running"
-            unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
-            if [ "$units_rule-$call" = required-apply ]; then stop "$unit_wrong" "$unit_do"; fi
-            failed "$unit_wrong" help "$unit_do"
-            ;;
-    esac
+    if [ -n "$unit_verbs" ]; then # apply has tried in vain
+        unit_wrong="$unit is not running"
+        unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
+        if [ "$units_rule" = required ]; then stop "$unit_wrong" "$unit_do"; fi
+        failed "$unit_wrong" help "$unit_do"
+    elif [ "$unit_active" = active ]; then
+        same "$unit is enabled and running"
+    elif [ "$unit_state" = unmet ]; then
+        point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node'
+    else
+        same "$unit is enabled"
+    fi
 }
 
 # wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
@@ -9190,11 +9537,14 @@ find_unit_verbs() {
     look_at_unit "$unit"
     unit_verbs=''
     case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
-    case $units_what-$unit_active-$units_rule-$unit_state in
-        boot-* | run-active-* | run-*-present-unmet) ;;
-        *) unit_verbs="${unit_verbs:+$unit_verbs }start" ;;
-    esac
+    if does_unit_need_start; then unit_verbs="${unit_verbs:+$unit_verbs }start"; fi
     [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
+}
+
+# does_unit_need_start: returns whether $unit must run, and does not. Unmet conditions excuse one that is not required.
+does_unit_need_start() {
+    if [ "$units_what" = boot ] || [ "$unit_active" = active ]; then return 1; fi
+    [ "$units_rule" != present ] || [ "$unit_state" != unmet ]
 }
 
 # on_change UNIT: names the service to reload if one of the following files changes.
@@ -9218,20 +9568,55 @@ settle() {
 realm_user_record=/etc/pve/pvegen-realm-users
 
 # read_realm_user_record: prints "user/NAME" for each such user who has existed, and "user/NAME/group/GROUP" for each
-# membership that was applied. If the node's last script kept no record, all that it described counts as applied.
+# membership that was applied.
 read_realm_user_record() {
     if [ -e "$realm_user_record" ]; then
         cat "$realm_user_record"
-    elif [ -n "${last_objects:-}" ] && ! grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then
-        printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
+    else
+        list_realm_users_of_old_script
     fi
 }
 
+# --- Scripts before 0.8.0 kept no record of the users of realms
+
+# list_realm_users_of_old_script: prints the record's lines if the node's last script is such a one. All that it
+# described counts as applied.
+list_realm_users_of_old_script() {
+    if [ -z "${last_objects:-}" ] || grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then return 0; fi
+    printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
+}
+
+# --- Reading the store of scripts up to 0.2.0
+
+# find_base_of_old_script PATH [edited]: prints the path of the original, because these scripts kept no copy of a file
+# with marked blocks. Without "edited", it fails if the file has lost lines of the original: they may have removed them.
+find_base_of_old_script() {
+    existing "$state_dir/first$1"
+    [ -n "$2" ] || ! grep -q -s -v -x -F -f "$1" "$state_dir/first$1"
+}
+
+# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
+# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
+# field.
+convert_old_index() {
+    awk '
+        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
+        !/^#/ && / \// {
+            path = substr($0, index($0, " /"))
+            sum = $8 == "-" ? $7 : "-"
+            gsub(/:[^,]*/, "", $1)
+            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
+        }' "$(existing "$state_dir/index")"
+}
+
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
+#
+# Each is a new process of this script. The exit status 2 means that changes or access remain, and 78 a refusal.
 
 # apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
 # command line.
 apply_interactively() {
+    # $copy differs from $0 if the script comes from standard input, so that it cannot be started again.
     if ! has_terminal || [ "$copy" != "$0" ]; then end_call 78 "Nothing was changed: there is no terminal for the question. Run the script's file at the console or through ssh -t. Or save a plan, review it, and apply it: sh $again plan FILE; sh $again apply --plan FILE"; fi
     need_this_host
     make_ask_folder
@@ -9252,7 +9637,8 @@ apply_interactively() {
         if [ "$ask_round" = 1 ] && is_last_applied; then copy_scripts; fi
         # The "secret" command replaces the receipt.
         waiting_removals=$(grep -s -e '# TODO by plan' "$apply_receipt")
-        if ! offer_secrets "$(list_missing_secrets "$apply_receipt")" && [ -z "$waiting_removals" ]; then break; fi
+        offer_secrets "$(list_missing_secrets "$apply_receipt")" && continue
+        if [ -z "$waiting_removals" ]; then break; fi
     done
     verify_and_end_ask
 }
@@ -9503,6 +9889,9 @@ read_hidden_line() {
 }
 
 # --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+#
+# In a plan file, each change is a line "change STEP KIND OBJECT", followed by details such as "mark irreversible". The
+# last line is "code CHECKSUM". The reader may skip the routine changes, but not the decisions, such as removals.
 
 # shellcheck disable=SC2016 # awk text
 awk_console_plans='
@@ -9898,6 +10287,7 @@ has_mark() {
 # conditional change.
 is_plan_covered() {
     awk '
+        # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
         /^(change|code) / {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1
@@ -9962,6 +10352,11 @@ is_needed_by_update() {
 
 guest_record=/etc/pve/pvegen-guests
 
+# add_described_references NAME GUESTS: notes that this script describes these references.
+add_described_references() {
+    described_references="${described_references:-}$1 $2$line_break"
+}
+
 # print_described_references FILE: prints the lines of a record whose references this script still describes. A deleted
 # HA resource or replication job keeps its guest until it is removed, under the name "deleted:NAME".
 print_described_references() {
@@ -10005,7 +10400,8 @@ has_cluster_other_build() {
     [ "$call" = verify ] || grep -q -x -e "$1" "$2"
 }
 
-# --- Cluster membership, the node's certificate and the web interface
+# --- Cluster membership, and pmxcfs, the file system of /etc/pve. $cluster and $other_nodes are as described;
+# $member_cluster and $member_nodes are what corosync.conf has now.
 
 # pmxcfs_is_up: returns whether /etc/pve is mounted.
 pmxcfs_is_up() {
@@ -10081,6 +10477,7 @@ need_own_cluster() {
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
+        # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
@@ -10095,8 +10492,8 @@ report_other_cluster() {
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then
-        set -- "the cluster of $member_nodes"
-        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied, and would restore the earlier state of: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        grown_cluster_text="the cluster of $member_nodes"
+        need_failed --fault "need.newest|found=$grown_cluster_text" "This script is older than the last one applied, and would restore the earlier state of: $grown_cluster_text" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi
@@ -10113,6 +10510,8 @@ need_member_address() {
 removed_do="If $node was removed from its cluster (the other nodes do not list it: pvecm nodes), or the file is only corosync's example, back up the guests, then reset this node: systemctl stop pve-cluster corosync; mv --backup=numbered /var/lib/pve-cluster/config.db* /root/; rm -f /etc/corosync/authkey /etc/corosync/corosync.conf; systemctl start pve-cluster; then run apply again to join as a new node. Never start guests here that the old cluster still has."
 
 # --- The effective settings of sshd
+# SETTINGS are the output of "sshd -T": lines "keyword value", with the keyword in lower case. A "blocker" is a line
+# that names a setting or an account state which prevents a login.
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
@@ -10126,7 +10525,7 @@ print_sshd_settings() {
 # administrator does so where the login of this run did. Other nodes use port 22.
 print_sshd_endpoint() {
     case "${other_nodes:-} =0.0.0.0 " in
-        *"=$1 "*) ;;
+        *"=$1 "*) ;; # another node, or an unknown client
         *)
             print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' |
                 grep . && return 0
@@ -10144,16 +10543,23 @@ list_login_blockers() {
 
 # select_login_blockers USER ADDRESS pubkey|password <SETTINGS: does the same for settings that have already been read.
 select_login_blockers() {
-    awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
-        $0 == by "authentication no" { print }
-        /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
-        BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }
-        /^authenticationmethods / && $0 !~ (" (any|" method ")( |$)") { print }
-        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
-        /^listenaddress .*:22$/ { allows_user[$1] }
-        END { for (list in names) if (!(list in allows_user)) print list names[list] }
+    awk -v user="$1" -v client="$2" -v method="$3" -v groups=" $(id -Gn "$1") " '
+        BEGIN {
+            method_pattern = "keyboard-interactive[^ ,]*"
+            if (method == "pubkey") method_pattern = "publickey"
+            if (method == "password") method_pattern = "password"
+        }
+        $0 == method "authentication no" { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (method != "pubkey" || $2 !~ /-password$/) { print }
+        /^authenticationmethods / && $0 !~ (" (any|" method_pattern ")( |$)") { print }
+        /^authorizedkeysfile / && method == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+        /^deny(users|groups) / && means_user($2) { print }
+
+        # These lists have a line for each entry, and block the login unless one entry allows it.
+        /^allow(users|groups) / || method == "password" && /^listenaddress / { entries[$1] = entries[$1] " " $2 }
+        /^allow(users|groups) / && means_user($2) { allows_login[$1] = 1 }
+        /^listenaddress .*:22$/ { allows_login[$1] = 1 }
+        END { for (list in entries) if (!(list in allows_login)) print list entries[list] }
 
         # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
         # assumed to allow the login (OpenSSH, match_user in match.c).
@@ -10163,22 +10569,25 @@ select_login_blockers() {
             if (user !~ "^" pattern(part[1]) "$") return 0
             for (i = split(part[2], host, ","); i > 0; i--) {
                 is_excepted = sub(/^!/, "", host[i])
-                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
-                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
-                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
-                if (is_it && is_excepted) return 0
-                if (is_it) is_meant = 1
+                is_match = is_within(client, host[i]) || client ~ "^" pattern(host[i]) "$"
+                is_undecidable = host[i] ~ /[a-zA-Z:]/ || client == "0.0.0.0"
+                if (!is_match && is_undecidable) is_match = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
+                if (is_match && is_excepted) return 0
+                if (is_match) is_meant = 1
             }
             return part[2] == "" || is_meant
         }
-        function is_within(address, network,    one, other, i, size) {
-            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+        # is_within(A.B.C.D, A.B.C.D/PREFIX): compares each octet without its host bits, which the division drops.
+        function is_within(address, network,    octet, network_part, prefix, i, size) {
+            if (split(address, octet, ".") != 4 || split(network, network_part, /[.\/]/) != 5) return 0
+            prefix = network_part[5]
             for (i = 1; i <= 4; i++) {
-                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-                if (int(one[i] / size) != int(other[i] / size)) return 0
+                for (size = 1; prefix < 8 * i && size < 256; prefix++) size *= 2
+                if (int(octet[i] / size) != int(network_part[i] / size)) return 0
             }
             return 1
         }
+        # pattern(TEXT): turns the wildcards of sshd into a regular expression.
         function pattern(text) {
             gsub(/[^A-Za-z0-9_@*?-]/, "[.]", text)
             gsub(/[?]/, "[^ ]", text)
@@ -10191,9 +10600,10 @@ select_login_blockers() {
 # uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
 list_session_blockers() {
     # "getent hosts" would wait for an unreachable DNS server even if /etc/hosts has the name.
-    own_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
-    reached=$(print_login_connection | awk '{ print $3 }')
-    awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+    node_name_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
+    reached=$(print_login_connection | awk '{ print $3 }') # the address at which the login of this run has arrived
+    awk -v own="$node_name_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+        # The type of a key precedes its data. A single node does not need its own key.
         part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
             for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]
         }
@@ -10226,9 +10636,9 @@ list_session_blockers() {
 # expired password (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in
 # OpenSSH's auth.c).
 list_account_blockers() {
-    set -- "$1" "$2" "$(get_account_field passwd "$1" 7)"
-    if [ ! -f "${3:-/bin/sh}" ] || [ ! -x "${3:-/bin/sh}" ]; then
-        printf '%s\n' "the shell $3 does not exist"
+    login_shell_path=$(get_account_field passwd "$1" 7)
+    if [ ! -f "${login_shell_path:-/bin/sh}" ] || [ ! -x "${login_shell_path:-/bin/sh}" ]; then
+        printf '%s\n' "the shell $login_shell_path does not exist"
     fi
     case $2 in
         *'usepam no'*) case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' 'the password is locked, and sshd runs without PAM' ;; esac ;;
@@ -10239,7 +10649,9 @@ list_account_blockers() {
 # is_password_expired USER: returns whether the password is too old, or is marked to be changed at the next login.
 is_password_expired() {
     getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
-        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
+        { changed_on = $3; maximum_age = $5 }
+        changed_on == "0" { is_aged = 1 }
+        changed_on != "" && maximum_age ~ /^[0-9]+$/ && today - changed_on > maximum_age + 0 { is_aged = 1 }
         END { exit !is_aged }'
 }
 
@@ -10247,8 +10659,8 @@ is_password_expired() {
 # allow them from some addresses.
 note_login_blockers() {
     if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
-    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
-    if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
+    key_blockers=$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)
+    if [ -n "$key_blockers" ]; then note "also: ""sshd may reject the keys of $1, because of: $key_blockers"; fi
 }
 
 # need_valid_sshd_config: requires that "sshd -t" accepts the present configuration.
@@ -10687,6 +11099,9 @@ function stands_alone(before, after) {
 awk_common=$awk_addresses$awk_commands
 
 # --- Only with etcnet: the files in /etc/net/ifaces
+# $network_interfaces are the described interfaces, and $network_lacks the "ip" commands that the running network lacks.
+# $files_text is the result of the merge: "NAME/FILE:TEXT" for each line of the new files, "NAME/FILE unchanged" after
+# a file that stays, and "complete" at the end. A NIC's "heir" is the interface that takes over its addresses.
 
 # The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
 etcnet_files='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route'
@@ -10706,7 +11121,7 @@ network_files() {
         return 0
     fi
     # A check changes nothing, so the result from its requirements phase still holds.
-    [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
+    if ! is_checking; then files_text=$(new_network whole && echo complete); fi
     case $files_text in
         unclear:*)
             unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
@@ -10721,10 +11136,10 @@ network_files() {
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
     if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
-    for made in $network_interfaces; do
-        [ -d "/etc/net/ifaces/$made" ] ||
-            path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"
-        for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
+    for etcnet_name in $network_interfaces; do
+        [ -d "/etc/net/ifaces/$etcnet_name" ] ||
+            path_differs "/etc/net/ifaces/$etcnet_name/" 'create' '' make_directory "/etc/net/ifaces/$etcnet_name"
+        for etcnet_file in $etcnet_files; do want_merged_file "$etcnet_name/$etcnet_file"; done
     done
 }
 
@@ -10732,9 +11147,15 @@ network_files() {
 want_merged_file() {
     # Name servers need no network change: want_resolver passes them on.
     if [ "${1#*/}" = resolv.conf ]; then on_change ''; else on_change network; fi
-    case $phase-$call-$line_break$files_text in
-        need-*"$line_break$1 unchanged"*) ;;
-        want-check-*"$line_break$1 unchanged"* | want-verify-*"$line_break$1 unchanged"*) same "/etc/net/ifaces/$1" ;;
+    case $line_break$files_text in *"$line_break$1 unchanged"*)
+        if [ "$phase" = need ]; then return 0; fi
+        if is_checking || is_verifying; then
+            same "/etc/net/ifaces/$1"
+            return
+        fi
+        ;;
+    esac
+    case $line_break$files_text in
         *"$line_break$1:"*)
             want_content "/etc/net/ifaces/$1" "$(printf '%s\n' "$files_text" | sed -n "s|^$1:||p" && printf x)"
             ;;
@@ -10786,8 +11207,8 @@ need_bridge_options() {
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
 }
 
-# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
-# in the profile "pvegen", and apply waits until that has ended.
+# need_no_etcnet_profile: requires that no etcnet profile overrides the described files. Scripts up to 0.2.0 test a new
+# network in the profile "pvegen", and apply waits until that has ended.
 need_no_etcnet_profile() {
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
@@ -10803,8 +11224,8 @@ need_not_disabled() {
 # cannot read such files.
 need_unix_line_endings() {
     [ "$phase" = need ] || return 0
-    windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
-        for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done
+    windows=$(cd /etc/net/ifaces && for etcnet_name in default $network_interfaces; do
+        for etcnet_file in $etcnet_files; do set -- "$@" "$etcnet_name/$etcnet_file"; done
     done && grep -l -s -e "$(printf '\r')" "$@")
     [ -z "$windows" ] || need_failed --fault "net.windows|files=$windows" "files in /etc/net/ifaces have Windows line endings: $windows" 'etcnet cannot read them, and would leave the node without a network. Fix each file: sed -i '\''s/\r$//'\'' FILE'
 }
@@ -10860,6 +11281,9 @@ list_hook_files() {
 }
 
 # --- Only with etcnet: merging the description into its files
+# A wanted line is NAME/FILE, a mark (one of : ? ~ +) that says when to write it, and its text. A state line is the "ip"
+# command for one part of a network: $network_state has the described ones, and $network_lacks those not in effect.
+# $own_now is the address that the node's name resolves to before the change.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_model='
@@ -11969,7 +12393,7 @@ network_lines_if_unset() {
     print_wanted_lines "$1" +
 }
 
-# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
+# print_wanted_lines PATH MARK <<END: prints the lines as network/etcnet/main.awk above reads them.
 print_wanted_lines() {
     while IFS= read -r wanted_line; do printf '%s\n' "${1#*/ifaces/}$2$wanted_line"; done
 }
@@ -12043,6 +12467,9 @@ plan_network_commands() {
 }
 
 # --- Refusing a network change that would break something
+# A NIC's "heir" is the interface that takes over its addresses, usually its new bridge. "new_network moves" prints
+# these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
+# described network as "ip" commands, and $network_lacks those that are not in effect.
 
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
@@ -12089,33 +12516,36 @@ need_unused_nic() {
     [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
 }
 
-# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
+# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced. The two are equal if only
+# the prefix length changes.
 need_unused_address() {
+    old_ip=$1 new_ip=$2
     # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
+    broken=$({ print_broken_references "$old_ip" "$new_ip" && print_unreachable_routes "$old_ip"; } |
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+
+    # The cluster relies on the member's address, unless change.sh has prepared it and set PVEGEN_NEW_ADDRESS.
     announced_address=$(get_member_address "$node")
-    # change.sh sets the variable once it has prepared the cluster.
-    if [ "$1" = "${announced_address:-$own_now}" ] && [ "$2" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
-        if [ "$1" != "$2" ] && [ -n "$other_nodes" ]; then
-            need_member_address "$1" "$2"
+    if [ "$old_ip" = "${announced_address:-$own_now}" ] && [ "$new_ip" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
+        if [ "$old_ip" != "$new_ip" ] && [ -n "$other_nodes" ]; then
+            need_member_address "$old_ip" "$new_ip"
             return 0
         fi
         broken="this node uses that address in cluster $member_cluster"
     fi
-    if [ -n "$broken" ] && [ "$1" = "$2" ]; then
-        old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
+    if [ -n "$broken" ] && [ "$old_ip" = "$new_ip" ]; then
+        old_cidr=$(ip -o address show to "$old_ip" | awk -v old="$old_ip" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \
             "$broken -- These could stop working. Describe the address as $old_cidr, or change or remove each one; then run the script again. To ignore them: sh $again apply --overwrite"
         return 0
     fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$old_ip|new=$new_ip" "the address $old_ip would be replaced by $new_ip, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
-    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
-    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+    if [ -z "$broken" ]; then note_possible_users "$old_ip" "$new_ip"; fi
+    keeper=$(ip -o address show to "$old_ip" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: ""$old_ip stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -12202,6 +12632,7 @@ need_separate_networks() {
 
 # need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
 need_carrier() {
+    # Only a changed network file or a new port can move the address to other NICs.
     case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
     uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
     if [ -z "$network_nics" ] || [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi
@@ -12220,9 +12651,10 @@ has_carrier() {
     grep -q -s -x 1 "/sys/class/net/$1/carrier"
 }
 
-# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+# need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS.
 need_interface() {
-    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    if [ "$phase" != need ]; then return 0; fi
+    nics=$(cd /sys/class/net && echo *) || return 0
     need --fault "need.nic|nic=$1" "interface $1 does not exist" \
         "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
     [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \
@@ -12253,16 +12685,23 @@ carries_address() {
 }
 
 # --- Network change: its description in a plan
+# The functions print the plan's lines, "KEYWORD TEXT", and change nothing. They read:
+#   $activate            when the change takes effect: "now" or "reboot"
+#   $network_interfaces  the described interfaces; $network_bridges are the bridges among them
+#   $network_state       the described network, as "ip" commands; $change_difference has those that are not in effect
+#   $network_differs     has the word "network" if a network file differs
 
 # describe_switch_over: describes the network change. Only its desired state binds apply to the plan: the commands and
 # the missing state depend on the running network, which can change with a reboot.
 describe_switch_over() {
     printf '%s\n' 'network interfaces' "activate $activate"
     printf '%s\n' "$network_state" | sed 's/^/state /'
-    if [ -n "$plan_from" ]; then return 0; fi
+    # The remaining lines are only for the reviewer, so the comparison with a plan does not need them.
+    if is_following_plan; then return 0; fi
     # If the files differ, their diffs are the reason for the change.
     if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
     if [ "$activate" = reboot ]; then return 0; fi
+    # Other interfaces' routes to the same networks are added again last, so that they keep their lower priority.
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
     plan_network_commands
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route append /'
@@ -12299,6 +12738,9 @@ plan_clear_interface() {
 }
 
 # --- Network change: messages to the administrator
+# A new network has SECONDS to pass a test, and is otherwise reverted. A file in the directory $switch marks the stage:
+# is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
+# addresses that are tested, "missing" what the test lacked, and "not-back" what a revert could not restore.
 
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {
@@ -12314,7 +12756,7 @@ announce_network_change() {
 end_until_reboot() {
     if [ "$confirm" = manual ]; then announce "Log in within $1 s of that boot, and run: sh $again confirm. Otherwise the old network is restored."; fi
     subtest_end
-    out "1..$top"
+    out "1..$top" # the TAP plan line
     end 1 "The new network starts at the next boot; until then nothing changes. Reboot, then continue with the remaining steps: sh $again apply"
 }
 
@@ -12359,6 +12801,8 @@ print_revert_reason() {
 }
 
 # --- Firewall and routing rules, which network hooks add and may wipe out
+# The directory $switch has the network files before and after a change, in old/ and new/. Its file "filters" has the
+# firewall rules from before the change, and "before" the running network.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_firewall_rules='
@@ -12530,6 +12974,12 @@ print_firewall_repairs() {
 }
 
 # --- The running state that is carried over a network change
+# A state line is the command that creates one link attribute, address, route, rule or kernel setting. A floating
+# address belongs to a failover service. The first word of each input line tells awk its source. The files:
+#   $switch/old, $switch/new       the network files before and after the change
+#   $switch/before, $switch/state  the state lines of the running and of the described network
+#   /run/pvegen/$cluster.ran       the state lines from before pvegen's first network change, until the next boot
+#   $state_dir/links               "NAME down" and "NAME mtu SIZE" from that time
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_floating='
@@ -13354,7 +13804,7 @@ are_route_sources_ready() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(list_missing_network_state)
+    actual=$(list_missing_network_state) || return 1
     [ -z "$actual" ]
 }
 
@@ -13369,8 +13819,9 @@ END
 # interfaces has an older route. Of two such routes, the kernel uses the older one.
 print_shadowed_routes() {
     ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ && index(these, " " $3 " ") { is_shadowed[$1] = 1 }
-        ($1 in is_shadowed) && !index(ours, " " $3 " ") && !/ metric / {
+        { subnet = $1; device = $3 }
+        !seen[subnet]++ && index(these, " " device " ") { is_shadowed[subnet] = 1 }
+        (subnet in is_shadowed) && !index(ours, " " device " ") && !/ metric / {
             sub(/ linkdown/, "")
             print $0, "proto kernel"
         }'
@@ -13387,6 +13838,11 @@ expect_gateway() {
     elif [ "$call" = check ] || ! answers "$@"; then
         note_warning "The present gateway $1 does not respond. apply continues without it, but verify fails until it responds. Check the cable, the switch port and the VLAN. If the gateway does not exist yet, such as a router guest, remove it from the description until it does: the node keeps its default route."
     fi
+}
+
+# omit_silent_gateways <LINES: copies the lines "ADDRESS INTERFACE", except those of $silent_gateways.
+omit_silent_gateways() {
+    awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")'
 }
 
 # is_silent_gateway ADDRESS: returns whether a default route leads to this address now, and it does not respond.
@@ -13436,27 +13892,42 @@ has_neighbour_state() {
 }
 
 # --- Network change: whether one is needed, and what its test requires
+# A network change, or "switch", is reverted unless it passes a test. Its files are in the directory $switch.
+# $network_state has the described network as state lines: the commands that would create it. The requirements set:
+#   $network_lacks    the state lines that are not in effect; "all" in a rollback
+#   $network_differs  the services of the files that differ: "network" if they need a network change
+#   $servers_lack     "yes" if resolvconf needs a network change to get the described DNS servers
+#   $guests           the running guests that a change would disconnect
+#   $own_now          the address that the node's name resolves to before the change
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
     if [ "$phase" = need ]; then need_switchable_network; else want_switched_network; fi
 }
 
-# need_switchable_network: finds what differs, and requires that a network change is safe if anything does. Sets
-# $network_lacks to the missing running state, $network_differs to the services of the files that differ, and $guests to
-# the running guests that a change would disconnect.
+# need_switchable_network: finds what differs, and requires that a network change is safe if anything does.
 need_switchable_network() {
     network_lacks=$(list_missing_network_state)
     own_now=$(getent ahosts "$node")
     own_now=${own_now%% *}
-    network_files
+    network_files # compares the files, and adds to $touched
     network_differs=$touched
-    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
+    if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
-    if [ -n "$network_differs$network_lacks" ]; then
+    if does_network_differ; then
         need_nothing_lost
         need_safe_network_change
     fi
+}
+
+# does_network_differ: returns whether a file or a state line is not as described.
+does_network_differ() {
+    [ -n "${network_differs:-}" ] || [ -n "$network_lacks" ]
+}
+
+# does_running_network_differ: returns whether a state line or a DNS server is not in effect.
+does_running_network_differ() {
+    [ -n "$network_lacks" ] || [ -n "${servers_lack:-}" ]
 }
 
 # want_switched_network: reports or corrects the differences that need_switchable_network has found.
@@ -13466,7 +13937,7 @@ want_switched_network() {
     # work for name servers, which take effect only through one.
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != apply ]; then network_files; fi # in apply, switch_over writes them
         if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
         # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
@@ -13493,6 +13964,7 @@ predict_network() {
         print_running_state
     } | awk '
         $1 == "leaving" { is_leaving[$2] }
+        # The line is "ip address add ADDRESS[/PREFIX] ...".
         $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
             printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
         }')
@@ -13565,7 +14037,7 @@ need_safe_network_change() {
         'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
     fi
     guests=$(print_affected_guests)
-    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if does_running_network_differ && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
     fi
 }
@@ -13588,11 +14060,11 @@ need_ports_stay() {
         holder=$(readlink "/sys/class/net/$port/master")
         if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
             # A restart can also take the port of an undescribed bridge, which may have the node's address.
-            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            if [ -z "$holder" ] || ! does_network_differ; then continue; fi
             goes_down "${holder##*/}" || continue
         fi
         why="$upper is configured to take over $port the next time the network starts"
-        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        if is_word "$call" 'check apply' && ! does_network_differ; then note "also: $why" && continue; fi
         need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
     done
 }
@@ -13638,9 +14110,15 @@ print_test_seconds() {
 }
 
 # print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+# Fails if the test itself does.
 print_test_failures() {
     # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
-    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
+    missing_state=$(grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" |
+        filter_missing settings) || return 1
+    if [ -n "$missing_state" ]; then
+        printf '%s\n' "$missing_state"
+        return 0
+    fi
     while read -r asked asked_on; do
         if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
     done <"$switch/must-answer"
@@ -13662,12 +14140,11 @@ print_created_interfaces() {
 }
 
 # print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways that are not in $silent_gateways, and whichever of the other nodes, the login address and the present gateway
-# answer now.
+# gateways that were not silent before, and whichever of the other nodes and the login address answer now. Without such
+# a gateway, the present one is tried too.
 print_test_addresses() {
     gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" |
-        awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")' | grep . ||
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | omit_silent_gateways | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # A rollback may return to another network, in which none of the present addresses answers.
     if [ "$call" = rollback ]; then
@@ -13698,6 +14175,9 @@ resolver_after_rollback() {
 }
 
 # --- Finding the users of an interface or address that another one replaces
+# OLD and NEW are two addresses, or a NIC and its "heir", the interface that takes over its addresses. A reference is a
+# line "PLACE: LINE". PLACE is a path, or a label: "in force" for a rule in the kernel, "to come" for one that the new
+# network adds, "in use" for an interface or socket. A "hook" is a command that runs when an interface starts.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_references='
@@ -13934,27 +14414,33 @@ print_unreachable_routes() {
 # note_possible_users OLD NEW: warns about uses that the script cannot judge: files of other programs that name the old
 # one, and addresses and routes on it that no network file configures.
 note_possible_users() {
-    possible=$({
-        # netplan has no effect, because need_no_rival refuses both of its back ends.
-        if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
-        grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
-            --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
-            --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
-            /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
-        # In /etc/hosts, the script moves only the node's own names to the new address.
-        awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old {
-                for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
-            }
-        ' "$(existing /etc/hosts)"
-    } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
+    # A file that also names the new one is taken to be prepared for the change.
+    possible=$(list_files_naming "$1" | while read -r naming_path; do
+        grep -L -w -F -e "$2" "$naming_path"
+    done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi
     possible=$({
         network_text | sed 's/^/files /'
         print_running_state | sed 's/^/running /'
     } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
     if [ -n "$possible" ]; then note "also: ""these settings are moved from $1 to $2 only until the next boot, because they are not in a network configuration file; update whatever sets them at boot: $possible"; fi
+}
+
+# list_files_naming NIC|ADDRESS: prints the files in /etc that name it outside comments, and that no step updates.
+list_files_naming() {
+    if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
+    # netplan has no effect, because need_no_rival refuses both of its back ends.
+    grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+        --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
+        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
+        /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
+        /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
+    # In /etc/hosts, the script moves only the node's own names to the new address.
+    awk -v old="$1" -v own="^$node([.]|\$)" '
+        $1 == old {
+            for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
+        }
+    ' "$(existing /etc/hosts)"
 }
 
 # print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in
@@ -14188,7 +14674,9 @@ need_no_rival() {
         test -z "$rivals"
 }
 
-# --- Host names
+# --- Host names.
+# $future_addresses has the node's addresses after a network change that check has reported, as ADDRESS/PREFIX. The step
+# sets $further_addresses to the other described addresses of the nodes, as NAME=ADDRESS.
 
 # want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
 # way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
@@ -14248,12 +14736,12 @@ need_hosts_kept() {
     if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
     # A removed package leaves its configuration files behind.
     if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
-    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
+    cloud_setting=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
         /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
-    case $cloud_says in
+    case $cloud_setting in
         '' | *[Ff]alse* | *no | *off) ;;
-        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+        *) need --fault "names.cloud|value=$cloud_setting" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_setting" \
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_setting" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 
@@ -14267,6 +14755,7 @@ allows_more_addresses() {
 # be its own. The input lines are as for want_hosts.
 list_foreign_hosts() {
     awk '
+        # node[NAME] is "SHORT-NAME DESCRIBED-ADDRESS", for both names of a node.
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
         {
             sub(/[#\r].*/, "")
@@ -14332,21 +14821,23 @@ new_hosts() {
     extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
         -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
+        # By address: ours has the described line, short its short name, and canonical a pattern for its first name.
+        # By name: address has the described address, and is_mapped marks a name that an earlier line gives it to.
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
-        function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", tolower(single) ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            if (index(" " future, " " there "/")) return 1
+        function may_stay(name, listed, wanted,    line, word) {
+            if (single != "" && index(name ".", tolower(single) ".") == 1 || listed ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(listed) " ")) return 0
+            if (index(" " future, " " listed "/")) return 1
             while (future == "" && ("ip -o address show scope global" | getline line) > 0)
                 if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
+            return (name in is_mapped) || (listed in is_own) || (listed ~ /:/) != (wanted ~ /:/)
         }
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
             # If no domain is described, any domain is accepted.
-            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            canonical[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
             short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
         }
@@ -14355,30 +14846,33 @@ new_hosts() {
         $0 == "# BEGIN " tag, $0 == "# END " tag {
             # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
             # $extra_hosts have a tab.
-            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
-            is_half = $0 != "# END " tag
+            is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
+            if (is_member_line && !(tolower($3) in address)) member_lines = member_lines $0 "\n"
+            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_mapped[tolower($i)]
+            is_unclosed = $0 != "# END " tag
             next
         }
+        # An entry outside our block loses the names that must not have its address.
         NF && !/^[ \t]*#/ {
-            left = ""
+            kept_names = ""
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
                 wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
+                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) kept_names = kept_names " " $i
+                if (wanted == $1) { is_mapped[tolower($i)]; is_outside_block[$1, tolower($i)] }
             }
             # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
-            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
-            if (left == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
+            if (!seen[$1]++ && ($1 in canonical) && (tolower(kept_names) " ") ~ canonical[$1]) has_canonical_name[$1]
+            has_lost_names = split(kept_names, word, " ") < i - 2
+            if (has_lost_names) $0 = $1 kept_names (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (kept_names == "") next
+            if ($1 !~ /^(127[.].*|::1)$/) is_after_block = 1
         }
-        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
+        { text[is_after_block + 0] = text[is_after_block + 0] $0 "\n" }
         END {
-            if (is_half) exit 1
-            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
+            if (is_unclosed) exit 1
+            for (ip in has_canonical_name) if ((ip, short[ip]) in is_outside_block) ours[ip] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
-            block = block still ENVIRON["extra"]
+            block = block member_lines ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", text[0] block text[1]
         }' part=want - part=have "$(existing /etc/hosts)"
@@ -14386,11 +14880,11 @@ new_hosts() {
 
 # expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
 expect_names() {
-    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
+    while read -r name_address name_fqdn name_short && [ -n "$name_short" ]; do
         expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
         "$name_short resolves to $name_address, and back" 5 \
             "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
-            resolves "$name_short" "$name_address" "$name_whole"
+            resolves "$name_short" "$name_address" "$name_fqdn"
     done
 }
 
@@ -14442,14 +14936,15 @@ resolves_to_own() {
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     read_pve_version
+    # On another OS release, no major version is accepted.
     # shellcheck disable=SC2254 # match as a pattern
-    case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    case $release in $2) accepted_majors=${3:-${pve_version%%.*}} ;; *) accepted_majors='' ;; esac
     report_planned_stops
-    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    if report_upgrade is_word "${pve_version%%.*}" "$accepted_majors"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. A new node needs the same release as its cluster: install that on it, or upgrade the cluster before you describe the node (docs/update.md). If all nodes run this system, correct the target; to list them: pvegen targets" \
-        is_word "${pve_version%%.*}" "$release_fits"
+        is_word "${pve_version%%.*}" "$accepted_majors"
 }
 
 # need_proxmox_ve: ends the run unless Proxmox VE is installed, because the advice of all other checks would mislead.
@@ -14512,9 +15007,10 @@ is_managed_by_dpkg() {
 # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
 query_packages() {
     # A step of the site's own may install packages without "run".
-    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
+    if ! has_answer packages || is_applying; then
         package_records='' queried_packages=''
     fi
+    # Keep only the new names in the arguments.
     for queried_package in "$@"; do
         shift
         if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi
@@ -14588,6 +15084,8 @@ want_time_service() {
             loaded-*) time_off="$time_off $unit" ;;
         esac
     done
+
+    # Choose the first running service, or else the first enabled one, or else the first installed one.
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need --fault 'time.service' 'no time service is available' \
@@ -14598,6 +15096,7 @@ want_time_service() {
     want_units required run "$time_service"
     settle "$time_service" systemctl restart "$time_service"
     if [ "$phase" = need ]; then return 0; fi
+
     for time_unit in $time_running $time_enabled; do
         if [ "$time_unit" = "$time_service" ]; then continue; fi
         time_verbs='disable stop'
@@ -14623,16 +15122,16 @@ END
 
 # want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE".
 want_time_serving() {
-    serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
-    case $1:$serving_lines in
-        *:) want_no_time_serving "$1" "$2" ;;
-        chrony:* | chronyd:*)
-            warn_of_own_clock "$2"
-            if ! may_set_hardware_clock "$2"; then serving_lines=$(printf '%s\n' "$serving_lines" | sed '/^rtc/d'); fi
-            want_serving_block "$2" "$serving_lines"
-            ;;
-        *) if [ "$phase" = want ]; then note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $1 manually, or replace it with chrony."; fi ;;
-    esac
+    serving_unit=$1 serving_file=$2 serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
+    if [ -z "$serving_lines" ]; then
+        want_no_time_serving "$serving_unit" "$serving_file"
+    elif is_word "$serving_unit" 'chrony chronyd'; then
+        warn_of_own_clock "$serving_file"
+        may_set_hardware_clock "$serving_file" || serving_lines=$(printf '%s\n' "$serving_lines" | sed '/^rtc/d')
+        want_serving_block "$serving_file" "$serving_lines"
+    elif [ "$phase" = want ]; then
+        note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $serving_unit manually, or replace it with chrony."
+    fi
 }
 
 # warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.
@@ -14731,6 +15230,10 @@ report_upgrade() {
 
 # --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
 # so only the nodes know them: the first node has its last script, and the cluster has a record
+#
+# objects/dropped.awk compares those with $described_objects, and prints lines "VERDICT NAME". This file uses:
+#   deleted   it was applied, and is no longer described      access   such an object still gives access
+#   stays     any other dropped object that remains           takeover, found   it existed before it was described
 
 # shellcheck disable=SC2016 # awk text
 awk_object_names='
@@ -14779,6 +15282,7 @@ awk_dropped_objects='
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
 #   gone STEP NAME       such an object no longer exists, and leaves the record
+#   disabled NAME        such a user still exists, but is disabled
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
@@ -14837,7 +15341,10 @@ function read_entry(line,    field, name, items, count, i) {
     split(line, field, ":")
     name = field[1] "/" field[2]
     Exists[name] = 1
-    if (field[1] == "user") IsEnabled[name] = field[3] !~ /^0?$/ && !has_expired(field[4])
+    if (field[1] == "user") {
+        IsDisabled[name] = field[3] ~ /^0?$/
+        IsEnabled[name] = !IsDisabled[name] && !has_expired(field[4])
+    }
     if (field[1] == "token") {
         IsEnabled[name] = !has_expired(field[3])
         HasOwnPermissions[name] = field[4] !~ /^0?$/
@@ -15001,6 +15508,7 @@ function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
     if (!(name in IsDescribed)) {
         if (is_absent(name)) print "gone", get_step(name), name
+        if (IsDisabled[name] && !is_excepted(name)) print "disabled", name
         if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
@@ -15130,7 +15638,8 @@ has_described_objects() {
     [ -n "${described_objects+set}" ]
 }
 
-# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts of the awk program above.
+# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts. The objects of that step, or of all, count as
+# applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
     recorded_objects=''
@@ -15142,7 +15651,7 @@ judge_dropped_objects() {
         printf '= %s\n%s\n' described "$described_objects" last "$last_objects" recorded "$recorded_objects" |
             awk '$1 == "=" { source = $2; next } { print source, $0 }'
         if [ "${1:-}" = access ]; then printf '%s\n' "${described:-}" | tr ' ' '\n' | sed -n 's|^sync/|handled &|p'; fi
-        if [ "${phase:-} $call" = 'want apply' ] && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
+        if is_applying && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
         read_realm_user_record | sed 's/^/applied /'
         if [ -n "$planned_changes${approved_plan:-}" ]; then
             printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
@@ -15189,6 +15698,16 @@ find_dropped_objects() {
     dropped_objects=$(printf '%s\n' "$dropped_verdicts" | sed -n '/^access /p; /^stays /p')
 }
 
+# list_dropped_objects: prints those verdicts.
+list_dropped_objects() {
+    printf '%s\n' "${dropped_objects:-}"
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    if [ -n "${dropped_objects:-}" ]; then list_dropped_objects | sed -n 's/^access //p'; fi
+}
+
 # explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.
 explain_dropped_objects() {
     set -- "$(printf '%s\n' "$dropped_objects" | awk '
@@ -15217,10 +15736,16 @@ warn_of_dropped_objects() {
 
 # --- The record of described keys, which lets a later script unset the options that it no longer describes
 
-# record_applied_keys: replaces the recorded keys of the objects that the step has applied. $applied_keys has a line
-# "OBJECT" for each of them, and "OBJECT OPTION" for each key.
+# add_applied_keys OBJECT KEYS FUNCTION: notes an applied object, and a line "OBJECT OPTION" for each of its keys.
+# FUNCTION adds the checksums of their values. It is an argument, because the runtime must not name one of a chapter.
+add_applied_keys() {
+    applied_keys=${applied_keys:-}$1$line_break$2
+    if [ -n "$2" ]; then checksum_printer=$3; fi
+}
+
+# record_applied_keys: replaces the recorded keys of the objects that the step has applied.
 record_applied_keys() {
-    if [ "$phase $call" != 'want apply' ]; then return 0; fi
+    if ! is_applying; then return 0; fi
     objects_of_run=${objects_of_run:-}" ${described#"${built_in_objects:-}"}"
     set -- "${applied_keys:-}"
     applied_keys=''
@@ -15248,6 +15773,9 @@ print_record_without_keys() {
 }
 
 # --- What a plan says about the objects that pvegen has found, and about its removals
+#
+# $dropped_verdicts and $firewall_origins have "takeover STEP NAME" for an existing object that is applied for the first
+# time, and "found NAME" for a deleted one that began that way. $undoes_deletions is set if plans remove such objects.
 
 # shellcheck disable=SC2016 # awk text
 awk_removal_summary='
@@ -15320,7 +15848,7 @@ function print_removals(rank, are_found,    i, text) {
 }
 '
 
-# list_origins takeover|found: prints the verdicts of this kind, without their first word. See dropped.awk above.
+# list_origins takeover|found: prints the verdicts of this kind, without their first word.
 list_origins() {
     printf '%s\n' "${dropped_verdicts:-}" "${firewall_origins:-}" | sed -n "s/^$1 //p"
 }
@@ -15391,12 +15919,15 @@ read_described_lines() {
 }
 
 # --- The items in user.cfg that give access: users, tokens, memberships, permissions, and "user/NAME/enabled"
+#
+# An apply lists the items that it takes away, and $removed_access has those of earlier runs. Giving one back is a
+# return, which needs --take-back: track_return tests that. $makes is set on the node that applies the step.
 
 # read_present_access: sets $present_access to their names, each between line breaks. Fails if they cannot be read.
 read_present_access() {
     present_access=''
     pmxcfs_is_up && encoded_entries=$(print_encoded_user_entries) && pmxcfs_is_up || return 1
-    # At the time 0, no user has expired.
+    # The two awk programs fill Exists and IsEnabled. At the time 0, no user has expired.
     present_access=$line_break$(printf '%s\n' "$encoded_entries" | awk -v Now=0 "$awk_object_names$awk_dropped_objects"'
         END {
             for (Name in Exists) if (is_access_object(Name)) print Name
@@ -15417,7 +15948,8 @@ track_cluster_return() {
 
 # gives_access_to HOLDER: returns whether this run applies the items of this user, group or token.
 gives_access_to() {
-    [ "$step ${makes:-}" = 'access yes' ] && [ "${secret:-$1}" = "$1" ]
+    [ "$step" = access ] && [ -n "${makes:-}" ] || return 1
+    [ -z "${secret:-}" ] || [ "$secret" = "$1" ] # the "secret" command handles one object
 }
 
 # track_user_returns OBJECT WORD...: calls track_return for the items of a user or token with these words of want_thing.
@@ -15447,9 +15979,17 @@ track_membership_returns() {
 }
 
 # remember_present_access: keeps the items in $access_before_step, if this step of apply can take some away.
+# $applied_before_step gets the objects that earlier runs have applied.
 remember_present_access() {
-    if [ "$phase $call $makes" != 'want apply yes' ] || ! is_word "$step" 'access exclusive'; then return 0; fi
+    if ! is_applying || [ -z "$makes" ] || ! is_word "$step" 'access exclusive'; then return 0; fi
     if read_present_access; then access_before_step=$present_access; fi
+    applied_before_step=$(read_described_lines object)
+}
+
+# record_revoked_access: lists the items that the step has taken away since then.
+record_revoked_access() {
+    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
+    access_before_step=''
 }
 
 # list_revoked_access EARLIER-ITEMS: prints "access NAME [TIME]" for each formerly described item that the step has
@@ -15460,8 +16000,9 @@ list_revoked_access() {
         printf '%s\n' '= before' "$1" '= after' "$present_access" '= recorded'
         read_described_lines object
         printf '%s\n' '= described' "${described_objects:-}" "${described:-}" '= disabled' "${disabled_users:-}"
-        printf '%s\n' '= listed' "${removed_access:-}"
+        printf '%s\n' '= listed' "${removed_access:-}" '= applied' "${applied_before_step:-}"
     } | awk -v step="$step" -v is_repeated="${is_repeated_script:-}" '
+        # A line "= SET" starts each list of names.
         $1 == "=" { set = $2; next }
         { for (i = 1; i <= NF; i++) has[set, $i] }
         set == "recorded" && NF { recorded[$1] }
@@ -15472,15 +16013,29 @@ list_revoked_access() {
             for (user in disabled) {
                 name = user "/enabled"
                 if (!(("after", user) in has) || ("after", name) in has) continue
-                # A script that was applied before only corrects drift. A new user has had no access to lose.
+                # A script that was applied before only corrects drift.
                 if (("listed", name) in has && (is_repeated || !is_removed(name))) continue
-                print "access", name (("before", user) in has ? "" : " 0")
+                # A new user has had no access to lose, unlike one who was deleted manually.
+                is_new = !(("before", user) in has) && !(("applied", user) in has)
+                print "access", name (is_new ? " 0" : "")
             }
         }' | sort
 }
 
+# select_unlisted_disabled_users <VERDICTS: prints "access user/NAME/enabled" for each verdict "disabled" of
+# judge_dropped_objects that the cluster's list lacks. The others keep their dates.
+select_unlisted_disabled_users() {
+    { read_removed_access /etc/pve/pvegen-removals && cat; } | awk '
+        $1 ~ /^[0-9]+$/ { item = $3; is_listed[item] = 1 }
+        $1 == "disabled" { item = $2 "/enabled"; if (!(item in is_listed)) print "access", item }'
+}
+
 # --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
 # is known to be harmless
+#
+# SIGNS are the first characters ("-", "+", " ") of those lines of a diff that come from a description, and so hold no
+# secret. An "edited" file also has lines of others. $state_dir/written/PATH is the content that we wrote last, and
+# $state_dir/paths has a line "STEP SERVICE SHA-256 PATH" for each content.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_secrets='
@@ -15900,8 +16455,8 @@ print_described_copy() {
 may_need_filter() {
     case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
-        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
+        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
         *) return 1 ;;
     esac
     has_secret_name "$1"
@@ -15952,7 +16507,8 @@ is_generated_path() {
 # when a hook moves to the bridge.
 is_merged_file() {
     case $1:${2:-}:${3:-} in
-        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited) ;;
+        /etc/net/ifaces/*::*) ;; # without a mode
         *) return 1 ;;
     esac
 }
@@ -16032,7 +16588,7 @@ parse_corosync_conf() {
         conf_line=${conf_rest%%"$conf_newline"*}
         conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
-        conf_line=${conf_line%%[!!-~]*}
+        conf_line=${conf_line%%[!!-~]*} # up to the first character that is not printable ASCII
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
         case $conf_line in
             name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
@@ -16044,7 +16600,7 @@ parse_corosync_conf() {
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
             'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
-            '}')
+            '}') # at the end of a node, its addresses in $conf_rings become links
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
                     case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
                     conf_value=${conf_rings#*" ring${conf_link}_addr="}

@@ -18,7 +18,7 @@ export PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
 umask 077
 
 cluster='office'
-# Each node with its addresses.
+# Each node with its addresses, as NODE=ADDRESS,ADDRESS.
 nodes='pve1=192.168.10.11,192.168.20.11 pve2=192.168.10.12,192.168.20.12 pve3=192.168.10.13,192.168.20.13'
 copies=/var/lib/pvegen/$cluster/copies
 database=/var/lib/pve-cluster/config.db
@@ -110,6 +110,7 @@ diagnose() {
 }
 
 # --- Quorum without some nodes
+# survey_nodes sorts the other nodes into $off, $on (up, but without quorum) and $quorate.
 
 give_quorum() {
     survey_nodes
@@ -144,6 +145,8 @@ get_address_pattern() {
 }
 
 # --- Guests of a node that is off
+# take_guests sets the variables that the other functions print: $from is the dead node, $id the current guest, $disks
+# its disks that this node cannot reach, $replicas the nodes with copies of them, and $requested its HA state.
 
 # list_unreachable_disks CONFIGURATION: prints a guest's disks that this node cannot reach, on one line.
 list_unreachable_disks() {
@@ -210,6 +213,7 @@ warn_of_overwritten_disks() {
         "replication overwrites the newer data on its disks. To save that first, disable their jobs: pvesr list; pvesr disable JOB"
 }
 
+# take_guests NODE [ID...]: prints how each guest of the dead node can be recovered, and moves the named ones here.
 take_guests() {
     from=$1 released='' replicated=''
     shift
@@ -220,13 +224,15 @@ take_guests() {
     for id in "$@"; do
         [ "$(find_guest_node "$id")" = "$from" ] || refuse "$from has no guest $id."
     done
+
     for conf in $(list_guest_configs "$from"); do
         id=${conf##*/} kind=${conf%/*} tool=qm
         id=${id%.conf} kind=${kind##*/}
         [ "$kind" = qemu-server ] || tool=pct
-        disks=$(list_unreachable_disks "$conf") replicas=$(list_replication_targets "$id" | tr '\n' ' ') since=''
+        disks=$(list_unreachable_disks "$conf")
+        replicas=$(list_replication_targets "$id" | tr '\n' ' ') replica_note=''
         if [ -n "$disks" ] && is_among "$here" "$replicas"; then
-            disks='' since=', with its disks as they were at the last replication'
+            disks='' replica_note=', with its disks as they were at the last replication'
             replicated="$replicated $id"
         fi
         # PVE/HA/Manager.pm: a disabled or ignored resource stays on its node; a stopped one moves, but is not started.
@@ -246,9 +252,9 @@ take_guests() {
         elif is_among "$id" "$*"; then
             [ -z "$blocker" ] || release_from_ha "$guest_kind:$id" || exit 1
             mv "$conf" "/etc/pve/nodes/$here/$kind/" || exit 1
-            say "$id  is here now$since. Start it: $tool start $id"
+            say "$id  is here now$replica_note. Start it: $tool start $id"
         else
-            say "$id  can start here$since: sh dead_cluster.sh guests $from $id"
+            say "$id  can start here$replica_note: sh dead_cluster.sh guests $from $id"
         fi
     done
     [ -z "$replicated" ] || warn_of_overwritten_disks
@@ -323,6 +329,8 @@ unpack() {
 }
 
 # --- The conditions of a restore
+# $copy is the folder of the chosen copy, and NAME the argument that has selected it. $nodes has NODE=ADDRESSES for each
+# described node. load_corosync_conf sets $corosync_cluster and $corosync_nodes.
 
 # refuse_other_host: refuses a machine that cannot be a described node.
 refuse_other_host() {
@@ -530,7 +538,7 @@ parse_corosync_conf() {
         conf_line=${conf_rest%%"$conf_newline"*}
         conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
-        conf_line=${conf_line%%[!!-~]*}
+        conf_line=${conf_line%%[!!-~]*} # up to the first character that is not printable ASCII
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
         case $conf_line in
             name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
@@ -542,7 +550,7 @@ parse_corosync_conf() {
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
             'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
-            '}')
+            '}') # at the end of a node, its addresses in $conf_rings become links
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
                     case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
                     conf_value=${conf_rings#*" ring${conf_link}_addr="}
@@ -871,9 +879,12 @@ list_migration_obstacles() {
         done
         print_guest_lines "$1"
     } | awk -v node="$2" "$awk_properties"'
+        # The lines are "storage ID TYPE SHARED ENABLED NODES", "replication JOB VMID TARGET",
+        # "pci|usb|directory MAPPING TYPE KEY VALUE", and then the configuration of the guest.
         $1 == "storage" {
             type[$2] = $3
-            if (!$5 || $6 != "-" && !index("," $6 ",", "," node ",")) absent[$2] = 1; else if ($4) shared[$2] = 1
+            is_on_node = ($6 == "-" || index("," $6 ",", "," node ","))
+            if (!$5 || !is_on_node) absent[$2] = 1; else if ($4) shared[$2] = 1
         }
         $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
         $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
@@ -881,7 +892,8 @@ list_migration_obstacles() {
     '"$awk_guests$awk_obstacles"
 }
 
-# awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest. Key is its name, $0 its value, and
+# Section its snapshot, or "-" for the current configuration.
 # shellcheck disable=SC2016 # awk text
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }

@@ -50,6 +50,11 @@ node_script=$(dirname "$0")/$here.sh
 
 # --- State-changing functions
 
+# The actions of a node's update, in their order: guests, packages, reboot and back. Each records its changes as notes,
+# the lines of the lock file, so that "back" can revert them. $kind is what the node needs: "small" updates keep the
+# guests running, "upgrade" is the next release, and "repair" an unfinished installation; see describe_packages.
+# "refuse" exits before any change, and "fail" after one.
+
 # run_guests: checks that the cluster can spare this node, then takes the guests off it.
 run_guests() {
     require_other_nodes
@@ -131,7 +136,7 @@ run_reboot() {
     boot_problem=$(describe_boot_problem "$(get_next_kernel)")
     [ -z "$boot_problem" ] ||
         fail "$here was not rebooted: $boot_problem" '' "To return the guests first: $(format_command back)"
-    if has_ha && would_lose_quorum; then
+    if has_ha && may_lose_quorum; then
         suspend_ha || fail 'Could not stop the HA services.' '' \
             "To start them again and cancel the update: $(format_command back)"
     fi
@@ -143,7 +148,10 @@ run_reboot() {
 
 # set_noout: a flag that the administrator has set is not noted, and so is kept.
 set_noout() {
-    if has_ceph && ! has_noout_flag; then
+    has_ceph || return 0
+    # Without an answer, it is unknown whether the flag is the administrator's.
+    osd_map=$(list_osd_map) || return 1
+    if ! say "$osd_map" | select_value flags | grep -q -w noout; then
         add_notes changed noout
         run call_ceph osd set noout
     fi
@@ -191,7 +199,7 @@ run_back() {
 
 # run COMMAND...: prints the command and runs it, without access to the standard input.
 run() {
-    if [ "$1 ${2:-}" = "on_node $here" ]; then
+    if [ "$1" = on_node ] && [ "${2:-}" = "$here" ]; then
         shift 2
     fi
     print_marker begin
@@ -303,6 +311,10 @@ apply_step() {
     fi
 }
 
+# Moving guests off this node and back. A guest is "TOOL ID", where TOOL is qm or pct. The noted guests are those that
+# were running here. A PLAN has a line "TOOL ID METHOD TARGETS TEXT" for each guest. The methods are migrate, shutdown,
+# ha-migrate (HA selects the target), ha-request (this script does) and ha-shutdown. $off and $force are the options.
+
 # evacuate_guests PLAN: carries out the result of plan_guests, and fails if a guest still runs on this node.
 evacuate_guests() {
     move_guests_away "$1"
@@ -315,7 +327,7 @@ evacuate_guests() {
 # move_guests_away PLAN: migrations come first where possible, because they may need a guest that is shut down.
 move_guests_away() {
     carry_out_plan "$1" migrate
-    staying_guests=$(say "$1" | awk '$3 ~ /shutdown$/' | filter_guests is_local_guest)
+    staying_guests=$(say "$1" | awk '{ method = $3 } method ~ /shutdown$/' | filter_guests is_local_guest)
     # In maintenance mode HA would try forever to migrate the guests that cannot leave, so they stop before it.
     if say "$1" | grep -q '^[a-z]* [0-9]* ha-shutdown '; then
         have_guests_left "$1" migrate && shut_down_in_order "$staying_guests" || return 1
@@ -365,6 +377,7 @@ migrate_guest() {
 
 # request_migration SOURCE TOOL ID TARGET: a container cannot move while it runs, so it is restarted.
 request_migration() {
+    # 180 seconds are the default timeout.
     if [ "$2" = pct ] && [ "$(get_shutdown_timeout pct "$3")" != 180 ]; then
         run on_node "$1" pct migrate "$3" "$4" --restart --timeout "$(get_shutdown_timeout pct "$3")"
     elif [ "$2" = pct ]; then
@@ -443,6 +456,9 @@ return_guests() {
     fi
 }
 
+# Stopping and starting guests by their option "startup". GUESTS has a line "TOOL ID" for each, where TOOL is qm or pct.
+# A group is the guests with the same order. Notes are the lines of the lock file, which a later run reads.
+
 # shut_down_in_order GUESTS: shuts down one group after the other, on any node. It fails if a guest keeps running, and
 # then leaves the remaining groups alone, because that guest may need them.
 shut_down_in_order() {
@@ -500,8 +516,8 @@ start_group() (
     while [ -n "$waiting_guests" ]; do
         wait_for 300 "the storages of $(say "$waiting_guests" | format_guests)" find_ready_guests "$waiting_guests" ||
             ready_guests=$waiting_guests
-        say "$ready_guests" | while read -r tool id; do
-            start_guest "$tool" "$id" </dev/null
+        say "$ready_guests" | while read -r ready_tool ready_id; do
+            start_guest "$ready_tool" "$ready_id" </dev/null
         done
         waiting_guests=$(say "$waiting_guests" | grep -v -x -F -e "$ready_guests")
     done
@@ -525,6 +541,9 @@ start_guest() {
         sleep "$startup_delay"
     fi
 }
+
+# The action "stop". It records each change as a note, a line in the file $lock, so that "start" can revert it.
+# ANSWERS and assessments are the nodes' lines "guest TOOL ID" (it is running), "warning TEXT" and "obstacle TEXT".
 
 run_stop() {
     require_no_update
@@ -629,14 +648,16 @@ stop_this_node() {
 # set_noout_of_node: the global flag would also keep Ceph from repairing the failures of other nodes.
 set_noout_of_node() {
     has_ceph || return 0
-    unflagged_osds=$(list_host_osds "$here" | grep -v -x -F -e "$(list_noout_osds)") || return 0
+    own_osds=$(list_host_osds "$here" | grep .) || return 0
+    flagged_osds=$(list_noout_osds) || fail_to_stop 'Could not read the noout flags. See: ceph -s'
+    unflagged_osds=$(say "$own_osds" | grep -v -x -F -e "$flagged_osds") || return 0
     add_notes osd "$unflagged_osds"
     # shellcheck disable=SC2086 # one argument for each OSD
     run call_ceph osd set-group noout $unflagged_osds || fail_to_stop 'Could not set the noout flag. See: ceph -s'
 }
 
 prevent_fencing() {
-    if would_lose_quorum && { has_ha || ! are_watchdogs_released; }; then
+    if may_lose_quorum && { has_ha || ! are_watchdogs_released; }; then
         suspend_ha || fail_to_stop 'Could not stop the HA services.'
         wait_for_watchdogs
     elif is_ha_active && ! is_in_maintenance; then
@@ -680,7 +701,7 @@ shut_down_cluster() {
     exec >>"$stop_log" 2>&1
     if is_quorate; then
         shut_down_all_guests
-        set_noout_of_cluster
+        set_noout || say 'Warning: could not set the noout flag. Ceph may move data if some nodes return late.'
     fi
     if is_clustered && ! is_ha_disarmed; then
         stop_ha_services || fail_to_stop 'Could not stop the HA services.'
@@ -711,14 +732,6 @@ shut_down_all_guests() {
     print_marker 'done' guests
 }
 
-set_noout_of_cluster() {
-    has_ceph || return 0
-    # Without an answer, it is unknown whether the flag is the administrator's.
-    if ! list_osd_map >/dev/null || ! set_noout; then
-        say 'Warning: could not set the noout flag. Ceph may move data if some nodes return late.'
-    fi
-}
-
 # unmount_cephfs: that would hang once the monitors are off. pvestatd would mount it again.
 unmount_cephfs() {
     has_ceph && read_storages | grep -q '^[^ ]* cephfs ' || return 0
@@ -738,6 +751,9 @@ power_off_nodes() {
     wait_for 900 "$(say "$1" | join_lines ', ') to shut down" are_nodes_offline "$1" ||
         fail_to_stop "These nodes are still running: $(list_nodes online | join_lines ', ')"
 }
+
+# The action "start". The file $lock has the notes of "stop": the nodes and guests that were running, "changed WHAT" for
+# each setting to revert, and "released" once all guests were off. $force skips waits, and accepts missing nodes.
 
 # run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
 run_start() {
@@ -843,7 +859,8 @@ require_noted_nodes() {
     fi
 }
 
-# finish_start UNRETURNED: deletes the notes, unless something is left to do.
+# finish_start UNRETURNED: deletes the notes, unless something is left to do. UNRETURNED names the guests that could not
+# be migrated back, or is empty.
 finish_start() {
     if has_note 'changed disarm'; then
         wait_for 300 'HA to be armed' is_ha_armed || fail_on_silent_ha
@@ -877,6 +894,9 @@ clear_noout() {
     # shellcheck disable=SC2086 # one argument for each OSD
     run call_ceph osd unset-group noout $flagged_osds
 }
+
+# Changes to HA. Each is first recorded as a note in the lock file, such as "changed disarm", and only noted changes are
+# reverted. The CRM is the cluster's HA manager, and the LRM its agent on each node. TOOL is qm or pct.
 
 # enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
 enter_maintenance() {
@@ -988,6 +1008,10 @@ resume_ha() {
     fi
 }
 
+# Running APT. $source_dir is the medium, if there is one. During an upgrade, the next release's sources are staged in
+# $staged_sources; the files $upgrade_started and $upgrade_paused mark its progress. $kind is what the node needs, such
+# as "upgrade", "repair" (of an unfinished installation) or "!" (an error); see describe_packages.
+
 # call_apt get|cache ARGUMENT...: runs apt-get or apt-cache, one at a time, with the sources that apply to this run.
 call_apt() {
     program=apt-$1
@@ -1009,7 +1033,7 @@ call_apt() {
 download_packages() {
     say_as progress 'Downloading the packages ...'
     output=$(call_apt get -y --download-only dist-upgrade 2>&1) ||
-        fail "$(say "$output" | tail -n 5 | hide_credentials)" '' \
+        fail "$(select_download_errors "$output" | hide_credentials)" '' \
             'The download failed. Fix the error above, and run this command again.' \
             "To cancel the update: $(format_command back)"
     add_notes downloaded "${source_dir:-system}"
@@ -1070,7 +1094,10 @@ try_next_release() {
     # After a refusal they would hide the updates of the current release.
     trap 'holds_update_lock || rm -rf "$staged_sources"' EXIT
     trap 'exit 1' HUP INT TERM
-    stage_sources
+    if ! stage_sources; then
+        rm -rf "$staged_sources"
+        refuse "cannot write the APT sources of $suite to $staged_sources. Fix the error above."
+    fi
     read_package_state
     [ "$kind" = upgrade ] || refuse "this node cannot be upgraded to Proxmox VE $oldest_major: ${state#* }"
     say "$here: ${state#* }."
@@ -1087,13 +1114,15 @@ finish_staged_sources() {
     fi
 }
 
+# The installation on Debian. During an upgrade, APT uses the next release's sources in the folder $staged_sources.
+
 # install_packages: runs in the systemd unit. It asks no questions, and keeps modified configuration files.
 install_packages() {
     exec >>"$log" 2>&1
     export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none NEEDRESTART_MODE=l
     # An upgrade can be cancelled until all its packages are downloaded.
     call_apt get -y --download-only dist-upgrade || is_partly_installed || exit 1
-    [ ! -d "$staged_sources" ] || true >"$upgrade_started"
+    [ ! -d "$staged_sources" ] || true >"$upgrade_started" || exit 1
     dpkg --force-confdef --force-confold --configure -a
     call_apt get -y --fix-broken install || exit 1
     may_install_updates || exit 0
@@ -1107,10 +1136,10 @@ install_packages() {
 stage_sources() {
     for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources; do
         if [ -f "$file" ]; then
-            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '$4 ~ /^file:/')
+            media=$(read_apt_sources "$file" "$file" | awk -F '\t' '{ uris = $4 } uris ~ /^file:/')
             print_with_next_ceph "$file" | disable_apt_sources "$file" "$media" |
                 sed "s,$previous_suite/updates,$suite-security,g; s/$previous_suite/$suite/g" \
-                    >"$staged_sources/${file##*/}"
+                    >"$staged_sources/${file##*/}" || return 1
         fi
     done
 }
@@ -1118,17 +1147,18 @@ stage_sources() {
 # print_with_next_ceph FILE: prints the source file, with $ceph_release in the addresses of its Ceph repositories.
 print_with_next_ceph() {
     ceph_lines=$(list_apt_entries "$1" "$1" | classify_apt_sources "$suite" |
-        awk -F '\t' '$8 == "ceph" { print $2 "," $3 }')
+        awk -F '\t' '{ first_line = $2; last_line = $3; kind = $8 } kind == "ceph" { print first_line "," last_line }')
     sed "$(for range in $ceph_lines; do say "$range s,\\([^/]/ceph-\\)[a-z]*,\\1$ceph_release,g"; done)" "$1"
 }
 
 # activate_staged_sources: replaces the node's sources with them. The old files are kept as FILE.save.
 activate_staged_sources() {
     for file in "$staged_sources"/*; do
-        old=$(find /etc/apt/sources.list /etc/apt/sources.list.d -name "${file##*/}" 2>/dev/null)
-        if [ -n "$old" ]; then
-            cp -p "$old" "$old.save"
-            mv "$file" "$old"
+        old=/etc/apt/sources.list.d/${file##*/}
+        if [ "${file##*/}" = sources.list ] && [ ! -f "$old" ]; then old=/etc/apt/sources.list; fi
+        if [ -f "$old" ]; then
+            { cp -p "$old" "$old.save" && mv "$file" "$old"; } ||
+                fail "Cannot replace $old. Fix the error above, and run this command again."
         fi
     done
     rm -r "$staged_sources"
@@ -1330,7 +1360,7 @@ is_clustered() {
     [ -e /etc/corosync/corosync.conf ]
 }
 
-# query_api PATH [OPTION...]: prints the API's answer as flatten_json does.
+# query_api PATH [OPTION...]: prints a line for each value of the API's answer, such as "/0/type vzdump".
 query_api() {
     pvesh get "$@" --output-format json </dev/null | flatten_json
 }
@@ -1367,6 +1397,11 @@ would_lose_quorum() {
         END { exit !(votes["total"] - votes["own"] < votes["quorum"]) }'
 }
 
+# may_lose_quorum: the same, but also if corosync does not report the votes.
+may_lose_quorum() {
+    would_lose_quorum || { [ -n "$(list_other_nodes)" ] && [ -z "$(get_votes own)" ]; }
+}
+
 # has_booted: whether systemd has started all services, including the guests that start at boot.
 has_booted() {
     case $(systemctl is-system-running) in initializing | starting) false ;; *) true ;; esac
@@ -1396,8 +1431,9 @@ output_contains() {
 list_running_tasks() {
     tasks=$(query_api "/nodes/${1:-$here}/tasks" --source active) || return 1
     say "$tasks" | awk -F '[/ ]' '
-        $3 == "type" { type[$2] = $4 }
-        $3 == "status" && $4 == "RUNNING" { running[$2] = 1 }
+        { task = $2; key = $3; value = $4 }
+        key == "type" { type[task] = value }
+        key == "status" && value == "RUNNING" { running[task] = 1 }
         END { for (task in running) if (type[task] !~ /^(vnc|spice|term)/) print type[task] }' | sort | join_lines ' '
 }
 
@@ -1442,7 +1478,7 @@ require_quiet_cluster() {
 
 # require_other_nodes: refuses unless the other nodes can take over from this one.
 require_other_nodes() {
-    survey_nodes
+    survey_nodes # sets $unreachable_nodes and $older_nodes
     require_no_other_update
     [ -z "$unreachable_nodes" ] || refuse "these nodes are offline or unreachable by SSH:$unreachable_nodes"
     if [ -z "$off" ] && [ -n "$older_nodes" ]; then
@@ -1498,6 +1534,8 @@ refuse_other_cluster() {
     refuse "this update.sh was built for $cluster, but $1. Use the scripts that were built for this node."
 }
 
+# Reading the notes, the lines of the file $lock. take_update_lock and take_stop_lock list them.
+
 holds_update_lock() {
     [ -e "$lock" ]
 }
@@ -1534,11 +1572,15 @@ is_evacuated() {
     holds_update_lock && { has_note evacuated || ! has_note 'format 2'; }
 }
 
+# The state of guests. A guest is "TOOL ID", where TOOL is qm or pct. Notes are lines of the lock file. They name the
+# guests that were running at the start (the noted guests), and each process that got a shutdown request.
+
 # list_running_guests: prints "qm ID MEMORY" or "pct ID MEMORY" for each guest of this node that is not stopped, or
 # that HA is about to start or migrate. If the guests cannot be listed, one may be running: its ID is "?".
 list_running_guests() {
     {
-        # A VM without a name is called "VM 100", so the columns are counted from the end.
+        # A VM without a name is called "VM 100", so the columns are counted from the end: STATUS MEMORY DISK PID.
+        # After a failure, an empty heading and a row for the unknown guest follow.
         { qm list </dev/null || say '' '? ? unknown 0 ? ?'; } |
             awk 'NR > 1 && $(NF - 3) != "stopped" { print "qm", $1, $(NF - 2) }'
         { pct list </dev/null || say '' '? running'; } | awk 'NR > 1 && $2 == "running" { print "pct", $1 }'
@@ -1676,11 +1718,16 @@ format_guests() {
 
 # Guests start in ascending order of their option "startup", and those without an order last. They stop in reverse
 # (get_start_stop_list in PVE::API2::Nodes). A group is the guests with the same order.
+# A guest is "TOOL ID", where TOOL is qm or pct. The noted guests are those that were running when the update began.
 
 # get_startup_setting TOOL ID order|up|down DEFAULT: follows pve_parse_startup_order in PVE::JSONSchema.
 get_startup_setting() {
-    get_guest_option "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" startup | tr , '\n' |
-        sed -n -e 's/^[0-9]/order=&/' -e "s/^$3=0*\([0-9][0-9]*\)\$/\1/p" | tail -n 1 | grep . || say "$4"
+    startup_key=$3 startup_default=$4
+    startup_config=$(format_config_path "$1" "$2" "$(find_guest_node "$2")")
+    # The option looks like "order=2,up=30". A bare number is the order, and the last value of a key counts.
+    get_guest_option "$startup_config" startup | tr , '\n' |
+        sed -n -e 's/^[0-9]/order=&/' -e "s/^$startup_key=0*\([0-9][0-9]*\)\$/\1/p" |
+        tail -n 1 | grep . || say "$startup_default"
 }
 
 # get_shutdown_timeout TOOL ID: a short "down" is meant to force the guest off early, which this script never does.
@@ -1723,6 +1770,7 @@ filter_guests() {
     done
 }
 
+# is_local_guest TOOL ID: this and the next tests are for filter_guests, so they take TOOL even if they do not use it.
 is_local_guest() {
     [ "$(find_guest_node "$2")" = "$here" ]
 }
@@ -1749,7 +1797,7 @@ needs_start() {
 list_early_guests() (
     postponed_order=''
     list_noted_guests | filter_guests is_local_guest | add_startup_order | while read -r order tool id; do
-        if [ "${postponed_order:-$order}" != "$order" ]; then
+        if [ -n "$postponed_order" ] && [ "$order" != "$postponed_order" ]; then
             continue
         elif is_ha_guest "$id" && is_in_maintenance; then
             postponed_order=$order
@@ -1786,6 +1834,8 @@ are_storages_ready() {
 
 # "stop" keeps its notes in the folder of the update lock until "start" has finished: in NODE.stop, or in
 # all_nodes.stop. No node has such a name, so an older update.sh takes the file for another node's lock, and refuses.
+# A note is a line that names a running guest or node, or a change to revert. A guest is "TOOL ID", with qm or pct.
+# ANSWERS is the output of ask_nodes, and PLAN that of plan_guests: "TOOL ID METHOD TARGETS TEXT".
 
 # get_stopped_node: prints the node that "stop --node" has taken out of service, if there is one.
 get_stopped_node() {
@@ -2025,6 +2075,8 @@ verify_started_nodes() {
 
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
 # It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
+# With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. TOOL is qm or pct.
+# TARGETS is "-", or the possible nodes with commas. The functions below read $free_memory and $has_maintenance.
 plan_guests() {
     free_memory=$(list_free_memory)
     has_maintenance=$(can_use_maintenance && say yes)
@@ -2222,6 +2274,8 @@ confirm_plan() {
 
 # HA works asynchronously. Commands wait in /etc/pve/ha/crm_commands, and the manager publishes its state in
 # manager_status after each round, about every ten seconds (manage in PVE::HA::Manager).
+# The LRM is HA's agent on a node. A guest is "TOOL ID" here (qm 100), and a service or SID for HA (vm:100). Notes are
+# the lines of the lock file: the guests that were running, and this script's own changes, such as "changed disarm".
 
 format_ha_id() {
     case $1 in qm) say "vm:$2" ;; *) say "ct:$2" ;; esac
@@ -2335,7 +2389,8 @@ list_ha_obstacles() {
     # Node affinity also blocks the nodes that are merely not preferred, but only while a preferred one is available
     # (get_resource_motion_info in PVE::HA::Helpers).
     say "$precondition" | list_blocked_nodes |
-        awk '$2 != "node-affinity" { print $1, "is excluded by an HA rule for " $3 }'
+        awk '{ node = $1; cause = $2; sid = $3 }
+            cause != "node-affinity" { print node, "is excluded by an HA rule for " sid }'
 }
 
 # query_precondition TOOL ID: prints the migration precondition. Containers have one only from Proxmox VE 9 on.
@@ -2348,7 +2403,7 @@ query_precondition() {
 }
 
 # list_blocked_nodes <PRECONDITION: prints "NODE CAUSE SID" for each node to which HA refuses a requested migration.
-# The key has underscores for VMs, and hyphens for containers.
+# It reads "/not_allowed_nodes/NODE/blocking-ha-resources/INDEX/KEY VALUE". For containers, the first key has hyphens.
 list_blocked_nodes() {
     awk '
         split($1, path, "/") == 6 && path[2] ~ /^not.allowed.nodes$/ && path[4] == "blocking-ha-resources" {
@@ -2429,8 +2484,9 @@ has_ha_settled() {
 list_ha_transitions() {
     ha_services=$(read_ha_services) || return 1
     say "$ha_services" | awk -v here="$here" -v noted="$(list_noted_guests | join_lines ' ')" '
-        !NF || $3 ~ /^(started|stopped|error)$/ { next }
-        $2 "" == here || $4 "" == here || index(noted " ", " " substr($1, 4) " ") { print $1, $3, $5 }'
+        { service = $1; node = $2; state = $3; target = $4; uid = $5; id = substr(service, 4) }
+        !NF || state ~ /^(started|stopped|error)$/ { next }
+        node "" == here || target "" == here || index(noted " ", " " id " ") { print service, state, uid }'
 }
 
 list_busy_ha_guests() {
@@ -2471,6 +2527,7 @@ describe_ceph_problem() {
         return
     fi
     say "$ceph_status" | awk '
+        # The records: health RATING, manager true|false, check CODE MESSAGE, pgs CATEGORY COUNT STATE.
         $1 == "health" { health = $2 }
         $1 == "manager" { has_manager = ($2 == "true") }
         $1 == "check" && $2 ~ /^((MON|OSD)_DOWN|FS_DEGRADED)$/ { down = substr($0, length($1 $2) + 3) }
@@ -2526,22 +2583,31 @@ require_ceph_can_spare_node() {
 # require_ceph_ok_to_stop: asks Ceph about each daemon of this node. A degraded Ceph can pass.
 require_ceph_ok_to_stop() {
     has_ceph && [ -n "$(list_other_nodes)" ] || return 0
-    # The command fails for a node that has never had an OSD.
-    osds=$(list_host_osds "$here")
+    # The status is 2 (ENOENT) for a node that has never had an OSD.
+    osds=$(list_host_osds "$here") || [ $? -eq 2 ] || refuse_unless_ceph_is_down
+    monitors=$(list_ceph_monitors) || refuse_unless_ceph_is_down
+    daemons=$(list_ceph_daemons) || refuse_unless_ceph_is_down
     # shellcheck disable=SC2086 # one argument for each OSD
     if [ -n "$osds" ] && ! call_ceph osd ok-to-stop $osds >/dev/null; then
         refuse_for_ceph 'some Ceph data would be unavailable without this node' \
             'Check size and min_size: ceph osd pool ls detail'
     fi
-    if list_ceph_monitors | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
+    if say "$monitors" | cut -d ' ' -f 1 | grep -q -x -F -e "$here" &&
         ! call_ceph mon ok-to-stop "$here" >/dev/null 2>&1; then
         refuse_for_ceph 'the Ceph monitors would lose their quorum without this node' 'Add monitors: pveceph mon create'
     fi
-    metadata_servers=$(list_ceph_daemons | select_value "mds $here")
+    metadata_servers=$(say "$daemons" | select_value "mds $here")
     # The node that was updated before this one needs some seconds to provide its standby again.
     if [ -n "$metadata_servers" ] && ! wait_for 30 'a standby metadata server' can_stop_metadata_servers; then
         refuse_for_ceph 'CephFS needs this node: no other node has a standby metadata server' \
             'Start one, or: pveceph mds create'
+    fi
+}
+
+# refuse_unless_ceph_is_down: a failed query must not skip a check. If Ceph is down, a stop cannot make it worse.
+refuse_unless_ceph_is_down() {
+    if list_ceph_status >/dev/null; then
+        refuse 'Ceph did not list the daemons of this node. Run this command again, or see: ceph -s'
     fi
 }
 
@@ -2551,9 +2617,8 @@ can_stop_metadata_servers() {
     call_ceph mds ok-to-stop $metadata_servers >/dev/null 2>&1
 }
 
-has_noout_flag() {
-    list_osd_map | select_value flags | grep -q -w noout
-}
+# Comparing verify before and after an update. The earlier failures are notes, lines of the lock file; the note
+# "format 2" shows that the update has begun. A failure's ID is its message key, with "|" before each value.
 
 # list_verify_failures [SCRIPT]: runs the node's own script, by default the one beside this script. Prints "STEP: TEXT"
 # for each failure, followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the
@@ -2694,6 +2759,7 @@ confirm_unfinished_installation() {
 #   medium     unknown until the medium is mounted
 #   !          an error that the administrator has to fix
 # "-first" is appended on a node that has yet to be upgraded: these updates must precede any upgrade.
+# $kind is this node's latest KIND. $source_dir is the medium, and $staged_sources has the next release's APT sources.
 describe_packages() {
     if is_installing; then
         say 'repair packages are being installed'
@@ -2744,7 +2810,9 @@ may_install_updates() {
     if is_evacuated || { [ -e "$upgrade_started" ] && [ ! -e "$upgrade_paused" ]; }; then
         return 0
     fi
-    holds_update_lock && ! needs_evacuation "$(call_apt get -s dist-upgrade | list_changed_packages)"
+    holds_update_lock || return 1
+    simulation=$(call_apt get -s dist-upgrade) || return 1
+    ! needs_evacuation "$(say "$simulation" | list_changed_packages)"
 }
 
 # list_changed_packages: reads APT's simulation, and prints the packages that it installs or removes.
@@ -2763,7 +2831,9 @@ get_other_sources() {
 
 # refresh_package_lists: once the packages are downloaded, the rest of the update works without the repositories.
 refresh_package_lists() {
-    refresh_output=$(call_apt get -o APT::Update::Error-Mode=any update 2>&1)
+    # All media have one address, but the enterprise repository has another label than the public one.
+    refresh_output=$(call_apt get ${source_dir:+-o Acquire::AllowReleaseInfoChange::Label=true} \
+        -o APT::Update::Error-Mode=any update 2>&1)
     refresh_status=$?
     say "$refresh_output"
     has_note "downloaded ${source_dir:-system}" && return 0
@@ -2780,12 +2850,22 @@ describe_apt_error() {
         *' 401 '*) advice=' It needs a subscription or a password: run "pvesubscription set KEY", or disable it.' ;;
         *) advice=$(print_download_advice "$1") ;;
     esac
+    advice=$advice$(explain_medium_error "$1")
     # Without a subscription this repository cannot work, whichever error comes first.
     if [ "${url%%.*}" = enterprise ] && ! output_contains 'status: active' pvesubscription get; then
         advice=' It needs a subscription, and this node has no active one. With a key, run "pvesubscription set KEY".'
         advice="$advice Otherwise set proxmox = \"no-subscription\" in [packages], and run: pvegen apply"
     fi
     say "apt-get fails: ${error%.}.${files:+ This repository is configured in $files.}$advice" | hide_credentials
+}
+
+# select_download_errors OUTPUT: prints the files that APT could not fetch, with the cause; or else its last lines.
+select_download_errors() {
+    say "$1" | grep -m 5 -e 'Failed to fetch ' || say "$1" | tail -n 5
+    case $1 in
+        *'Failed to fetch file:'*'Hash Sum mismatch'*) say 'The medium is damaged. Make it again.' ;;
+        *) ;;
+    esac
 }
 
 # print_download_advice OUTPUT: prints a space and the advice, if a date or the proxy may have caused APT's errors.
@@ -2823,38 +2903,39 @@ list_kept_back_packages() {
 
 # classify_updates OUTPUT NOTICES ERRORS: does the work of describe_packages, from APT's simulation of the update.
 classify_updates() {
-    changed=$(say "$1" | list_changed_packages)
+    update_simulation=$1 update_notices=$2 update_errors=$3
+    changed=$(say "$update_simulation" | list_changed_packages)
     count=$(say "$changed" | grep -c .)
     updates="$count updates are available"
     [ "$count" -ne 1 ] || updates='1 update is available'
     major=$(get_major_version)
-    offered=$(get_offered_major "$1")
+    offered=$(get_offered_major "$update_simulation")
     reboot_reason=$(describe_reboot_reason)
-    first=$([ "$major" -ge "$oldest_major" ] || say -first)
-    if say "$1" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
+    kind_suffix=$([ "$major" -ge "$oldest_major" ] || say -first)
+    if say "$update_simulation" | grep -q -e '^Remv proxmox-ve ' -e '^Remv pve-manager '; then
         result='! an update would remove Proxmox VE: its APT repository is missing, or belongs to another release'
     elif [ "$offered" != "$major" ] && ! is_described_major "$offered"; then
         result="! the APT repositories offer Proxmox VE $offered, but the description has $newest_major"
-    elif [ -n "$3" ]; then
-        result="! $3"
+    elif [ -n "$update_errors" ]; then
+        result="! $update_errors"
     elif [ "$offered" != "$major" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $offered ($count packages)"
     elif [ "$count" -gt 0 ] && [ -z "$reboot_reason" ] && ! needs_evacuation "$changed"; then
-        result="small$first $updates, no reboot needed"
+        result="small$kind_suffix $updates, no reboot needed"
     elif [ "$count" -gt 0 ]; then
-        result="packages$first $updates"
+        result="packages$kind_suffix $updates"
     elif [ -n "$reboot_reason" ]; then
-        result="reboot$first needs a reboot: $reboot_reason"
-    elif [ -n "$first" ]; then
+        result="reboot$kind_suffix needs a reboot: $reboot_reason"
+    elif [ -n "$kind_suffix" ]; then
         result="upgrade needs the upgrade from Proxmox VE $major to $oldest_major"
     elif [ -e "$upgrade_paused" ]; then
         result='packages has yet to switch its APT sources to the new release'
-    elif [ -n "$2" ]; then
+    elif [ -n "$update_notices" ]; then
         result='- has no installable updates'
     else
         result='- is up to date'
     fi
-    say "$result${2:+; $2}"
+    say "$result${update_notices:+; $update_notices}"
 }
 
 is_described_major() {
@@ -2900,7 +2981,8 @@ describe_reboot_reason() {
 }
 
 # One medium is carried from node to node. Each node records "MEDIUM-ID MAJOR KIND TEXT" whenever it reads its state
-# with the medium, and answers from that record while the medium is elsewhere.
+# with the medium, and answers from that record while the medium is elsewhere. KIND is that of describe_packages.
+# $source_dir is the medium's directory. With the action "due", another node asks this one about $wanted_medium.
 medium_record=/var/lib/pvegen-update.medium medium_id=''
 
 # select_medium: sets $medium_id, and refuses if the action needs a medium that is not mounted.
@@ -3002,9 +3084,10 @@ describe_without_medium() {
 # describe_kernel_space_problem: prints the first place that is too full for the kernels of this update, and the fix.
 describe_kernel_space_problem() {
     list_kernel_space 2>/dev/null | awk '
-        $2 > $1 && !count++ {
-            free = int($1 / 1024)
-            needed = int(($2 + 1023) / 1024)
+        { free_kib = $1; needed_kib = $2 }
+        needed_kib > free_kib && !count++ {
+            free = int(free_kib / 1024)
+            needed = int((needed_kib + 1023) / 1024)
             sub(/^[^ ]* [^ ]* /, "")
             printf "%s has %d MiB free, but the new kernel needs about %d MiB.", $0, free, needed
             print " Remove old kernels or other files, and run this command again."
@@ -3140,6 +3223,7 @@ find_source_files() {
 # ceph_releases.cc). The number of a release is the position of its initial in the alphabet.
 describe_ceph_upgrade() {
     has_ceph || return 0
+    # APT prints "Inst PACKAGE [OLD-VERSION] (NEW-VERSION ...)". A version may start with an epoch.
     # shellcheck disable=SC2046 # the old and the new release
     set -- $(say "$1" | awk '$1 == "Inst" && $2 ~ /^ceph-(mon|osd)$/ && $3 ~ /^\[/ {
         for (n = 3; n <= 4; n++) {
@@ -3149,18 +3233,22 @@ describe_ceph_upgrade() {
         if ($3 != $4) print $3, $4
     }')
     [ $# -gt 0 ] || return 0
+    old_ceph=$1 new_ceph=$2
     required_ceph=$(list_osd_map | select_value release |
         awk '/^[l-z]/ && $0 != "unknown" { print index("abcdefghijklmnopqrstuvwxyz", substr($0, 1, 1)) }')
-    if [ "$2" -lt "$1" ]; then
-        say "error the update would downgrade Ceph from $1 to $2. Enable a repository with Ceph $1"
-    elif [ $(($2 - $1)) -gt 2 ]; then
-        say "error Ceph would not start after an upgrade from $1 to $2. First upgrade it to $(($1 + 2))"
-    elif [ $(($2 - ${required_ceph:-$1})) -gt 2 ]; then
-        say "error Ceph $2 would not start, as the upgrade to $1 is unfinished. Run: ceph osd require-osd-release NAME"
+    if [ "$new_ceph" -lt "$old_ceph" ]; then
+        say "error the update would downgrade Ceph from $old_ceph to $new_ceph. Enable a repository with Ceph $old_ceph"
+    elif [ $((new_ceph - old_ceph)) -gt 2 ]; then
+        say "error Ceph would not start after an upgrade from $old_ceph to $new_ceph. First upgrade it to $((old_ceph + 2))"
+    elif [ $((new_ceph - ${required_ceph:-$old_ceph})) -gt 2 ]; then
+        say "error Ceph $new_ceph would not start, as the upgrade to $old_ceph is unfinished. Run: ceph osd require-osd-release NAME"
     else
-        say "notice this upgrades Ceph from $1 to $2"
+        say "notice this upgrades Ceph from $old_ceph to $new_ceph"
     fi
 }
+
+# Packages and kernels on Debian. $oldest_major is the lowest described Proxmox VE version, so a node below it needs the
+# upgrade. $checker is Proxmox's program for that upgrade. SIMULATION is the output of "apt-get -s dist-upgrade".
 
 # check_upgrade: runs Proxmox's own checker before the upgrade, and refuses if it reports a failure.
 check_upgrade() {
@@ -3356,9 +3444,10 @@ list_repository_faults() {
 # check_monitor_roles: says what happens to each custom role with VM.Monitor. Fails unless all of them are described.
 check_monitor_roles() {
     monitor_roles=$(query_api /access/roles | awk -F '[/ ]' '
-        $3 == "roleid" { name[$2] = $4 }
-        $3 == "special" && $4 == 1 { is_built_in[$2] = 1 }
-        $3 == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[$2] = 1 }
+        { row = $2; key = $3; value = $4 }
+        key == "roleid" { name[row] = value }
+        key == "special" && value == 1 { is_built_in[row] = 1 }
+        key == "privs" && /[ ,]VM[.]Monitor(,|$)/ { has_privilege[row] = 1 }
         END { for (row in has_privilege) if (!(row in is_built_in)) print name[row] }' | sort)
     are_roles_described=true
     for role in $monitor_roles; do
@@ -3377,6 +3466,7 @@ get_major_version() {
     dpkg-query -W -f '${Version}\n' pve-manager | sed 's/[.].*//'
 }
 
+# is_partly_installed: whether a package is half installed or configured, awaits triggers, or must be reinstalled.
 is_partly_installed() {
     dpkg-query -W -f '${db:Status-Abbrev}\n' | grep -q -e '^.[HUFWt]' -e R
 }
@@ -3448,6 +3538,9 @@ list_kernel_predecessors() {
         done
 }
 
+# Faults of the medium in $source_dir. "error TEXT" stops the update; "notice TEXT" does not. SIMULATION is the output
+# of "apt-get -s dist-upgrade". Fields 1, 5 and 6 of a source entry are its file, URI and suite.
+
 # list_medium_faults MAJOR SIMULATION: prints lines for check_repositories about what a medium lacks. MAJOR is the
 # wanted Proxmox VE version.
 list_medium_faults() {
@@ -3456,18 +3549,84 @@ list_medium_faults() {
             join_lines ' ')
         [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
     fi
+    [ -n "$source_dir" ] || return 0
+    describe_older_indexes | sed 's/^/notice /'
+    if [ -n "$(say "$2" | list_changed_packages)" ]; then
+        unsafe_options=$(list_unsafe_options | sort -u | join_lines ', ')
+        [ -z "$unsafe_options" ] || say "notice with these options, APT may accept any package: $unsafe_options"
+    fi
     # Before an upgrade, the node's own repositories are those of the old release.
-    if [ -n "$source_dir" ] && [ "$1" = "$(get_major_version)" ]; then
+    if [ "$1" = "$(get_major_version)" ]; then
         omitted_sources=$(list_omitted_repositories | join_lines ', ')
         [ -z "$omitted_sources" ] || say "notice the medium omits these APT repositories: $omitted_sources"
     fi
 }
 
 advise_new_medium() {
-    report_command="pvegen-bundle FILE update${source_dir:+ $source_dir}"
-    [ -z "${PVEGEN_MARKERS:-}" ] || report_command="pvegen update --report $cluster.report"
+    report_command='pvegen-bundle FILE verify'
+    if [ -n "${PVEGEN_MARKERS:-}" ] && [ -z "${PVEGEN_CONSOLE:-}" ]; then
+        report_command="pvegen update --report $cluster.report"
+    fi
     say "Get a new report with \"$report_command\", and then run: pvegen medium $cluster.report DIR"
 }
+
+# explain_medium_error OUTPUT: prints a space and the cause of APT's errors, if it is a known fault of the medium.
+explain_medium_error() {
+    [ -n "$source_dir" ] || return 0
+    private_folder=$(find_private_folder "$source_dir" "$1")
+    if [ -n "$private_folder" ]; then
+        say " The user _apt cannot enter $private_folder. Run: chmod a+rx $private_folder, or mount with -o umask=022"
+    else
+        describe_older_indexes | sed 's/^the/ The/'
+    fi
+}
+
+# describe_older_indexes: names a repository whose predecessor at the same path had a later date. APT silently keeps
+# that one's lists, as its guard against a rollback (pkgAcqMetaBase::VerifyVendor).
+describe_older_indexes() (
+    list_source_entries | classify_apt_sources '' | cut -f 5,6 | while read -r uri suite_name; do
+        case $suite_name in */) folder=$suite_name ;; *) folder=dists/$suite_name/ ;; esac
+        folder=$(say "/${uri#file:}/$folder" | tr -s /)
+        known_date=$(read_index_date "/var/lib/apt/lists/$(say "$folder" | sed 's/_/%5f/g; s,/,_,g')") || continue
+        offered_date=$(read_index_date "$folder") || continue
+        [ "${offered_date%% *}" -lt "${known_date%% *}" ] || continue
+        printf '%s' "the medium is older than the last one, so APT ignores $folder"
+        say " (${offered_date#* }, not ${known_date#* }). Make it again, from a current mirror"
+        break
+    done
+)
+
+# read_index_date PREFIX: prints the date of PREFIXInRelease or PREFIXRelease in seconds, and then as text.
+read_index_date() {
+    sed -n '/^Date: /{s///p;q;}' "$1InRelease" "$1Release" 2>/dev/null | date -u -f - '+%s %F %R' 2>/dev/null | grep .
+}
+
+# list_unsafe_options: prints "OPTION in FILE" for the options of the medium that may bypass this node's keys.
+list_unsafe_options() (
+    list_source_entries | cut -f 1 | uniq | while read -r path; do
+        tr -d '\r' <"$path" | normalize_apt_sources "${path##*/}" | path=$path awk '
+            # Reads the output of normalize_apt_sources. APT decodes the options of a one-line entry (ParseQuoteWord),
+            # so each that is not known to be harmless is named.
+            function check_option(name, value,    own_key) {
+                name = tolower(name)
+                own_key = "((/etc/apt/|/usr/share/keyrings/)([A-Za-z0-9_][A-Za-z0-9_.+-]*/?)+|[0-9A-Fa-f]+!?)"
+                if (name ~ /^(arch|lang|target|pdiffs|by-hash|check-(date|valid-until)|valid-until-m..)[-+]?$/) return
+                if (value ~ /^(no|false)$/) return
+                if (name == "signed-by" && value ~ ("^" own_key "([, ]+" own_key ")*$")) return
+                print name (value ~ /^[!-~]+$/ ? "=" value : ""), "in", ENVIRON["path"]
+            }
+            function check_setting(text, separator) {
+                match(text, separator "|$")
+                check_option(substr(text, 1, RSTART - 1), substr(text, RSTART + RLENGTH))
+            }
+            tolower($0) ~ /^[0-9]+ (trusted|signed-by|allow-)/ { check_setting(substr($0, length($1) + 2), " ?: ?") }
+            sub(/^deb \[/, "") {
+                sub(/\][^]]*$/, "")
+                for (N = 1; N <= NF; N++) check_setting($N, "=")
+            }
+        '
+    done
+)
 
 # list_omitted_repositories: prints "FILE (SUITE COMPONENT...)" for each repository of this node that the medium lacks.
 list_omitted_repositories() {
@@ -3544,8 +3703,9 @@ print_package_data() {
         if is_public_keyring "$key_file"; then say "key $key_file $(base64 -w 0 "$key_file")"; fi
     done
     list_source_entries | classify_apt_sources "$suite" | awk -F '\t' '
-        $8 == "system" { print "components", $7 }
-        $8 == "ceph" && match($5, /\/ceph-[a-z]+/) { print "ceph", substr($5, RSTART + 6, RLENGTH - 6) }' | sort -u
+        { uri = $5; components = $7; kind = $8 }
+        kind == "system" { print "components", components }
+        kind == "ceph" && match(uri, /\/ceph-[a-z]+/) { print "ceph", substr(uri, RSTART + 6, RLENGTH - 6) }' | sort -u
     say end
 }
 
@@ -3663,7 +3823,6 @@ list_dkms_warnings() (
     release=$1
     missing_modules=$(list_missing_dkms_modules "$release" | join_lines ', ')
     [ -n "$missing_modules" ] || return 0
-
     say "Warning: the next kernel, $release, lacks these loaded DKMS modules: $missing_modules"
     {
         say "Their devices may not work after the boot. If one is a NIC, $here may be unreachable."
@@ -3677,7 +3836,6 @@ list_missing_dkms_modules() (
     release=$1
     needed_modules=$(list_loaded_dkms_modules)
     [ -n "$release" ] && [ -n "$needed_modules" ] || return 0
-
     present_modules=$(list_kernel_modules "$release" | grep -x -F -e "$needed_modules")
     list_missing_words "$needed_modules" "$present_modules"
 )
@@ -3686,7 +3844,6 @@ list_missing_dkms_modules() (
 list_loaded_dkms_modules() (
     dkms_modules=$(list_dkms_modules | tr - _ | sort -u)
     [ -n "$dkms_modules" ] || return 0
-
     loaded_modules=$(lsmod) || loaded_modules=$dkms_modules
     say "$loaded_modules" | cut -d ' ' -f 1 | grep -x -F -e "$dkms_modules" | sort
 )
@@ -3705,7 +3862,7 @@ list_dkms_modules() {
 list_kernel_modules() (
     module_dir=/lib/modules/$1
     {
-        find "$module_dir/" -xtype f
+        find "$module_dir/"
         cat "$module_dir/modules.builtin"
     } 2>/dev/null | extract_module_names | tr - _
 )
@@ -3745,7 +3902,6 @@ list_header_packages() (
 advise_keeping_kernel() (
     release=$(uname -r)
     [ -e "/boot/vmlinuz-$release" ] && [ -z "$(list_missing_dkms_modules "$release")" ] || return 0
-
     say 'To keep the running kernel instead:'
     if [ -n "$(get_next_boot_pin)" ]; then
         say "  proxmox-boot-tool kernel pin $release --next-boot; proxmox-boot-tool refresh"
@@ -3759,6 +3915,10 @@ describe_need_for_pin() (
     missing_modules=$(list_missing_dkms_modules "$release" | join_lines ', ')
     [ -z "$missing_modules" ] || say "$release lacks the DKMS modules $missing_modules"
 )
+
+# Which node and action are next. KIND is what a node needs (see describe_packages): "-" for nothing, "!" for an error,
+# small, packages, reboot, upgrade, repair or medium. "-first" marks the updates that must precede an upgrade.
+# $kind and $state ("KIND TEXT") are those of this node. A node with a file in $lock_dir is being updated.
 
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
 # if it needs the medium first.
@@ -3843,6 +4003,7 @@ END
     next=$(say "$queue" | sort | sed -n '/./{s/^[0-9.]* //p;q;}')
     # This node's error may be a fault of the medium, which would then be carried from node to node forever.
     if [ "$kind" = ! ] && [ "${next#* }" = mount ] && [ ! -e "$lock_dir/${next% *}" ]; then next="$here !"; fi
+    # If this node has the older release too, no other one is older than it.
     case "$older_nodes " in *" $here "*) older_nodes='' ;; *) ;; esac
 }
 
@@ -3861,7 +4022,12 @@ rank_node() {
     if [ -e "$lock_dir/$1" ]; then
         say 0
     else
-        case $2:$3 in *-first) say 1 ;; *:upgrade) say 2 ;; '?':* | !:*) say 4 ;; *) say 3 ;; esac
+        case $2:$3 in
+            *-first) say 1 ;;
+            *:upgrade) say 2 ;;
+            '?':* | !:*) say 4 ;; # no answer, or an error
+            *) say 3 ;;
+        esac
     fi
 }
 
@@ -3872,20 +4038,21 @@ print_node_state() {
 }
 
 print_next_command() {
+    next_node=${next% *} next_action=${next#* }
     case $next in
         '') say_as routine '' 'Nothing is left to do.' ;;
         *' !' | *' ?')
-            say_as routine '' "Next is ${next% *}. Fix its problem first, see above."
-            if [ -e "$lock_dir/${next% *}" ]; then
+            say_as routine '' "Next is $next_node. Fix its problem first, see above."
+            if [ -e "$lock_dir/$next_node" ]; then
                 say_as routine 'To cancel its update, run there: sh update.sh back'
             fi
             ;;
         *' mount')
-            say_as routine '' "Next, on ${next% *}, mount the medium and run: $(format_command '')"
+            say_as routine '' "Next, on $next_node, mount the medium and run: $(format_command '')"
             print_marker next "$next"
             ;;
         *)
-            say_as routine '' "Next, on ${next% *}: $(format_command "${next#* }")"
+            say_as routine '' "Next, on $next_node: $(format_command "$next_action")"
             print_marker next "$next"
             ;;
     esac
@@ -3903,6 +4070,7 @@ report_progress() {
 }
 
 # These functions print only markers, from which `pvegen update` composes its summary.
+# A marker is a line "pvegen-WORD ...". The noted guests are those that were running at the start. TOOL is qm or pct.
 
 # report_preview: reports the packages that the last survey has found, and what "guests" would do at present.
 report_preview() {
@@ -3957,7 +4125,14 @@ report_guest_locations() (
     report_noted_guests query_guest_state
 )
 
-# read_arguments ARGUMENT...: sets $action, $off, $force, $source_dir, $wanted_medium and $stop_node.
+# The command line and the entry point. $state is "KIND TEXT" for what this node needs, and $kind its first word; see
+# describe_packages. As a kind or an action, "-" means nothing to do, and "!" an error.
+
+# read_arguments ARGUMENT...: sets $action and these variables, which are empty unless their argument is given:
+#   $off, $force     "yes"
+#   $source_dir      the directory of the medium
+#   $wanted_medium   the ID of the medium on the node that asks this one, see identify_medium
+#   $stop_node       the value of --node
 read_arguments() {
     action=status off='' force='' source_dir='' wanted_medium='' stop_node='' scope_count=0
     while [ $# -gt 0 ]; do
@@ -4019,18 +4194,18 @@ is_allowed_early() {
 
 # require_due_action: exits unless the requested action can run now.
 require_due_action() {
-    due=$(select_next_action "$kind")
-    if [ "$due" = "$action" ] || is_allowed_early; then
+    due_action=$(select_next_action "$kind")
+    if [ "$due_action" = "$action" ] || is_allowed_early; then
         return 0
     fi
-    case $due in
+    case $due_action in
         -)
             say "$here ${state#* }."
             exit 0
             ;;
         !) refuse "${state#* }" ;;
         mount) refuse "mount the medium first, and run: $(format_command '')" ;;
-        *) refuse "run \"$(format_command "$due")\" first ($here: ${state#* })." ;;
+        *) refuse "run \"$(format_command "$due_action")\" first ($here: ${state#* })." ;;
     esac
 }
 
@@ -4135,6 +4310,7 @@ list_site_apt_files() {
 # does not come from the description. DIRECTORY is /etc/apt, or a copy of it.
 locate_undescribed_apt_proxy() {
     configured_proxy=$(read_site_apt_proxy "$2")
+    # The branches print the files to search.
     if [ -n "$configured_proxy" ]; then
         [ "$configured_proxy" != DIRECT ] || return 0
         list_site_apt_files "$2"
@@ -4237,6 +4413,25 @@ read_apt_sources() {
         END { end_stanza() }' "${2:--}"
 }
 
+# normalize_apt_sources NAME [FILE]: prints the fields, entries and comments of a source file in a form for comparisons.
+# It is the same after the web interface has disabled and enabled an entry, which changes the spacing and the order of
+# fields, and adds "Enabled: true" (set_enabled, write_stanza and write_one_line in the crate proxmox-apt).
+normalize_apt_sources() {
+    # shellcheck disable=SC2016 # awk text
+    awk -v is_deb822="$(case $1 in *.sources) echo 1 ;; *) ;; esac)" '
+        function end_field() {
+            if (field != "" && tolower(field) !~ /^enabled: ?(true|yes)$/) print stanza, field
+            field = ""
+        }
+        { is_continuation = /^[ \t]/; $1 = $1 }
+        /^#/ { print; next }
+        $0 == "" { end_field(); next }
+        !is_deb822 { sub(/\[ /, "["); sub(/ \]/, "]"); print; next }
+        is_continuation { field = field " " $0; next }
+        { stanza += (field == ""); end_field(); field = $0 }
+        END { end_field() }' "${2:--}" | sort
+}
+
 # disable_apt_sources NAME RECORDS [FILE]: prints the source file with these entries of read_apt_sources disabled.
 disable_apt_sources() {
     # shellcheck disable=SC2016 # awk text
@@ -4271,12 +4466,14 @@ classify_apt_sources() {
         }
         function get_rank(release) {
             if (release ~ /^[Ss]isyphus$/) return 1000
-            return release ~ /^p[0-9]+$/ ? substr(release, 2) + 0 : release in Rank ? Rank[release] : 0
+            if (release ~ /^p[0-9]+$/) return substr(release, 2) + 0
+            return release in Rank ? Rank[release] : 0
         }
         function get_age(release) {
             if (release == "" || current == "") return ""
             if (release == current) return "same"
-            return !get_rank(release) ? "" : get_rank(release) < get_rank(current) ? "older" : "newer"
+            if (!get_rank(release)) return ""
+            return get_rank(release) < get_rank(current) ? "older" : "newer"
         }
         # Returns what follows the name in a suite of Debian, "-" for nothing, and "" for an entry that is not Debian.
         function get_debian_part(suite, components,    stem) {
@@ -4307,6 +4504,7 @@ classify_apt_sources() {
             if (current ~ /^[a-z]+$/ && !(current in Rank)) Rank[current] = total + 1
         }
         {
+            # The fields are PATH FIRST-LINE LAST-LINE TYPES URIS SUITES COMPONENTS.
             uri_count = split($5, uris, " ")
             suite_count = split($6, suites, " ")
             for (i = 1; i <= uri_count; i++) for (j = 1; j <= suite_count; j++) {
@@ -4407,6 +4605,7 @@ list_osd_map() {
         $0 == "silent" { exit 1 }
         $1 == "flags" { print "flags", (NF > 1 ? $2 : "-") }
         $1 == "require_osd_release" { print "release", $2 }
+        # As in "osd.0 up in weight 1 ... exists,up UUID".
         $1 ~ /^osd[.][0-9]+$/ {
             for (i = 4; i < NF && $i !~ /(^|,)exists(,|$)/; i++) continue
             print "osd", substr($1, 5), $2, $3, ($i ~ /(^|,)new(,|$)/ ? "new" : "started"), (i < NF ? $NF : "-")
@@ -4417,6 +4616,7 @@ list_osd_map() {
             $0 = substr($0, RSTART + 2)
             split("", setting)
             for (i = 2; i < NF; i++) if (!($i in setting)) setting[$i] = $(i + 1)
+            # The settings are pairs "KEY VALUE". Those after stripe_width are printed only if they are set.
             options = ""
             for (i = 2; i < NF && $i != "stripe_width"; i++)
                 if ($i ~ /^(max_bytes|max_objects|tier_of)$/) options = options "," $i
@@ -4512,7 +4712,7 @@ parse_corosync_conf() {
         conf_line=${conf_rest%%"$conf_newline"*}
         conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
-        conf_line=${conf_line%%[!!-~]*}
+        conf_line=${conf_line%%[!!-~]*} # up to the first character that is not printable ASCII
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
         case $conf_line in
             name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
@@ -4524,7 +4724,7 @@ parse_corosync_conf() {
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
             'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
-            '}')
+            '}') # at the end of a node, its addresses in $conf_rings become links
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
                     case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
                     conf_value=${conf_rings#*" ring${conf_link}_addr="}
@@ -4705,12 +4905,13 @@ list_forbidden_nodes() {
                 while (number > 0) add_rules_of(companions[number--])
             }
         }
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $3 == "resources" { gsub(/[a-z]+:/, "", $4); guests[$2, $1] = $4 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        $3 == "affinity" { affinity[$2, $1] = $4 }
+        { name = $1; type = $2; key = $3; value = $4 }
+        type ~ /^(vm|ct)$/ && name == id && key == "group" { applies["group", value] = 1 }
+        key == "resources" { gsub(/[a-z]+:/, "", value); guests[type, name] = value }
+        key == "nodes" { nodes[type, name] = value }
+        key == "restricted" || key == "strict" { strict[type, name] = value }
+        key == "disable" { disabled[type, name] = value }
+        key == "affinity" { affinity[type, name] = value }
         END {
             add_rules_of(id)
             count = split(candidates, names, " ")
@@ -4864,7 +5065,8 @@ get_described_parameters() {
 list_missing_words() {
     words=$1 text=$2 awk 'BEGIN {
         for (i = split(ENVIRON["text"], word); i; i--) has[word[i]]
-        for (count = split(ENVIRON["words"], word); ++i <= count;) if (!(word[i] in has)) print word[i]
+        count = split(ENVIRON["words"], word)
+        for (i = 1; i <= count; i++) if (!(word[i] in has)) print word[i]
     }'
 }
 
@@ -4911,6 +5113,7 @@ list_reboot_reasons() {
                 ;;
         esac
     done </run/pvegen/kernel | awk -F = '
+        # A line is a reason, NAME[=VALUE], or a note, "=entry=CHECKSUM" or "=initramfs=".
         $1 != "" && !seen[$1]++ { print $1; is_named = 1 }
         $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
         $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }
@@ -4955,6 +5158,18 @@ list_kernel_pool_features() {
 # names that 99-default.link would have set.
 format_link_file() {
     printf '%s\n' '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+}
+
+# find_private_folder DIRECTORY APT-OUTPUT: prints the folder that hides a medium from the user _apt, or fails. APT
+# itself only says that a file is not found.
+find_private_folder() {
+    case $2 in *'File not found'*) ;; *) return 1 ;; esac
+    tested_folder=$1
+    while [ -n "$tested_folder" ]; do
+        if find -H "$tested_folder" -prune ! -perm -001 2>/dev/null | grep .; then return 0; fi
+        tested_folder=${tested_folder%/*}
+    done
+    return 1
 }
 
 # members: prints /etc/pve/.members on one line, for receipts and reports. Use read_members to decide anything.
@@ -5047,6 +5262,11 @@ read_votes() {
     corosync-quorumtool -siH 2>/dev/null | parse_votes
 }
 
+# get_votes expected|total|quorum|own: prints that number.
+get_votes() {
+    read_votes | awk -v kind="$1" '$1 == kind { print $2 }'
+}
+
 # list_migration_obstacles FILE NODE: prints what affects the move of the VM or container with this configuration file
 # to NODE, one line each:
 #   local KEY VOLUME      an attached disk is on a storage that is not shared with NODE
@@ -5075,9 +5295,12 @@ list_migration_obstacles() {
         done
         print_guest_lines "$1"
     } | awk -v node="$2" "$awk_properties"'
+        # The lines are "storage ID TYPE SHARED ENABLED NODES", "replication JOB VMID TARGET",
+        # "pci|usb|directory MAPPING TYPE KEY VALUE", and then the configuration of the guest.
         $1 == "storage" {
             type[$2] = $3
-            if (!$5 || $6 != "-" && !index("," $6 ",", "," node ",")) absent[$2] = 1; else if ($4) shared[$2] = 1
+            is_on_node = ($6 == "-" || index("," $6 ",", "," node ","))
+            if (!$5 || !is_on_node) absent[$2] = 1; else if ($4) shared[$2] = 1
         }
         $1 == "replication" { is_replicated[$3] = has_replica[$3, $4] = 1 }
         $1 ~ /^(pci|usb|directory)$/ && $4 == "map" && get_property($5, "node") == node { mapped[$1, $2] = 1 }
@@ -5101,7 +5324,8 @@ drop_lifted_obstacles() {
     done
 }
 
-# awk_obstacles: the rules of list_migration_obstacles for each option of the guest.
+# awk_obstacles: the rules of list_migration_obstacles for each option of the guest. Key is its name, $0 its value, and
+# Section its snapshot, or "-" for the current configuration.
 # shellcheck disable=SC2016 # awk text
 awk_obstacles='
     function report(line) { if (!reported[line]++) print line }

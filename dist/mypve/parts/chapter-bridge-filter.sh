@@ -1,74 +1,12 @@
 # ---------------------------------------------------------------------------
 # Whether foreign rules, such as Docker's, drop the guests' traffic. Bridged packets meet them only with bridge
 # filtering, which the iptables firewall turns on (enable_bridge_firewall in PVE::Firewall).
-# CHAPTER bridge-filter 1e44053d6f792fffdb0aece147dde77d06e17de3e48d36bd137efc6507ee8cd1
+# A verdict is a line "KIND NODE: CHAIN: BRIDGES". The chain "cuts" the traffic once bridge filtering is on, "drops" it
+# already, or is "unclear". The line "unread NODE" means that the node's rules could not be read.
+# CHAPTER bridge-filter ed88ddba25b7d46d9a80451cfa649d1e11f8902643be3c5347446bf9f7a4c384
 
 # shellcheck disable=SC2016 # awk text
 awk_bridge_filter='
-# --- shared/words.awk
-# Lists of words. awk cannot return an array, so a short list is a string
-# with one space between its words.
-
-# Turns any text into such a list. A backslash at the end of a line counts as a space.
-function squeeze_spaces(text) {
-    gsub(/\\[ \t\r]*(\n|$)|[ \t\r\n]/, " ", text)
-    gsub(/  +/, " ", text)
-    sub(/^ /, "", text)
-    sub(/ $/, "", text)
-    return text
-}
-
-function get_first_word(words) {
-    return substr(words, 1, index(words " ", " ") - 1)
-}
-
-function drop_first_word(words) {
-    return substr(words, index(words " ", " ") + 1)
-}
-
-function append_word(words, word) {
-    return words == "" ? word : words " " word
-}
-
-function has_word(words, word) {
-    return word != "" && index(" " words " ", " " word " ") > 0
-}
-
-function count_words(words,    word) {
-    return split(words, word, " ")
-}
-
-# Returns "" if KEYWORD is missing.
-function find_word_after(words, keyword,    at) {
-    at = index(" " words " ", " " keyword " ")
-    return at ? get_first_word(substr(words, at + length(keyword) + 1)) : ""
-}
-
-# Removes the first KEYWORD and the word after it.
-function drop_pair(words, keyword,    at) {
-    at = index(" " words " ", " " keyword " ")
-    if (!at) return words
-    return squeeze_spaces(substr(words, 1, at - 1) drop_first_word(drop_first_word(substr(words, at))))
-}
-
-# Replaces the first word of TEXT that equals OLD, and keeps the spacing. TEXT need not be a list.
-function replace_word(text, old, new,    done, word) {
-    while (match(text, /[^ \t\r\n\\"\047]+/)) {
-        done = done substr(text, 1, RSTART - 1)
-        word = substr(text, RSTART, RLENGTH)
-        text = substr(text, RSTART + RLENGTH)
-        if (word == old) return done new text
-        done = done word
-    }
-    return done text
-}
-
-# Returns true if whatever follows TEXT is part of the name of a file on disk. A path below
-# /proc/sys/net does not count: it names an interface.
-function ends_in_file_path(text) {
-    return text ~ /(^|[ \t\n"\047=<>(.}])\/[^ \t\n]*$/ && text !~ /net\/[a-z0-9]+\/(conf|neigh)\/["\047]?$/
-}
-
 # --- firewall/bridges/main.awk
 # Reads the output of list_guest_nics and of the program in print_bridge_query. A line "@ SOURCE" starts each part.
 # Prints "VERDICT NODE: CHAIN: BRIDGES" for each chain that may drop bridged traffic. The verdicts are:
@@ -345,8 +283,8 @@ function read_nft_rule(rule, text,    words, count, position, word, kind, is_neg
         Rule[rule, "action"] = get_nft_action(word)
         if (Rule[rule, "action"] != "") break
 
-        # A concatenation, a mask or a lookup of a route gives the same words another meaning.
-        kind = text ~ / [.&|\/!] |fib / ? "unknown" : get_nft_condition_kind(word)
+        # A concatenation, a mask, a map or a route lookup gives the same words another meaning.
+        kind = text ~ / [.&|\/!] |map |fib / ? "unknown" : get_nft_condition_kind(word)
         if (kind != "unknown") {
             is_negated = words[position + 1] == "!="
             position += 1 + is_negated
@@ -384,7 +322,7 @@ need_open_bridges() {
 
 # need_open_bridges_for_sysctl KEY 4|6: requires that setting the key, which filters that IP version, cuts off no guest.
 need_open_bridges_for_sysctl() {
-    if [ "$phase" != need ] || [ "$call" = verify ]; then return 0; fi
+    is_testing_changes || return 0
     if [ "$(sysctl -n -e "$1")" = 1 ]; then return 0; fi
     need_open_bridges "$(judge_guest_bridges "$node" "$2" 0)"
 }
@@ -420,7 +358,8 @@ judge_guest_bridges() {
         echo '@ guests'
         list_guest_nics "$1"
         query_bridges "$1"
-    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_bridge_filter" || echo "unread $1"
+    } 2>/dev/null | awk -v Node="$1" -v Versions="$2" -v HasNftablesOption="$3" "$awk_addresses$awk_bridge_filter" ||
+        echo "unread $1"
 }
 
 # list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating d1fcacb0091d5958034b9f4a4a28f4c294880cc2fb46db02bff50b4b4ba14e1c
+# CHAPTER creating cf5de63d5318a01dbaf81ab6932bf1bd11b06d8a537885e2c96aac9701b3546c
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -16,7 +16,7 @@ want_cluster() {
     fi
 }
 
-# expect_token_coefficient VALUE: checks that corosync.conf has this value. Changing it is a manual task.
+# expect_token_coefficient VALUE: checks that corosync.conf has this token_coefficient. It is changed manually.
 expect_token_coefficient() {
     if [ "$phase" != want ] || ! is_member; then return 0; fi
     actual=$(get_corosync_option totem token_coefficient <"$member_file")
@@ -28,21 +28,21 @@ expect_token_coefficient() {
 # must_ask_others: returns whether another node may already have the cluster. pvegen sets PVEGEN_NO_MEMBERS if it has
 # logged in to all nodes and found no member. A guess from their certificates must not overrule that.
 must_ask_others() {
-    [ -z "$new_cluster${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
+    [ -z "$new_cluster" ] && [ -z "${PVEGEN_NO_MEMBERS:-}" ] && ! is_member
 }
 
 # ask_others NAME=ADDRESS...: stops if one of these nodes is already in the cluster. It runs with the requirements, and
 # again on the new network, where it also lists those whose state is unknown.
 ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
-    others_say=$(
+    other_states=$(
         for other in "$@"; do
             printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
         done
         wait
     )
-    others_in=$(printf '%s\n' "$others_say" | sed -n 's/^in //p' | paste -s -d ' ' -)
-    others_silent=$(printf '%s\n' "$others_say" | sed -n 's/^silent //p' | paste -s -d ' ' -)
+    others_in=$(printf '%s\n' "$other_states" | sed -n 's/^in //p' | paste -s -d ' ' -)
+    others_silent=$(printf '%s\n' "$other_states" | sed -n 's/^silent //p' | paste -s -d ' ' -)
     if [ -n "$others_in" ]; then
         stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
     # pvegen has asked the nodes itself, with its own login.
@@ -56,9 +56,9 @@ ask_others() {
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
 # several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
 get_remote_cluster_state() {
-    if by_login=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
+    if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
-$by_login
+$ssh_answer
 END
         if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
         return 0
@@ -66,14 +66,14 @@ END
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
     # A closed port is expected only where new nodes, such as this one, run no pveproxy. Elsewhere it may hide a member.
     look_at_unit pveproxy
-    case $unit_active:$web_answer in
-        active:*) ;;
-        *'Connection refused'*) echo down && return 0 ;;
-    esac
-    by_web=$(printf '%s\n' "$web_answer" 2>/dev/null |
+    if [ "$unit_active" != active ]; then
+        case $web_answer in *'Connection refused'*) echo down && return 0 ;; esac
+    fi
+    certificate_facts=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
-    case $by_web$by_login in
+    # The text is "issuer=NAME serial=NUMBER ISSUER-HASH " if there is a certificate, and then ssh's error.
+    case $certificate_facts$ssh_answer in
         *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
         # A clone has the same CA, but so does a cluster that this node was removed from.
         *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;

@@ -1,11 +1,11 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description does not specify.
-# CHAPTER dhcp-nameservers 9411a6badb6f14c2c33da12441fc9baa890b6a806a1e1f3a79e525091f372e17
+# CHAPTER dhcp-nameservers d251d8daa1a4209d2b679ec03bd698e0135dc79f47cb23b6c35cc4b6112d25e0
 
 # need_name_servers: requires that the DNS servers do not come from DHCP. The lease is dropped when a static gateway
 # is set.
 need_name_servers() {
-    if [ "$phase$overwrite" != need ] || [ -z "$network_differs$network_lacks" ]; then return 0; fi
+    if [ "$phase" != need ] || [ -n "$overwrite" ] || ! does_network_differ; then return 0; fi
     case $network_state in *' route add default '*) ;; *) return 0 ;; esac
     # resolvconf stores the servers from a DHCP client as eth0.dhclient or eth0.dhcp.
     lent=$(sed -n 's/^nameserver //p' /run/resolvconf/interface*/*.dhc* 2>/dev/null | sort -u | paste -s -d ' ' -)

@@ -1,6 +1,14 @@
 # ---------------------------------------------------------------------------
 # Joining a cluster through one of its members. The member is checked first, and only one node joins at a time.
-# CHAPTER joining 27a2370b200681ec986b56ca18dc98e7c39358afc4f949ab2c16ee41bba360d8
+# A failed test sets $wrong to the fault, and $wrong_do to the fix. $trust is "keys" if the description has the nodes'
+# SSH keys, or "password". $member_said holds the member's state, in these lines:
+#   time SECONDS, version VERSION, members JSON     its clock, its pve-manager, and its /etc/pve/.members
+#   ringNUMBER ADDRESS, link NODE NUMBER ADDRESS    the corosync links; "custom-ports" unless they use the default ones
+#   votes SUM, qdevice yes, quorum-conflict TEXT    the quorum, and each option that would not fit after the join
+#   storage ID NODES                                a storage of the installer
+#   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
+#   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
+# CHAPTER joining 0472de30e117d1c9f23145fe63f40d6c1766f465231be618891eaf279179f340
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -10,7 +18,7 @@ want_joined() {
     join_method=ssh join_options=$*
     if [ "$phase" = need ]; then
         need_joinable
-        if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+        remember_network_change
         # Report the remains of an interrupted join only once: the member's answer would show the same fault.
         if [ ! -e /etc/corosync/authkey ]; then need_member; fi
     elif is_member; then
@@ -91,13 +99,19 @@ need_member() {
 
 # need_acceptable_answer: requires that the result of ask_member, and the links to the member, allow the join.
 need_acceptable_answer() {
-    # This run may still install a host key from the description.
-    if [ "$answer" = out ] || [ "$answer-$trust" = other-keys ] || judge_member; then
+    if may_login_work_later || judge_member; then
         point ok "$step: ""member $join_member responds"
         if [ "$answer" = in ]; then need_open_links; fi
     else
         need_failed "$wrong" "$wrong_do"
     fi
+}
+
+# may_login_work_later: returns whether the login has failed for lack of a key that this run may still install: root's
+# own, or a host key from the description.
+may_login_work_later() {
+    if [ "$answer" = out ]; then return 0; fi
+    [ "$answer" = other ] && [ "$trust" = keys ]
 }
 
 # has_own_address: returns whether an interface has the described address of this node.
@@ -110,8 +124,7 @@ has_own_address() {
 # after sshd reloads. Nothing else is retried, because OpenSSH 9.8 blocks clients that fail too often.
 ask_member() {
     if member_said=$(ssh_to "$join_address" "$(print_member_query)" 2>&1); then
-        # The member's files are replaced by "ringNUMBER ADDRESS", "link NODE NUMBER ADDRESS", "votes SUM",
-        # "custom-ports", "qdevice yes", "quorum-conflict TEXT" and "storage ID NODES".
+        # The text of the member's files is replaced by the state lines that follow from it.
         member_said=$(
             printf '%s\n' "$member_said" | grep -v -e '^corosync.conf ' -e '^storage.cfg '
             get_member_value corosync.conf | {
@@ -175,18 +188,11 @@ judge_member() {
     if [ "$answer" != in ]; then return 1; fi
     version_there=$(get_member_value version)
     links_there=$(printf '%s\n' "$member_said" | sed -n 's/^ring\([0-9]\) .*/\1/p' | sort -u | paste -s -d ' ' -)
-    seconds=$(get_member_value time)
-    seconds=$(($(date +%s) - ${seconds:-0}))
+    time_there=$(get_member_value time)
+    join_clock_offset=$(($(date +%s) - ${time_there:-0}))
     ids_here=$(grep -h -o -E -e '^[0-9a-f]{32}$|AAAA[^ ]+' /etc/machine-id "$ssh_dir"/ssh_host_*_key.pub)
-    member_facts=$(printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
-        $1 == "members" {
-            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
-            }
-        }')
+    member_facts=$(list_membership_facts)
+
     wrong=''
     if ! is_word same-cluster "$member_facts"; then
         wrong="$join_member is not in cluster $cluster" wrong_do="Apply the script of $join_member first: it creates or joins the cluster."
@@ -212,8 +218,8 @@ judge_member() {
         wrong="the cluster of $join_member has a QDevice, which must be removed before a node joins" wrong_do="Run on $join_member: pvecm qdevice remove; then run apply here again. After the last join: pvecm qdevice setup, with the same address as before."
     elif [ "${version_there%%.*}" != "${pve_version%%.*}" ]; then
         wrong="$join_member runs Proxmox VE $version_there, but this node runs $pve_version" wrong_do='All nodes of a cluster must run the same major version: upgrade the older node first.'
-    elif [ "${seconds#-}" -gt "$limit_clock" ]; then
-        wrong="the clock of this node differs by ${seconds#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
+    elif [ "${join_clock_offset#-}" -gt "$limit_clock" ]; then
+        wrong="the clock of this node differs by ${join_clock_offset#-} s from that of $join_member" wrong_do="Certificates and tickets would be rejected. Compare the output of date -u on both nodes, and set the wrong clock: timedatectl set-ntp no; timedatectl set-time \"YYYY-MM-DD hh:mm:ss UTC\"; timedatectl set-ntp yes. Or, if [time] has servers, let them set it: sh $again apply --only time"
     elif printf '%s\n' "$member_said" 2>/dev/null | grep -q -F -e "$ids_here"; then
         wrong="this node has the same machine ID or SSH host key as $join_member: one is a clone of the other" wrong_do="Generate a new machine ID and new SSH host keys on the clone. If that is this node, run: rm -f /etc/machine-id /var/lib/dbus/machine-id $ssh_dir/ssh_host_*; systemd-machine-id-setup; ssh-keygen -A; systemctl restart $sshd_unit"
     else
@@ -223,6 +229,21 @@ judge_member() {
         judge_bridges_for_join "$(get_member_value firewall-nftables)"
     fi
     [ -z "$wrong" ]
+}
+
+# list_membership_facts: prints those of these words that hold for the member's cluster: same-cluster, quorum,
+# offline-member, and "listed" and "listed-online" if it already has a node with this node's name.
+list_membership_facts() {
+    printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
+        $1 == "members" {
+            for (count = split(format_members($0), records, "\n"); count > 0; count--) {
+                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
+                $0 = records[count]
+                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
+                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
+                if ($1 == "node" && $4 == 0) printf "offline-member "
+            }
+        }'
 }
 
 # find_unresolved_link: prints a host name that the member's corosync.conf has as a link address, and that this node
@@ -273,6 +294,8 @@ holds_join_lock() {
 
 # --- The link test. "pvecm add" raises the expected votes before this node has sent any corosync packet. If those
 # packets are then dropped, a single member loses quorum, and HA fences it.
+# This node joins through $join_member, whose state get_member_value reads. The test runs among the requirements, and
+# again just before the join. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw
@@ -370,9 +393,10 @@ can_test_links() {
 # has_custom_ports: returns whether $corosync_options has a protocol or a port that is not the default of its link.
 has_custom_ports() {
     printf '%s' "$corosync_options" | awk '
-        $2 == "linknumber" { link = $3 }
-        $2 == "mcastport" && $3 != 5405 + link { is_custom = 1 }
-        $2 == "knet_transport" && $3 == "sctp" { is_custom = 1 }
+        { key = $2; value = $3 }
+        key == "linknumber" { link = value }
+        key == "mcastport" && value != 5405 + link { is_custom = 1 }
+        key == "knet_transport" && value == "sctp" { is_custom = 1 }
         END { exit !is_custom }'
 }
 
@@ -385,8 +409,13 @@ is_first_link_ready() {
     ip -o address show | grep -q -F -e " $first_link_address/"
 }
 
+# remember_network_change: records, among the requirements, that this run changes the network. Its links may then need
+# time to come up.
+remember_network_change() {
+    if will_provide network bridge || will_provide network address; then is_network_new=yes; fi
+}
+
 # stop_for_unsafe_links: tests the links just before the join. It stops the run, or warns of those that have not passed.
-# $is_network_new is set if this run has changed the network.
 stop_for_unsafe_links() {
     if ! are_no_links_blocked && [ -n "${is_network_new:-}" ]; then
         announce 'A corosync link does not work yet. Waiting up to 45 s, because a switch port with spanning tree forwards only 30 s after its link has come up.'
@@ -474,11 +503,11 @@ test_links_of() {
     link_lines=$(list_link_ends "$1")
     link_results=$(run_on_member "$1" "$(as_typed perl -e "$perl_link_test" send "$link_lines")" 2>/dev/null |
         perl -e "$perl_link_test" answer "$link_lines" 2>/dev/null)
-    link_states=''
+    peer_link_states=''
     while read -r link_number member_end own_end link_port; do
         link_state=$(get_link_state "$link_number")
         if [ "$link_state" = blocked ]; then link_state=$(get_blocked_link_state "$1" "$member_end" "$own_end"); fi
-        link_states="$link_states $link_state"
+        peer_link_states="$peer_link_states $link_state"
         case $link_state in
             blocked) link_text="UDP port $link_port between $member_end ($1) and $own_end ($node)" ;;
             down-here) link_text="link $link_number, whose address $own_end is not active on $node" ;;
@@ -491,13 +520,15 @@ test_links_of() {
     done <<END
 $link_lines
 END
-    # Among the requirements, an untested link may still pass after the earlier steps.
-    case $phase$link_states in
+    case $peer_link_states in
         *passed*) peer_verdict=passed ;;
-        need*untested*) peer_verdict=untested ;;
         *blocked* | *down*) peer_verdict=blocked ;;
         *) peer_verdict=untested ;;
     esac
+    # Among the requirements, an untested link may still pass after the earlier steps.
+    if [ "$phase" = need ] && [ "$peer_verdict" = blocked ] && is_word untested "$peer_link_states"; then
+        peer_verdict=untested
+    fi
 }
 
 # get_link_state LINK: prints the result of that link in $link_results: passed, blocked, down-here, down-there or
@@ -597,6 +628,8 @@ close_member_login() {
 }
 
 # --- The member's quorum and HA during a join
+# This node joins through $join_member, by the $join_method ssh or api. get_member_value KEY prints a part of the state
+# that the member has reported. A refusal sets $wrong to the fault, and $wrong_do to the fix.
 
 # does_quorum_need_this_node: returns whether the members lack a majority once they have added this node.
 does_quorum_need_this_node() {
@@ -626,7 +659,7 @@ judge_quorum_options() {
 # watchdog when HA is disarmed, when it is stopped (mode "restart"), and ten minutes after its last resource has gone
 # (work and shutdown_request in PVE::HA::LRM).
 has_member_active_ha() {
-    ha_facts=$(read_member_ha) || return 0
+    ha_facts=$(read_member_ha) || return 0 # an unknown state counts as active
     case $ha_facts in *'/disarm/state disarmed'*) return 1 ;; esac
     if is_member_ha_master; then return 0; fi
     case $ha_facts in
@@ -703,12 +736,14 @@ explain_join_state() {
 }
 
 # --- State-changing functions of a join, on this node and on the member
+# The member is $join_member at $join_address. ask_member sets $answer to the result of root's key login there; "out"
+# means denied. judge_member sets $wrong and $wrong_do, a fault and its fix. $undo is called if the run ends early.
 
 # join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
     prepare_join
     within "$limit_ssh" ask_member
-    if [ "$answer-$trust" = out-password ]; then send_key; fi
+    if [ "$answer" = out ] && [ "$trust" = password ]; then send_key; fi
     judge_member || stop "$wrong" "$wrong_do"
     stop_for_unsafe_links
     warn_of_storage_changes
@@ -752,6 +787,7 @@ send_key() {
 lock_join() {
     minutes=$(((limit_join + limit_quorum) / 60 + 1))
     undo=unlock_join
+    # The command takes over this node's own lock, or an expired one. It prints the holder of any other, and fails.
     if holder=$(ssh_to "$join_address" "
         cd /etc/pve/priv || exit
         if grep -q -x $node pvegen-join/node || [ -n \"\$(find pvegen-join -prune -mmin +$minutes)\" ]; then
@@ -762,7 +798,8 @@ lock_join() {
             exit 1
         fi
         echo $node >pvegen-join/node" 2>/dev/null); then
-        # The member would add this node, and rsync would then fail on that text (compat.c: setup_protocol).
+        # Any output now comes from the member's login scripts. The member would add this node, and rsync would then
+        # fail on that text (compat.c: setup_protocol).
         if [ -n "$holder" ]; then stop "root's login on $join_member prints text, which would make the join fail halfway" "It prints: $holder; make root's .bashrc on that node print only on terminals: sed -i '1i [ -t 1 ] || return' /root/.bashrc; then run apply here again."; fi
         return 0
     fi
@@ -831,6 +868,8 @@ remove_key_backup() {
 }
 
 # --- Running "pvecm add", which waits for quorum without a limit (finish_join in PVE::Cluster::Setup)
+# A watcher runs beside it for as long as $join_pid_file exists. The join's state is "fine", "waiting" (this node has no
+# quorum), "member-frozen" (the member has none) or "removed". $wrong and $wrong_do are the fault and its fix.
 
 # run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
 # time has run out while this node waits for quorum.

@@ -1,17 +1,20 @@
 # ---------------------------------------------------------------------------
-# Cluster membership: root logins between the nodes, corosync connections, and quorum.
-# CHAPTER membership 6ecd26965d6ce8275491696d14205ba4fe6c01d37fb0673b8b2538c8bb56d097
+# Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
+# A test sets $actual to the value that it has found, which is shown if it fails.
+# CHAPTER membership 9aae47ac0cc2c22b068791f673ad4df4dbf74aa8507d813c9d48a1b09cbe45e1
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
     if [ "$phase" = want ] || is_member; then return 0; fi
-    before_pvecm need_failed "${step_names%%"$only$from"*}" "${1:-}"
+    # These are the steps before the one that --only or --from names. Without either option there are none.
+    skipped_step_names=${step_names%%"$only$from"*}
+    before_pvecm need_failed "$skipped_step_names" "${1:-}"
 }
 
 # before_pvecm need_failed|stop STEPS [ADDRESS]: calls need_failed or stop if one of these steps is not done. pvecm
 # permanently records the address of the node's name, and sets PermitRootLogin to yes.
 before_pvecm() {
-    if is_word names "$2" && ! { resolves_to_own "$node" && [ "$actual" = "${3:-$actual}" ]; }; then
+    if is_word names "$2" && ! is_node_name_resolved "${3:-}"; then
         too_early="$node resolves to \"$actual\", which is not its address; pvecm would record that permanently"
     elif is_word root-login "$2" && [ "$(root_login)" != yes ] &&
         ! grep -q -F -x -e "# BEGIN pvegen $cluster: root login" "$sshd_config"; then
@@ -20,6 +23,13 @@ before_pvecm() {
         return 0
     fi
     "$1" "$too_early" "Earlier steps fix this. Run all steps: sh $again apply"
+}
+
+# is_node_name_resolved ADDRESS: returns whether the node's name resolves to an address of its own, which must be this
+# one unless it is empty.
+is_node_name_resolved() {
+    resolves_to_own "$node" || return 1
+    [ -z "$1" ] || [ "$actual" = "$1" ]
 }
 
 # predict_membership create|join: in check, reports the changes to corosync that apply makes once this node is a member.
@@ -52,7 +62,7 @@ in_quorum() {
 expect_quorum() {
     need_quorum
     # For a few seconds after a boot pmxcfs has not connected to corosync, and shows version 0 and no cluster.
-    if [ "$call $phase" = 'verify want' ] && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
+    if is_verifying && [ "$(read_members)" = 'version 0' ]; then within 15 in_quorum; fi
     expect --fault "cluster.in_quorum|node=$node|cluster=$cluster" "$node has no quorum in cluster $cluster, or its files in /etc/corosync are missing or outdated" \
         "$node is in cluster $cluster, with quorum, and can write to /etc/pve" "$limit_quorum" \
         'See: pvecm status; journalctl -b -u corosync -u pve-cluster. Check that UDP ports 5404 to 5412 are open between the nodes (before Proxmox VE 6 also for multicast), and that clocks and MTU match. /etc/corosync needs the cluster'\''s authkey, and the same corosync.conf as /etc/pve: restarting pve-cluster copies it if the config_version in /etc/pve is higher.'" $removed_do" in_quorum

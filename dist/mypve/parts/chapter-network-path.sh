@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
-# CHAPTER network-path 1b7bd809ab8aff8ab04dda2ded44e3f14d3b5bf8047b12d2a7c9ffa9b853abba
+# CHAPTER network-path 5684d1687b3f61db43c90e984e6caf83a575234546bec8c2fcf7d44506fbdbbe
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.
@@ -47,7 +47,7 @@ find_refused_port() {
 }
 
 # is_closed_by_sshd SSH-ERROR: returns whether the server has accepted the connection, and closed it before the login
-# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all look like that.
+# (kex_exchange_identification and sshpkt_vfatal in OpenSSH). TCP wrappers, PAM and connection limits all do that.
 is_closed_by_sshd() {
     case $1 in
         *'Connection closed by '* | *'Connection reset by '*) return 0 ;;
@@ -90,9 +90,9 @@ expect_open_api_port() {
 # filter's REJECT looks like a closed port (PVEFW-reject in PVE::Firewall).
 is_api_port_rejected() {
     ssh_to "$1=$2" ss -l -t -n 2>/dev/null | awk -v address="$2" '
-        { gsub(/[][]/, "", $4) }
-        $4 == address ":8006" || $4 == "*:8006" || $4 == ":::8006" { is_listening = 1 }
-        $4 == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
+        { endpoint = $4; gsub(/[][]/, "", endpoint) }
+        endpoint == address ":8006" || endpoint == "*:8006" || endpoint == ":::8006" { is_listening = 1 }
+        endpoint == "0.0.0.0:8006" && address !~ /:/ { is_listening = 1 }
         END { exit !is_listening }' || return 1
     # pveproxy may have started since the first attempt.
     [ "$(get_port_state "$2" 8006)" = closed ]

@@ -1,28 +1,31 @@
 # ---------------------------------------------------------------------------
 # What verify learns from the other members, with one root login to each.
-# CHAPTER peers e6912d0c26f75b07470d3acaa5d251333a796e6955f629ee7ac1ed969a48c619
+# That login prints two lines: "pvegen", which ssh_to sends as the console ticket, and "pvegen-facts TIME KEY-CHECKSUM
+# API-STATUS". $compared_peers lists the peers whose facts have arrived, and one further list exists for each fault.
+# CHAPTER peers 076e79dfc94695cb0c6c21130a302c08f617fc93d8b8585deb257ea411d0f284
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the
 # migration network. It also tests their API port, and jumbo frames.
 expect_logins() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     online_members=" $(list_member_nodes online | tr '\n' ' ')"
     compared_peers='' peers_with_other_key='' peers_with_other_time='' locked_out_peers='' clock_differences=''
     transfer_networks=$(list_transfer_networks)
     find_jumbo_networks
     prepare_peer_commands
     for other in $other_nodes; do
-        if ! is_word "${other%%=*}" "$online_members"; then continue; fi
+        verified_peer=${other%%=*} verified_address=${other#*=}
+        if ! is_word "$verified_peer" "$online_members"; then continue; fi
         name_to_ssh "$other"
-        expect --fault "ssh.reaches|name=${other%%=*}" "root cannot log in to ${other%%=*} by key, or that login drops LC_PVE_TICKET or prints extra text" \
-        "root can log in to ${other%%=*} by key, with LC_PVE_TICKET" 0 \
-            "Try: ssh -v -o BatchMode=yes $ssh_options root@${other#*=} true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
-        if ! is_word "${other%%=*}" "$compared_peers"; then
-            explain_failed_login "${other%%=*}" "${other#*=}"
+        expect --fault "ssh.reaches|name=$verified_peer" "root cannot log in to $verified_peer by key, or that login drops LC_PVE_TICKET or prints extra text" \
+        "root can log in to $verified_peer by key, with LC_PVE_TICKET" 0 \
+            "Try: ssh -v -o BatchMode=yes $ssh_options root@$verified_address true. If the connection is closed or reset, check /etc/hosts.allow and /etc/hosts.deny there. If the login fails otherwise, run pvecm updatecerts on both nodes, and compare their pve-cluster versions. If it succeeds, consoles need SendEnv LC_* in ssh_config here and AcceptEnv LC_* in sshd_config there, also in Match blocks. If it prints any text, migrations fail: make this the first line of root's .bashrc there: [ -t 1 ] || return" can_log_in "$other"
+        if ! is_word "$verified_peer" "$compared_peers"; then
+            explain_failed_login "$verified_peer" "$verified_address"
             continue
         fi
-        expect_open_api_port "${other%%=*}" "${other#*=}"
+        expect_open_api_port "$verified_peer" "$verified_address"
         expect_jumbo_frames "$other"
         for transfer_network in $transfer_networks; do expect_transfer_login "$other" "$transfer_network"; done
     done
@@ -63,6 +66,7 @@ can_log_in() {
         compare_peer "${1%%=*}" "$login_began" "${login_output#*pvegen-facts }"
     fi
     actual=${actual%"$line_break"}
+    # No line may follow the facts, and only the ticket may precede them.
     case $login_output in *pvegen-facts*"$line_break"*) return 1 ;; esac
     [ "$actual" = pvegen ]
 }

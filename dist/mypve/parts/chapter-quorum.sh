@@ -1,11 +1,11 @@
 # ---------------------------------------------------------------------------
 # Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
-# CHAPTER quorum 058e9d3aacc40d2a21fea5134753c65106011e910af9c7e9906ebea9ffc5c53c
+# CHAPTER quorum fdf1b0b30718caf342b20988727a55a0202b4d125fba2906def67195757378ab
 
 # need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
 # run. Other causes, such as a stopped corosync, are left to the steps that repair them.
 need_quorum() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || [ -n "${is_quorum_tested:-}" ]; then return 0; fi
+    if ! is_testing_changes || [ -n "${is_quorum_tested:-}" ]; then return 0; fi
     is_quorum_tested=yes
     if [ ! -e /etc/pve/corosync.conf ] || has_quorum; then return 0; fi
     systemctl is-active --quiet corosync || return 0
@@ -43,7 +43,7 @@ advise_on_repair_steps() {
         repair_options="--only $repair_step${take_back:+ --take-back}${overwrite:+ --overwrite}"
         # shellcheck disable=SC2086 # split into words on purpose
         /bin/sh "$script_file" check $repair_options </dev/null >/dev/null 2>&1 8>&- 9>&-
-        if [ "$?" = 2 ]; then
+        if [ "$?" = 2 ]; then # changes are pending
             printf '%s\n' "The step $repair_step has changes that may restore quorum. To make them now, run: sh $again apply $repair_options"
         fi
     done

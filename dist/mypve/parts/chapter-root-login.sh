@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
-# Root login over SSH.
-# CHAPTER root-login 0b2d059ba0a7b608e510ec66c6c5a4730baef9e826fb683486c8143e81775c9b
+# Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
+# $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
+# CHAPTER root-login 2ea5a5935c47218f46473ee7e9b88764498a4997bbac9190936bb55ec32c4bcd
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -26,12 +27,15 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
-# keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
-# manual task. If the login's method is unknown, a cluster is not held up.
+# keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
+# a manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {
     if [ "$call" = verify ] || [ "$(root_login)" != yes ]; then return 0; fi
-    set -- "$1" "$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')"
-    case $2:$other_nodes in :* | publickey:* | relayed:* | unknown:?*) return 0 ;; esac
+    root_login_method=$(print_login | awk '$1 == "ssh" && $2 == "root" { print $3 }')
+    case $root_login_method in
+        '' | publickey | relayed) return 0 ;; # not root over SSH, by key, or by the key of another node
+        unknown) if [ -n "$other_nodes" ]; then return 0; fi ;;
+    esac
     if [ "$phase" != want ]; then return 1; fi
     leave_access --fault "ssh.root_password_needed|policy=$1" "PermitRootLogin is not set to $1, because this login may depend on root's password" 'repeat this on the console, or log in with a described key, outside tmux and screen'
 }
@@ -48,7 +52,7 @@ want_root_login() {
         fi
         if [ -n "$other_nodes" ]; then need_root_let_in; fi
     fi
-    if [ "$1 ${root_policy:-yes}" = 'keep yes' ]; then
+    if [ "$1" = keep ] && [ "${root_policy:-yes}" = yes ]; then
         want_no_block "$sshd_config" 'root login'
     else
         # pvecm replaces lines that begin with PermitRootLogin, so this one is indented. sshd uses the first value.
@@ -61,6 +65,7 @@ END
 # need_root_let_in: requires that root can log in by key from the other nodes, which Proxmox VE depends on.
 need_root_let_in() {
     shut_out=$(list_root_login_blockers pubkey -o "PermitRootLogin=$root_policy")
+    # The advice ends with a Match block for the addresses of the other nodes.
     root_from=$(printf '%s\n' "$other_nodes" | sed 's/[^ =]*=//g; s/ /,/g')
     need --fault 'ssh.root_let_in' 'sshd does not allow root to log in by key from the other nodes' \
         'sshd allows root to log in by key from the other nodes' "The cluster needs this login. It is blocked by: $shut_out. Add these lines, which apply only to root, to $sshd_config, before its first Match block or at its end, then run systemctl reload-or-restart $sshd_unit:""

@@ -1,5 +1,5 @@
 # ---------------------------------------------------------------------------
-# CHAPTER shared-list_forbidden_nodes 41cad2c2131ff526a5b71b4523a0fdcfe9bde35442b5c098eac7787711fcb7e7
+# CHAPTER shared-list_forbidden_nodes 16c45f43cfbfc5f10ab236312e5507544525e30f552682c5aa326b511c4b053f
 
 # list_forbidden_nodes VMID NODE...: prints those of the nodes on which HA must not run the guest. Proxmox VE 9 has
 # strict node affinity rules for that, earlier versions have restricted groups. A negative rule lists nodes to avoid.
@@ -28,12 +28,13 @@ list_forbidden_nodes() {
                 while (number > 0) add_rules_of(companions[number--])
             }
         }
-        $2 ~ /^(vm|ct)$/ && $1 == id && $3 == "group" { applies["group", $4] = 1 }
-        $3 == "resources" { gsub(/[a-z]+:/, "", $4); guests[$2, $1] = $4 }
-        $3 == "nodes" { nodes[$2, $1] = $4 }
-        $3 == "restricted" || $3 == "strict" { strict[$2, $1] = $4 }
-        $3 == "disable" { disabled[$2, $1] = $4 }
-        $3 == "affinity" { affinity[$2, $1] = $4 }
+        { name = $1; type = $2; key = $3; value = $4 }
+        type ~ /^(vm|ct)$/ && name == id && key == "group" { applies["group", value] = 1 }
+        key == "resources" { gsub(/[a-z]+:/, "", value); guests[type, name] = value }
+        key == "nodes" { nodes[type, name] = value }
+        key == "restricted" || key == "strict" { strict[type, name] = value }
+        key == "disable" { disabled[type, name] = value }
+        key == "affinity" { affinity[type, name] = value }
         END {
             add_rules_of(id)
             count = split(candidates, names, " ")

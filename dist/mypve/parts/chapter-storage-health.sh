@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Whether this node can use the storages of the cluster.
-# CHAPTER storage-health 10f85744c3b745f774a824821dd070cf5b8554f76628633d7544911be47fa5f0
+# $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
+# prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
+# CHAPTER storage-health 774f16d3ffedbd2266f24cf23c2303452e106afd8f739b647b899364d0b623c4
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.
@@ -24,7 +26,7 @@ expect_usable_storage() {
 
 # expect_backup_storages ID...: makes verify test the storages that this node's described backup jobs write to.
 expect_backup_storages() {
-    if [ "$phase $call" != 'want verify' ]; then return 0; fi
+    if ! is_verifying; then return 0; fi
     if [ -z "${has_storage_status:-}" ]; then storages_are_active "$@"; fi
     for storage_id in "$@"; do
         if has_storage_state "$storage_id" 'active|1|inactive|0'; then
@@ -41,7 +43,7 @@ expect_backup_storages() {
 # report_other_storages: makes verify list the inactive storages that are not described. Such a storage is a failure if
 # a guest that starts at boot uses it. See report_inactive_storage for the others.
 report_other_storages() {
-    if [ "$phase $call" != 'want verify' ] || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
+    if ! is_verifying || [ ! -f /etc/pve/storage.cfg ]; then return 0; fi
     # shellcheck disable=SC2046 # IDs have no blanks
     set -- $(read_storages | awk -v described=" storage/local ${described:-} " '
         $4 == 1 && !index(described, " storage/" $1 " ") { print $1 }')
@@ -63,7 +65,9 @@ report_other_storages() {
 # a removable disk, or belong to other nodes.
 report_inactive_storage() {
     disk_owners=$(list_attached_disks "$node" '*' |
-        awk -v storage="$1:" 'index($6, storage) == 1 && !seen[$2]++ { printf "%s ", $2 }')
+        awk -v storage="$1:" '
+            { guest = $2; volume = $6 }
+            index(volume, storage) == 1 && !seen[guest]++ { printf "%s ", guest }')
     if [ -z "$disk_owners" ]; then
         note "also: ""storage $1 is inactive on this node; see: pvesm status. If only other nodes have it, restrict it to them: pvesm set $1 --nodes NODE,NODE"
     else

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
-# CHAPTER sysconfig 2640f8ba801fb20001796c20889e5a09ff096b5a5cc3923f94c8fac4a56f8b28
+# CHAPTER sysconfig 0671a9f29a4957234ca6f1dcb82d12b2e531236148da7134ab07c7f958a07b25
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -35,6 +35,7 @@ want_setting() {
         { setting = $0; sub(/^[ \t]+/, "", setting) }
         setting ~ /^\[[^ \t].*\][ \t\r]*([#;].*)?$/ { section = substr(setting, 1, index(setting, "]")) }
         index(setting, name "=") != 1 || done && section != own_section { print; next }
+        # The first assignment gets the value, unless it has it in quotes. Further ones in its section are dropped.
         !done++ {
             own_section = section
             plain = $0

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
-# CHAPTER time-source e1e12f58278ccfa1630a5ed5b3ad1a4be380879d0f07ff6350b4be24b14b02fc
+# CHAPTER time-source 232636f6fd0783f8e28a1cb154e77f98ede2c3e26b443d263e0150bf488679de
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections='
@@ -26,18 +26,23 @@ BEGIN {
 # Both reports list all sources in the same order.
 $1 == "name" { Name[++Names] = $4 }
 $1 == "selection" {
-    State[$3] = $2
+    Address = $3 # "ID#..." while the name is unresolved
+    State[Address] = $2
     Selections++
-    if ($3 ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
+    if (Address ~ /^ID#/ && !Reported[Name[Selections]]++) print "unresolved", Name[Selections]
 }
 
 # The last valid reply. NTP tests 6 and 7 fail if the server says that it has no time (process_response in ntp_core.c).
-$1 == "reply" && $34 > 0 {
-    Distance[$2] = $15 / 2 + $16
-    IsUnsynchronized[$2] = $26 !~ /11$/
+$1 == "reply" { Address = $2; RootDelay = $15; RootDispersion = $16; Tests5To7 = $26; ValidReplies = $34 }
+$1 == "reply" && ValidReplies > 0 {
+    Distance[Address] = RootDelay / 2 + RootDispersion
+    IsUnsynchronized[Address] = Tests5To7 !~ /11$/
 }
 
-$1 == "source" { print_rejection($4, ($4 in State) ? State[$4] : $3, $7) }
+$1 == "source" {
+    SourceState = $3; Address = $4; Reach = $7
+    print_rejection(Address, (Address in State) ? State[Address] : SourceState, Reach)
+}
 
 # The state "s" (unsynchronised) cannot be trusted: chrony 4.3 also gives it to a server that has never answered.
 function print_rejection(server, state, reach) {
@@ -48,12 +53,13 @@ function print_rejection(server, state, reach) {
 }
 '
 
-# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that runs free, or is far off. Without
-# described servers the former is only a note. A "server" is one of the described servers, so its own clock counts as a
-# source. A "relay" is one too, but should get its time from outside the cluster.
+# expect_time_source CHRONY-UNIT undescribed|client|server|relay: reports a clock that has no source, or is far off.
+# Without described servers the former is only a note. A "server" is one of the described servers, so its own clock
+# counts as a source. A "relay" is one too, but should get its time from outside the cluster.
 expect_time_source() {
     if [ "$phase" != want ]; then return 0; fi
     time_role=$2
+    # Only a description of format 3, which sets $undoes_deletions, makes a node serve the time.
     if is_word "$time_role" 'server relay' && [ -z "${undoes_deletions:-}" ]; then note "also: "'[time] servers names this node, but only format 3 configures it as a time server.'; fi
     # In check, chrony may not have the described servers yet.
     if [ "$call" = check ]; then return 0; fi

@@ -1,10 +1,10 @@
 # --- Atomic file replacement, which preserves owner, mode and attributes
 
 # write_file PATH CONTENT [MODE] [edited]: replaces or creates the file, and its directory if that is missing. With the
-# mode "link", it creates a symbolic link to CONTENT.
+# mode "link", it creates a symbolic link to CONTENT. An "edited" file also has lines that we do not manage.
 write_file() {
     if [ ! -d "${1%/*}/" ]; then make_directory "${1%/*}"; fi
-    # If someone has changed our lines, the file is still written, but not recorded as ours.
+    # "keep" backs up the original. If someone has changed our lines, the file is written, but not recorded as ours.
     if keep "$1" "$2" "${4:-}"; then save "$state_dir/written$1" "$2"; fi
     new_file=$(beside "$1")
     rm -f "$new_file"

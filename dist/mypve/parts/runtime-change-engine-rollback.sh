@@ -1,4 +1,7 @@
 # --- Rollback: restores every file and unit to its state before the first apply, except those that a cluster needs
+#
+# In the store, $state_dir, first/PATH is the original of a file and written/PATH our last content. The lists "paths"
+# and "units" name what each step has changed. The steps in $undo_steps have an undo function of their own.
 
 # roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
 roll_back() {
@@ -15,7 +18,8 @@ roll_back() {
     subtest_end
     tidy
     find_recorded_steps
-    if [ -z "$recorded_steps$(sed '/^#/d' "$state_dir/paths" "$state_dir/units")" ]; then remove_store; fi
+    remaining_records=$(sed '/^#/d' "$state_dir/paths" "$state_dir/units") || stop_for_records
+    if [ -z "$recorded_steps$remaining_records" ]; then remove_store; fi
     finish_rollback
 }
 
@@ -41,8 +45,8 @@ roll_back_step() {
         report_kept "$roll_kept"
         if [ -e "$state_dir/$1/end" ]; then /bin/sh "$state_dir/$1/end" >/dev/null 2>&1; fi
     fi
-    if [ "$1" = bridge ] && ! roll_back_network "$roll_paths"; then
-        rm -rf "$switch"
+    if [ "$1" = bridge ] && ! roll_back_network "$roll_paths" "$roll_units"; then
+        rm -rf "$switch" # the directory of the network change
         keep_etc_hosts # its entries match the network that stays active
         return 0
     fi
@@ -128,7 +132,7 @@ restore_units() {
 
 # put_back_unit UNIT VERB: runs "systemctl VERB UNIT", unless the unit no longer exists.
 put_back_unit() {
-    if [ "$1 $2" = 'pve-cluster stop' ] && [ -s /root/.ssh/authorized_keys ]; then
+    if [ "$1" = pve-cluster ] && [ "$2" = stop ] && [ -s /root/.ssh/authorized_keys ]; then
         # Root's authorized_keys is a link into /etc/pve, which disappears when pve-cluster stops (PVE/Cluster/Setup.pm:
         # setup_ssh_keys). This sed changes no line, but replaces the link with a regular file.
         sed -i -e '' /root/.ssh/authorized_keys || cannot_write /root/.ssh

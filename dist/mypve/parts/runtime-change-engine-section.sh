@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS cc03f756dd854857782a40c6739a9554ec7c44761648c266e3c9417b4980bdaf
+# HANDS 5d14f373591b95f646c932e36c12c035306d738f1e9961b2846bc1c285b432f4
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -1,4 +1,8 @@
 # --- Network change: the part that systemd runs, which outlives the run, its terminal and the login
+# Its state is in the directory $switch, whose files are listed where that variable is set. One file marks the stage:
+# is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored. old/ and new/ hold the network files.
+# State lines are "ip" and "sysctl" commands: "before" has the old network, "state" the described one, and "carried"
+# the undescribed lines that must survive. systemd runs network-back after network-try, however that has ended.
 
 # switch_part: runs the part of the network change that systemd has started the script for, with output to the log.
 switch_part() {
@@ -37,9 +41,10 @@ try_new_network() {
 # nothing and needs no confirmation.
 passes_test() {
     lacked=$(print_test_failures)
+    network_test_status=$?
     printf '%s' "$lacked" >"$switch/missing"
     if [ -e "$switch/confirmed" ]; then return 0; fi
-    [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
+    [ "$network_test_status" = 0 ] && [ -z "$lacked" ] && [ ! -e "$switch/manual" ]
 }
 
 # revert_network: restores the old network: its files, what they bring up, and then the rest of the old running state.
@@ -61,7 +66,7 @@ revert_network() {
 # old files are saved in the store and the error is reported.
 finish_revert() {
     put_network old
-    if ! cmp -s "$switch/resolv.conf" /etc/resolv.conf; then mv -f "$switch/resolv.conf" /etc/resolv.conf; fi
+    restore_resolver "$switch/resolv.conf" || echo /etc/resolv.conf >>"$switch/not-back"
     for misplaced_path in $(print_misplaced_files old); do
         cp -aT "$switch/old" "$state_dir/old-network"
         printf '%s\n' "before the next boot, restore $misplaced_path from $state_dir/old-network" >>"$switch/not-back"

@@ -8,7 +8,7 @@
 #   is-...       the stage: is-for-now or is-for-reboot, then is-trying, then is-kept or is-restored
 #   old/ new/    the network files before and after; "paths" lists them
 #   directories  those of their directories that we create or have created; each is removed with its last file
-#   before       the running network before the change, as state lines
+#   before       the running network before the change, as state lines: the commands that would create it
 #   state        the described network, as state lines; empty in a rollback
 #   carried      undescribed state lines that must still be in effect afterwards
 #   filters      the firewall rules before the change
@@ -77,7 +77,7 @@ record_new_network() {
             cp "$switch/new$path" "$state_dir/written$path" || cannot_write
         fi
     done <"$switch/paths" 2>/dev/null
-    if [ -e "$switch/resolv.first" ]; then mv -f "$switch/resolv.first" /etc/resolv.conf; fi # see roll_back_network
+    restore_resolver "$switch/resolv.first" || cannot_write /etc/resolv.conf # see roll_back_network
 }
 
 # end_earlier_network_change: finishes a network change that an earlier run left behind, before anything else is done.
@@ -134,8 +134,15 @@ save_resolver() {
     cp -a /etc/resolv.conf "$state_dir/resolv.$1" || cannot_write
 }
 
+# restore_resolver COPY: moves the copy to /etc/resolv.conf, if it exists and differs.
+restore_resolver() {
+    if ! is_there "$1" || cmp -s "$1" /etc/resolv.conf; then return 0; fi
+    mv -f "$1" /etc/resolv.conf
+}
+
 # roll_back_network PATHS: changes to the original network files, and fails if the network stays as it is. It restores
 # all of the files or none: with only some of them, two interfaces could have the same address.
+# The "first" version of a file is its original in the store, into which later manual edits are merged.
 roll_back_network() {
     for restored_path in $1; do
         if [ -d "$restored_path" ] || is_first "$restored_path"; then continue; fi
@@ -144,7 +151,11 @@ roll_back_network() {
             tell_left "$restored_path"
             return 1
         fi
-        first_text=$(cat "$state_dir/first$restored_path" 2>/dev/null && printf x) # the x preserves trailing newlines
+        # The x preserves trailing newlines. A file without an original is removed.
+        first_text=$(cat "$(existing "$state_dir/first$restored_path")" && printf x) || {
+            failed --fault "switch.no_original|path=$state_dir/first$restored_path" "cannot read the original network file $state_dir/first$restored_path" help 'The network was not changed. Look for a disk error: dmesg | tail'
+            return 1
+        }
         stage "$restored_path" "${first_text%x}"
     done
     if [ ! -e "$switch" ]; then return 0; fi # "stage" has not created it: no file differs from its original

@@ -1,4 +1,7 @@
 # --- Plans and questions on a console without scrollback. This part needs no other function or variable of the script
+#
+# In a plan file, each change is a line "change STEP KIND OBJECT", followed by details such as "mark irreversible". The
+# last line is "code CHECKSUM". The reader may skip the routine changes, but not the decisions, such as removals.
 
 # shellcheck disable=SC2016 # awk text
 awk_console_plans='
@@ -394,6 +397,7 @@ has_mark() {
 # conditional change.
 is_plan_covered() {
     awk '
+        # Such a line ends the previous change, whose lines are in "change". The first file is the approved plan.
         /^(change|code) / {
             if (FILENAME == ARGV[1]) approved[change]
             else if (change ~ /^change / && !(change in approved)) exit 1

@@ -11,11 +11,6 @@ has_answer() {
     is_word "$1" "${current_answers:-}"
 }
 
-# is_only_reading: returns whether this is check, verify, or the test of the requirements, which all change nothing.
-is_only_reading() {
-    [ "${phase:-}" = need ] || [ "${call:-}" = check ] || [ "${call:-}" = verify ]
-}
-
 # ask_once COMMAND...: runs a test or a reader that many entries need, unless it has already succeeded with these
 # arguments. A failure is never remembered. While changes are made, the command always runs.
 ask_once() {

@@ -1,15 +1,18 @@
-# --- Command line
+# --- Command line. Most options set the variable of their name, which is otherwise empty. The others are:
+#   plan FILE   $plan_to      --plan FILE   $plan_from      --ask   $asks
+#   --text      $text is "all". It is "screen" by default on a terminal, and empty for TAP
 
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.
 read_call() {
-    call='' only='' from='' quiet='' text='' words=$# receipt_file='' password_fd='' plan_to='' plan_from=''
+    call='' only='' from='' quiet='' text='' argument_count=$# receipt_file='' password_fd='' plan_to='' plan_from=''
     overwrite='' take_back='' new_cluster='' job_warnings='' asks='' activate=now confirm=proof confirm_within=180
-    verify_follows=''
+    verify_follows='' medium_dir=''
     if [ -t 1 ]; then text=screen; fi
     while [ "$#" -gt 0 ]; do
         value=${2:-}
         if [ "$1" = watch ] && ! command -v call_watch >/dev/null; then wrong_call 'Drift detection is not configured for this node. Add a [watch] table to the description, build again, and run apply.'; fi
+        # A branch fails if its word is not valid here. One that takes $value shifts it.
         case $1 in
             -h | --help) call=help && return 0 ;;
             --ask) asks=yes ;;
@@ -34,6 +37,10 @@ read_call() {
                 case $value in /*) receipt_file=$value ;; *) receipt_file=$PWD/$value ;; esac
                 case $value in '' | -* | */) false ;; *) shift ;; esac
                 ;;
+            --medium)
+                case $value in '' | [!/]* | *[!A-Za-z0-9_./:+-]*) wrong_call '--medium needs an absolute path without spaces or special characters, such as /usb.' ;; esac
+                medium_dir=$value && shift
+                ;;
             --plan) [ -z "$plan_from" ] && read_plan_path "$@" && plan_from=$plan_path && shift ;;
             plan) [ -z "$call" ] && read_plan_path "$@" && call=plan plan_to=$plan_path && shift ;;
             --* | secret)
@@ -42,6 +49,7 @@ read_call() {
                 ;;
             check | apply | verify | rollback | confirm | steps | help) [ -z "$call" ] && call=$1 ;;
             copy-scripts | network-*) [ -z "$call" ] && call=$1 ;; # only other scripts run these
+            lacks-packages) [ -z "$call" ] && is_word install "$step_names" && call=lacks_packages ;; # and this
             *)
                 case $call in
                     '') command -v "call_$1" >/dev/null && call=$1 ;;
@@ -55,25 +63,33 @@ read_call() {
     call_typed=${call:-check}
     call=$call_typed
     if [ -n "$plan_to" ]; then call_typed="plan $(as_typed "$plan_to")"; fi
-    # The options that a suggested follow-up command must repeat.
+    set_repeated_options
+    if [ -n "$asks" ] && ! fits_ask; then wrong_call '--ask is only for apply, without --plan, --tap and --password-fd.'; fi
+    do_options_fit_command || wrong_call "the command $call does not accept one of the given options"
+}
+
+# set_repeated_options: sets $repeated_options to those that a suggested follow-up command must repeat.
+set_repeated_options() {
     repeated_options="${only:+ --only $only}${from:+ --from $from}${take_back:+ --take-back}${new_cluster:+ --new-cluster}"
     if [ "$activate" = reboot ]; then repeated_options="$repeated_options --activate reboot"; fi
+    repeated_options=$repeated_options${medium_dir:+ --medium $medium_dir}
     if [ -n "${is_part_of_ask:-}" ]; then
         repeated_options=" --ask$repeated_options"
     elif [ -n "$plan_from" ]; then
         repeated_options="$repeated_options --plan $(as_typed "$plan_from")"
     fi
-    if [ -n "$asks" ] && ! fits_ask; then wrong_call '--ask is only for apply, without --plan, --tap and --password-fd.'; fi
-    # Reject options that have no effect on the command. check and verify accept those of apply. "now" is the default of
-    # --activate.
+}
+
+# do_options_fit_command: fails if an option has no effect on the command. check and verify accept those of apply.
+do_options_fit_command() {
     case $call${job_warnings:+ --job-warnings}${plan_from:+ --plan} in
         check | apply | verify | plan | 'check --plan' | 'apply --plan' | 'verify --job-warnings') ;;
         *--plan) false ;;
-        rollback) [ "$activate$from$overwrite$take_back$receipt_file" = now ] ;;
-        secret) [ -z "$only$from$overwrite$take_back" ] ;;
-        watch) [ "$activate$only$from$overwrite$take_back$receipt_file$quiet" = now ] ;;
-        *) [ "$words" -le 1 ] ;;
-    esac || wrong_call "the command $call does not accept one of the given options"
+        rollback) [ "$activate" = now ] && [ -z "$from$overwrite$take_back$receipt_file$medium_dir" ] ;;
+        secret) [ -z "$only$from$overwrite$take_back$medium_dir" ] ;;
+        watch) [ "$activate" = now ] && [ -z "$only$from$overwrite$take_back$receipt_file$quiet$medium_dir" ] ;;
+        *) [ "$argument_count" -le 1 ] ;;
+    esac
 }
 
 # fits_ask: returns whether --ask can be combined with the rest of the command line. On a terminal, only --tap clears

@@ -9,6 +9,7 @@ want_block() {
         if [ "$phase" = want ]; then same "$block_path"; fi
         return 0
     fi
+    # The final "x" shows want_content that the text is complete.
     block_content=$(with_planned_file "$block_path" print_with_block "$block_tag" "$block_place" && printf x) ||
         block_content=''
     want_content "$block_path" "$block_content" '' edited
@@ -30,20 +31,21 @@ want_no_block() {
 # and "end" moves it to the end. Fails if the block lacks its END line.
 print_with_block() {
     awk -v tag="pvegen $cluster: $1" -v where="$2" '
-        part == "want" { want = want $0 "\n"; next }
+        part == "want" { block = block $0 "\n"; next }
         $0 == "# BEGIN " tag {
-            inside = 1
-            stays = where == "last" || where == "first" && !theirs
-            if (stays) { before = rest; rest = "" }
+            is_in_old_block = 1
+            keeps_place = where == "last" || (where == "first" && !has_foreign_lines)
+            if (keeps_place) { before = rest; rest = "" }
         }
-        inside { inside = $0 != "# END " tag; next }
-        /^# (BEGIN|END) pvegen / { is_ours = $2 == "BEGIN" }
-        !is_ours && NF && !/^[ \t]*#/ { theirs = 1 }
+        is_in_old_block { if ($0 == "# END " tag) is_in_old_block = 0; next }
+        /^# (BEGIN|END) pvegen / { is_in_other_block = ($2 == "BEGIN") }
+        !is_in_other_block && NF && !/^[ \t]*#/ { has_foreign_lines = 1 }
         { rest = rest $0 "\n" }
         END {
-            if (inside) exit 3
-            if (want != "") want = "# BEGIN " tag "\n" want "# END " tag "\n"
-            printf "%s", (where != "first" && !stays ? rest want : before want rest)
+            if (is_in_old_block) exit 3
+            if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
+            if (keeps_place || where == "first") printf "%s", before block rest
+            else printf "%s", rest block
         }
     ' part=want - part=have "$3"
 }

@@ -10,10 +10,12 @@ print_login_connection() {
         printf '%s\n' "$PVEGEN_LOGIN" | sed -n 's/^connection //p'
         return 0
     fi
-    login=$$
-    while [ "${login:-0}" -gt 1 ]; do
-        tr '\0' '\n' <"/proc/$login/environ" | awk 'sub(/^SSH_CONNECTION=/, "") && NF && !n++; END { exit !n }' && break
-        login=$(get_parent_process "$login")
+    login_process=$$
+    while [ "${login_process:-0}" -gt 1 ]; do
+        tr '\0' '\n' <"/proc/$login_process/environ" | awk '
+            !is_found && sub(/^SSH_CONNECTION=/, "") && NF { print; is_found = 1 }
+            END { exit !is_found }' && break
+        login_process=$(get_parent_process "$login_process")
     done 2>/dev/null
     return 0
 }
@@ -64,18 +66,27 @@ print_login() {
     case $login_traces in *SSH_CONNECTION=* | *Program=sshd* | *Service=sshd*) ;; *) return 0 ;; esac
     login_client=$(printf '%s\n' "$login_traces" | awk -F '[= ]' '$1 == "SSH_CONNECTION" { print $2, "port", $3; exit }')
     case $login_traces in *Program=tmux* | *Program=screen* | *Program=SCREEN*) login_client='' ;; esac
-    if [ -n "$login_client" ]; then printf 'client %s\n' "$login_client"; fi
-    if [ -n "$login_client" ] && read_sshd_log | client=$login_client awk -v nodes="$other_nodes " '
+    if [ -n "$login_client" ]; then
+        printf 'client %s\n' "$login_client"
+        print_logged_login "$login_client" && return 0
+    fi
+    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+}
+
+# print_logged_login 'ADDRESS port PORT': prints the lines "account" and "ssh" for this client. Fails unless sshd has
+# logged "Accepted METHOD for USER from ADDRESS port PORT ssh2: TYPE FINGERPRINT".
+print_logged_login() {
+    read_sshd_log | client=$1 awk -v nodes="$other_nodes " '
         $1 == "Accepted" && $6 " " $7 " " $8 == ENVIRON["client"] {
+            method = $2; user = $4; address = $6
             for (i = 10; i <= NF; i++) if ($i ~ /^SHA256:/) keys = keys " " $i
-            if ($2 == "publickey" && keys == "") exit
-            if ($2 $4 == "publickeyroot" && index(nodes, "=" $6 " ")) $2 = "relayed"
-            print "account " $4 "\nssh", $4, $2 keys
+            if (method == "publickey" && keys == "") exit
+            if (method == "publickey" && user == "root" && index(nodes, "=" address " ")) method = "relayed"
+            print "account " user "\nssh", user, method keys
             is_found = 1
             exit
         }
-        END { exit !is_found }'; then return 0; fi
-    printf '%s\n' "$login_accounts" | sed 's/.*/ssh & unknown/'
+        END { exit !is_found }'
 }
 
 # read_sshd_log: prints sshd's messages since the boot, the newest first. Since OpenSSH 9.8, sshd-session logs them.

@@ -1,4 +1,5 @@
-# --- Entry point and main loop
+# --- Entry point and main loop. engine/modes.runtime.sh explains $call and $phase. $copy is the path of this script's
+# text, and $again its name in advice. $bad counts the failures, and $top the sections of the output.
 
 # main WORD...: runs the command given on the command line.
 main() {
@@ -54,7 +55,14 @@ END
         take_lock 0
         end_earlier_network_change
     fi
-    if [ "$call" = rollback ]; then roll_back; fi
+    if [ "$call" = rollback ]; then roll_back; fi # this exits
+    test_requirements
+    run_described_state
+    finish
+}
+
+# test_requirements: runs the phase "need". If a requirement fails, it refuses any run but verify.
+test_requirements() {
     subtest requirements
     phase=need
     need_same_cluster
@@ -66,7 +74,7 @@ END
     need_no_returns
     warn_of_ending_timers
     need_no_journal
-    if [ -n "$plan_from" ]; then need_plan; fi
+    if is_following_plan; then need_plan; fi
     if [ "$bad" -gt 0 ]; then report_pending_revocations; fi
     subtest_end
     if [ "$bad" -gt 0 ] && [ "$call" != verify ]; then
@@ -74,6 +82,10 @@ END
         if [ -z "$text$quiet" ]; then out "$(printf '%s' "$tap" | convert_tap_to_text | grep '^#  ')" lines; fi
         refuse "requirements not met: $bad; nothing was changed"
     fi
+}
+
+# run_described_state: runs the phase "want", and then handles the objects that have left the description.
+run_described_state() {
     if [ "$call" = apply ]; then begin_changes; fi
     phase=want
     run_steps
@@ -92,7 +104,6 @@ END
     else
         find_dropped_objects && warn_of_dropped_objects
     fi
-    finish
 }
 
 # step NAME TITLE: returns whether this step is to run now, and starts it if so.
@@ -102,11 +113,12 @@ step() {
         return 1
     fi
     # The host's requirements are always tested.
-    if [ "$phase $1" != 'need host' ] && ! comes_to "$1"; then return 1; fi
-    if [ "$phase $call" = 'want apply' ]; then
+    if [ "$phase" != need ] || [ "$1" != host ]; then comes_to "$1" || return 1; fi
+    if is_applying; then
         forget_answers
         need_pve_answers
         if [ -n "${build_to_record:-}" ]; then record_cluster_build "$build_to_record"; fi
+        # $step is still the previous step. If it had cluster objects, they now count as applied.
         if [ "${last_cluster_step:-}" = "$step" ]; then record_described_objects "$step"; fi
     fi
     if [ "$phase" = want ]; then subtest "$1" "$2"; fi
@@ -124,8 +136,9 @@ can_leave_test_to_verify() {
 
 # comes_to STEP: returns whether --only or --from select this step.
 comes_to() {
-    set -- "$1" " $step_names "
-    is_word "$1" "${only:-$from ${2#*" $from "}}"
+    steps_after_from=" $step_names "
+    steps_after_from=${steps_after_from#*" $from "} # all steps, without --from
+    is_word "$1" "${only:-$from $steps_after_from}"
 }
 
 # begin_call NAME: prepares a command that does not run the steps.

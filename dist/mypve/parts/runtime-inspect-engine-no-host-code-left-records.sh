@@ -1,14 +1,17 @@
 # --- This script has no code to undo or guard host tables, so it only reports what earlier scripts have left
+#
+# The lists in $state_dir: "paths" has lines "STEP SERVICE SHA-256 PATH", "entries" has "STEP KEY DATA", and "units" has
+# "UNIT ENABLED ACTIVE STEP VERB". $record_owners lists the steps that have paths, entries or pending reloads.
 
 # report_left_records: reports what the current step has recorded. Packages stay installed in any case.
 report_left_records() {
     if [ "$phase" != want ] || [ "$step" = install ]; then return 0; fi
     for_each_line note_access "$(list_left_access)"
     # A step without names has left only a reload.
-    set -- "$(list_left_records | awk -v step="$step" '
+    left_record_names="$(list_left_records | awk -v step="$step" '
         NR <= 5 { names = names ", " $0 }
         END { print NR ? substr(names, 3) (NR > 5 ? ", ..." : "") : step }')"
-    leave_access --fault "no_host_code.left|step=$step" "no longer described, but this script has no code to undo it: $1" \
+    leave_access --fault "no_host_code.left|step=$step" "no longer described, but this script has no code to undo it: $left_record_names" \
         'Write format = 3 in the description, or add the empty table [sysctl], and apply it once.'
 }
 

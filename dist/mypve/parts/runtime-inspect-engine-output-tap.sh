@@ -1,5 +1,8 @@
-# --- Output as TAP version 14, for programs, the log and the receipt. The function "convert_tap_to_text" converts it to
-# text
+# --- Output as TAP version 14, for programs, the log and the receipt. convert_tap_to_text converts it to text
+#
+# Each step is a section ("subtest") of results ("points"). $tap has all output so far, of which $shown lines are on the
+# screen. It is printed unchanged unless $text or $quiet is set. Descriptor 8 is the log. $points, $points_bad and
+# $points_todo count the results of the section; $top counts the run's sections, and $bad its failures.
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.
@@ -66,19 +69,20 @@ subtest() {
     out "# Subtest: $1"
 }
 
-# subtest_end: ends the current section of the output.
+# subtest_end: completes the records of the current step, and ends its section of the output.
 subtest_end() {
     if [ -z "$subtest" ]; then return 0; fi
-    if [ "${phase:-} ${call:-}" = 'want apply' ]; then finish_access_of_step; fi
+    if is_applying; then finish_access_of_step; fi
     if [ -n "${described:-}" ]; then record_applied_keys; fi
     top=$((top + 1))
-    case $points_bad-$points_todo in
-        0-0) sum="ok $top - $subtest_title" ;;
-        0-*) sum="not ok $top - $subtest_title # TODO ""pending changes: $points_todo" ;;
-        *) sum="not ok $top - $subtest_title" ;;
-    esac
     out "    1..$points"
-    out "$sum"
+    if [ "$points_bad" != 0 ]; then
+        out "not ok $top - $subtest_title"
+    elif [ "$points_todo" != 0 ]; then
+        out "not ok $top - $subtest_title # TODO ""pending changes: $points_todo"
+    else
+        out "ok $top - $subtest_title"
+    fi
     subtest=''
     show
 }
@@ -88,11 +92,12 @@ subtest_end() {
 point() {
     if [ -n "$stage" ]; then return 0; fi # a staged file is reported when it is installed
     points=$((points + 1))
-    case "$1 ${3:-} in ${call:-}" in
-        'not ok TODO by '* | 'not ok TODO'*' in apply')
-            points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1))
+    case "$1 ${3:-}" in
+        'not ok TODO by '*) points_todo=$((points_todo + 1)) changes_left=$((changes_left + 1)) ;;
+        'not ok TODO'*)
+            points_todo=$((points_todo + 1))
+            if [ "${call:-}" = apply ]; then changes_left=$((changes_left + 1)); fi
             ;;
-        'not ok TODO'*) points_todo=$((points_todo + 1)) ;;
         'not ok'*) points_bad=$((points_bad + 1)) bad=$((bad + 1)) ;;
     esac
     # In TAP, "#" starts a directive unless it is escaped.
@@ -140,6 +145,7 @@ same() {
 failed() {
     if [ "$1" = --fault ]; then
         note "id: $2"
+        # The ID is "KEY|VALUES". An older script must not advise removing the objects of a newer one.
         if [ "${2%%\|*}" = exclusive.undescribed ] && is_superseded_verify; then
             point 'not ok' "$3"
             detail help 'This script is older than the last one applied, which may describe the object.'
@@ -158,9 +164,19 @@ fail_or_warn() {
     if [ "$call" = verify ] && [ -z "$job_warnings" ]; then
         failed "$2" "$3" "$4" found "$5" help "$6"
     else
-        if ! is_word "$1" "${warned_kinds:-}"; then warned_kinds="${warned_kinds:-} $1"; fi
+        if ! has_warned_of "$1"; then warned_kinds="${warned_kinds:-} $1"; fi
         note_warning "$4. $6"
     fi
+}
+
+# has_warned_of jobs|health: returns whether fail_or_warn has given a warning of this kind.
+has_warned_of() {
+    is_word "$1" "${warned_kinds:-}"
+}
+
+# print_warned_kinds: prints "KIND failed" for each of those kinds, for the receipt.
+print_warned_kinds() {
+    for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
 }
 
 # report_task --fault ID TEXT DIRECTIVE: reports a task for the administrator, with the ID that "failed" would give it.

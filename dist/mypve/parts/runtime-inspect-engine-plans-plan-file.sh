@@ -1,4 +1,8 @@
 # --- Plan files: "plan FILE" saves one, and --plan FILE limits a run to the changes in it
+#
+# $plan_to and $plan_from are those two files. A plan has a heading of lines "FIELD VALUE", its changes, and a last line
+# "code CHECKSUM". A deviation is a pending change that the plan does not cover. $deviations has a line
+# "NUMBER REASON TITLE" for each, followed by its differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING".
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
@@ -101,82 +105,6 @@ get_plan_field() {
     printf '%s\n' "$approved_plan" | sed -n "1,/^\$/s/^$1 //p"
 }
 
-# compare_with_plan CHANGES: prints "NUMBER new|edited|value|disk|different TITLE" for each change that $approved_plan
-# does not cover, then the differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING". A change is covered if the plan
-# has all of its details for the same step and object. The plan may have more, such as changes that are already made.
-compare_with_plan() {
-    printf '%s\n' "$approved_plan" 'pending' "$1" | awk '
-        $0 == "pending" { is_pending = 1; next }
-        /^(change|code) / { judge(); change = $0; kind = $3; next }
-        change == "" || $0 == "" || /^(info|effect [1-5]) / { next }
-        /^title / { title = substr($0, 7); next }
-        $0 == "mark conditional" { is_conditional = is_pending; next }
-        $0 == "mark unknown" { if (!is_pending) is_unknown[change]; next }
-        /^mark / && !/^mark (irreversible|grants-access|stops-guest)$/ { next }
-        !is_pending && /^(may-)?run / { commands[change, ++command_count[change]] = $0 }
-        /^may-run / { next }
-        is_pending { pending[++count] = $0; if (/^[-+]/) has_values = 1; next }
-        match($0, /^[+][^=]*[+]=/) { merged[change, substr($0, 1, RLENGTH - 1)] }
-        { planned[change, $0]; planned_lines[change, ++planned_count[change]] = $0 }
-        END { judge() }
-
-        function is_covered(line,    key) {
-            if ((change, line) in planned) return 1
-            # The options of the command that changes an object follow from its values, which are compared instead.
-            if (line ~ /^run /) return kind == "object" && (has_values || change in is_unknown) && has_command(line)
-            if (!(change in is_unknown)) return 0
-            # The old value is unknown, and so is the result of adding parts to it ("+KEY+=PARTS").
-            key = line
-            sub(/=.*/, "", key)
-            return line ~ /^(-|before value )/ || (change, key "+") in merged
-        }
-        # Returns whether the plan has this command, apart from its options. A planned "<NAME>" stands for any word.
-        function has_command(line,    actual, size, wanted, i, at) {
-            size = split_command(line, actual)
-            for (i = 1; i <= command_count[change]; i++) {
-                if (split_command(commands[change, i], wanted) != size) continue
-                for (at = 2; at <= size && (wanted[at] "" == actual[at] "" || wanted[at] ~ /^<[A-Z]+>$/);) at++
-                if (at > size) return 1
-            }
-            return 0
-        }
-        function split_command(line, words) {
-            sub(/ --.*/, "", line)
-            return split(line, words, " ")
-        }
-        function judge(    i, added, is_now, is_lacking, reason, text) {
-            for (i = 1; i <= count; i++) {
-                is_now[pending[i]]
-                if (is_covered(pending[i])) continue
-                added = added "+" pending[i] "\n"
-                is_lacking[classify(pending[i])]
-            }
-            if (added != "" && !is_conditional) {
-                if (!(change in planned_count) || kind == "command" && "different" in is_lacking) reason = "new"
-                else if ("edited" in is_lacking) reason = "edited"
-                else if ("different" in is_lacking) reason = "different"
-                else reason = "disk" in is_lacking ? "disk" : "value"
-                for (i = 1; reason != "new" && i <= planned_count[change]; i++)
-                    if (!(planned_lines[change, i] in is_now)) text = text "-" planned_lines[change, i] "\n"
-                print ++number, reason, title
-                print_difference(text added)
-            }
-            count = has_values = is_conditional = 0
-        }
-        function classify(line) {
-            if (line ~ /^before value /) return "value"
-            return line ~ /^before / ? "edited" : line ~ /^disk / ? "disk" : "different"
-        }
-        # Checksums and line numbers come last, because a terminal shows only the first lines.
-        function print_difference(text,    line, total, i, is_late) {
-            total = split(text, line, "\n")
-            for (is_late = 0; is_late < 2; is_late++)
-                for (i = 1; i < total; i++)
-                    if ((line[i] ~ /^.(before |after |@@ )/) == is_late && line[i] !~ /^.before value /)
-                        print "#" number, line[i]
-        }'
-}
-
 # explain_deviation LINE: sets $deviation and $deviation_lines for a numbered line of $deviations.
 explain_deviation() {
     deviation=${1#* }
@@ -198,6 +126,7 @@ label_deviation() {
         planned_new='the plan sets:' present_new='apply would set:' \
         nothing='no such change' empty='(empty)' awk '
         /^$|^.( |$|before |after |@@ |--- |[+][+][+] )/ { next }
+        # The planned lines come first, so there are none if the first line is a present one.
         !count++ && /^[+]/ { print ENVIRON["planned"], ENVIRON["nothing"] }
         {
             label = (/^-/ ? "planned" : "present") (/^.[+]/ ? "_new" : "")
@@ -214,7 +143,7 @@ report_deviation() {
 
 # require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
 require_planned() {
-    if [ -z "${plan_from:-}" ]; then return 0; fi
+    if ! is_following_plan; then return 0; fi
     next_change=$(format_change "$@")
     # If the comparison itself fails, for example for lack of memory, the change must not pass.
     if [ -z "$next_change" ] || ! deviations=$(compare_with_plan "$next_change"); then deviations="1 new $1: $2"; fi

@@ -18,6 +18,11 @@
 # run_steps empties the record, so it has only what the selected, earlier steps have added. It stays empty in verify and
 # while changes are made: there the node has the answer.
 
+# forget_provided: empties the record.
+forget_provided() {
+    provided='' provided_contents=''
+}
+
 # provide KIND NAME: records a result of the current step.
 provide() {
     if [ "$call" = verify ] || is_changing; then return 0; fi

@@ -1,4 +1,7 @@
 # --- Finding the host steps that have records in the store. An earlier script may have had steps that this one lacks
+#
+# The store is $state_dir. Each line of its lists starts with the step that has made the change. $undo_steps are the
+# steps that revert such a change when it leaves the description.
 
 undo_steps='units sysctl kernel files bundle password-login root-keys accounts node-options install repositories apt-files'
 
@@ -28,16 +31,11 @@ list_files_with_lines() {
 # run_steps: runs the script's steps, and then undoes the absent ones, so that removals follow all additions.
 run_steps() {
     if [ "$phase" = need ]; then need_readable_records; fi
-    provided='' provided_contents=''
+    forget_provided
     each_step
     for absent_step in $absent_steps; do
         if step "$absent_step" 'undo what is no longer described'; then report_left_records; fi
     done
-}
-
-# is_changing: returns whether the run is making changes now.
-is_changing() {
-    [ "$phase" = want ] && { [ "$call" = apply ] || [ "$call" = rollback ]; }
 }
 
 # stop_for_records: stops the run because the store's lists cannot be read. That must not pass for "nothing to undo".

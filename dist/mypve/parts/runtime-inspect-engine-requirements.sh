@@ -1,4 +1,5 @@
-# --- Requirements
+# --- Requirements, which the phase "need" tests before any change, and manual tasks. CONDITION says in words what must
+# be true. TEXT states the fault, and ID lets programs recognize it. "point" and "same" report one result.
 
 # read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
 # $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.

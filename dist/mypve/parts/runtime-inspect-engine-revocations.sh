@@ -1,4 +1,5 @@
-# --- Revocations that a refused run holds up
+# --- Revocations that a refused run holds up. Taking access away is urgent, so the refusal shows how to do only that.
+# To find them, the script runs its own check for each step that manages access.
 
 # note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
 note_revocation() {
@@ -11,7 +12,9 @@ report_pending_revocations() {
     if [ "$call" = verify ] || [ ! -f "$script_file" ]; then return 0; fi
     returning_steps=$(list_refused_returns | awk '{ printf "%s ", $2 }')
     # The checks below have --only. They only warn of returns, and must not start further checks if they are refused.
-    if [ -n "$only$plan_from" ] && { [ -z "$returning_steps" ] || ! leads_to_changes; }; then return 0; fi
+    if [ -n "$only" ] || is_following_plan; then
+        if [ -z "$returning_steps" ] || ! leads_to_changes; then return 0; fi
+    fi
     if may_be_for_other_site; then return 0; fi
     for revoking_step in $step_names; do
         case $revoking_step in accounts | root-keys | bundle | access | exclusive) ;; *) continue ;; esac
@@ -49,14 +52,16 @@ may_be_for_other_site() {
 find_revocation() {
     awk "$awk_tap"'
         function restricts(key, old, new,    items, i) {
+            # The expiry 0 means never.
             if (key == "expire") return new + 0 > 0 && (old + 0 == 0 || new + 0 < old + 0)
-            for (i = key ~ /^(groups|privs)$/ ? split(old, items, ",") : 0; i > 0; i--)
-                if (!index("," new ",", "," items[i] ",")) return 1
+            if (key == "groups" || key == "privs")
+                for (i = split(old, items, ","); i > 0; i--) if (!index("," new ",", "," items[i] ",")) return 1
             return (key "=" new) ~ /^(enable=0|privsep=1)$/
         }
         function add_result() { is_found = 1; if (!seen[result]++) names = names ", " result }
         TapKind == "note" && sub(/^revocation: ?/, "", TapText) { is_marked = 1; if (TapText != "") node = TapText }
         TapKind == "point" { result = TapText; if (is_marked) add_result(); is_marked = 0 }
+        # A changed option has the lines "-KEY=OLD" and "+KEY=NEW".
         TapKind == "detail" && TapStep == "access" && split(substr(TapText, 2), option, "=") == 2 {
             if (TapText ~ /^-/) before = option[2]
             else if (restricts(option[1], before, option[2])) add_result()

@@ -1,4 +1,7 @@
 # --- Determining what a rollback undoes and what it keeps
+#
+# In $state_dir, first/PATH is the original of a file. "paths" has lines "STEP SERVICE SHA-256 PATH", and "units" has
+# "UNIT ENABLED ACTIVE STEP VERB": the state before a systemctl command, and its verb. The verb "tell" is a reload.
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
 # of these steps, which an earlier script may have had.
@@ -8,20 +11,6 @@ earlier_unit_steps='copy time time-service watch'
 # has_list paths|index: returns whether the store has that list. A valid list starts with a heading.
 has_list() {
     grep -q -s '^#' "$state_dir/$1"
-}
-
-# convert_old_index: converts the index of scripts up to 0.2.0, if there is one, to the format of "paths". An index line
-# is: STEP:BLOCK,... SERVICE KIND MODE OWNER SHA-256-OF-FIRST SHA-256-OF-OURS PART-OF-OTHERS PATH, with "-" for an empty
-# field.
-convert_old_index() {
-    awk '
-        BEGIN { print "# STEP SERVICE SHA-256 PATH" }
-        !/^#/ && / \// {
-            path = substr($0, index($0, " /"))
-            sum = $8 == "-" ? $7 : "-"
-            gsub(/:[^,]*/, "", $1)
-            for (i = split($1, step, ","); i; i--) print step[i], $2, sum path
-        }' "$(existing "$state_dir/index")"
 }
 
 # list_rollback_steps: prints the steps in reverse order, followed by those that only the store still lists. The steps
@@ -48,30 +37,35 @@ list_unit_undos() {
         # keep.
         awk '!/^#/ && $2 != "-" && $2 != "network" { print $2, "- active", $1, "tell" }' "$state_dir/paths"
     } | awk -v step="$1" '
+        { unit = $1; verb = $5 }
         # Only the state before our first change matters.
-        !($1 in file) { file[$1] = $2; active[$1] = $3 }
+        !(unit in enabled) { enabled[unit] = $2; active[unit] = $3 }
         $4 != step { next }
-        $5 == "tell" && active[$1] == "active" { undo("reload-or-try-restart") }
-        $5 ~ /^(start|tell)$/ && active[$1] !~ /^(active|reloading)$/ { undo("stop") }
-        $5 == "stop" && active[$1] ~ /^(active|reloading|activating)$/ { undo("start") }
-        $5 == "enable" && file[$1] !~ /^enabled/ { undo("disable") }
-        $5 == "disable" && file[$1] == "enabled" { undo("enable") }
-        $5 == "mask" && file[$1] !~ /^masked/ { undo("unmask") }
-        function undo(verb) { if (!seen[$1, verb]++) print $1 ":" verb }' | tac
+        verb == "tell" && active[unit] == "active" { undo("reload-or-try-restart") }
+        verb ~ /^(start|tell)$/ && active[unit] !~ /^(active|reloading)$/ { undo("stop") }
+        verb == "stop" && active[unit] ~ /^(active|reloading|activating)$/ { undo("start") }
+        verb == "enable" && enabled[unit] !~ /^enabled/ { undo("disable") }
+        verb == "disable" && enabled[unit] == "enabled" { undo("enable") }
+        verb == "mask" && enabled[unit] !~ /^masked/ { undo("unmask") }
+        function undo(inverse) { if (!seen[unit, inverse]++) print unit ":" inverse }' | tac
 }
 
 # list_for_rollback STEP paths|units|kept: prints the step's paths to restore (a directory after its contents), its unit
 # commands, or the paths and units that are kept because the cluster needs them. A kept unit may still reload restored
 # files.
 list_for_rollback() {
-    path_is=paths unit_is=units reload_is=units
+    list_for_paths=paths list_for_units=units list_for_reloads=units # the list that each kind of record goes into
     # A corosync key without a cluster was left by an interrupted create or join.
     if ! is_word "$1" "$undo_steps" && { is_member || [ -e /etc/corosync/authkey ]; }; then
-        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then unit_is=kept; fi
-        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then path_is=kept reload_is=nothing; fi
+        if ! is_word "$1" "$member_undoes_units $earlier_unit_steps"; then list_for_units=kept; fi
+        if ! is_word "$1" "$member_undoes_files $earlier_file_steps"; then
+            list_for_paths=kept list_for_reloads=nothing
+        fi
     fi
-    if [ "$2" = "$path_is" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
-    list_unit_undos "$1" | awk -v asked="$2" -v unit="$unit_is" -v reload="$reload_is" 'asked == (/:reload/ ? reload : unit)'
+    if [ "$2" = "$list_for_paths" ]; then sed -n "s/^$1 [^ ]* [^ ]* //p" "$state_dir/paths" | sort -r -u; fi
+    list_unit_undos "$1" | awk -v asked="$2" -v unit="$list_for_units" -v reload="$list_for_reloads" '
+        { list = (/:reload/ ? reload : unit) }
+        list == asked { print }'
 }
 
 # for_each_line FUNCTION TEXT: calls FUNCTION with each line of TEXT. Lines may contain spaces.
@@ -159,7 +153,7 @@ finish_rollback() {
         fi
     fi
     if [ "$bad" -gt 0 ]; then end 1 "Not restored: $bad; see above. The original files are in $state_dir/first."; fi
-    if [ "$top$only" = 0 ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
+    if [ "$top" = 0 ] && [ -z "$only" ]; then end 0 'Nothing to restore: no script of this cluster has changed this node.'; fi
     end 0 "Done. Restored: $changes."
 }
 

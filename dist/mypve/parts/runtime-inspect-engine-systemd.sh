@@ -1,4 +1,7 @@
 # --- systemd units
+#
+# $unit_load, $unit_active and $unit_file are systemd's LoadState, ActiveState and UnitFileState. $seen_units caches the
+# output of query_units, which has six words for each unit.
 
 # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.
@@ -74,14 +77,16 @@ query_units() {
 want_units() {
     units_rule=$1 units_what=$2
     shift 2
-    if [ "$phase-$units_rule" = need-present ]; then return 0; fi
+    if [ "$phase" = need ] && [ "$units_rule" = present ]; then return 0; fi
     prefetch_units "$@"
     for unit in "$@"; do
         # Right after a boot, systemd may still be starting the unit. apply does not wait, but starts it.
-        if ! find_unit_verbs && [ "$phase-$call" = want-verify ]; then
+        if ! find_unit_verbs && is_verifying; then
             wait_for "$unit" "$limit_unit" find_unit_verbs
         fi
-        if [ "$units_rule-$unit_file" = present-disabled ] && [ -e /etc/debian_version ]; then unit_load=disabled; fi
+        if [ "$units_rule" = present ] && [ "$unit_file" = disabled ] && [ -e /etc/debian_version ]; then
+            unit_load=disabled
+        fi
         if [ "$unit_load" = not-found ] && will_provide unit "$unit"; then
             unit_load=loaded unit_verbs=enable
             if [ "$units_what" = run ]; then unit_verbs='enable start'; fi
@@ -109,23 +114,24 @@ want_unit() {
         # shellcheck disable=SC2086 # split into words
         differs "$@" "$unit" "$(printf '%s' "$unit_verbs" | sed 's/ / and /')" '' set_unit "$unit" $unit_verbs
         # A unit that runs but is not enabled is stopped after a reboot.
-        if [ "$units_what $unit_verbs" = 'run enable' ]; then
+        if [ "$units_what" = run ] && [ "$unit_verbs" = enable ]; then
             conditionally differs "$unit" start '' set_unit "$unit" start
         fi
         if [ "$call" != apply ]; then return 0; fi
         find_unit_verbs
     fi
-    case $unit_verbs-$unit_active-$unit_state in
-        -active-*) same "$unit is enabled and running" ;;
-        -*-unmet) point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node' ;;
-        -*) same "$unit is enabled" ;;
-        *)
-            unit_wrong="$unit is not running"
-            unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
-            if [ "$units_rule-$call" = required-apply ]; then stop "$unit_wrong" "$unit_do"; fi
-            failed "$unit_wrong" help "$unit_do"
-            ;;
-    esac
+    if [ -n "$unit_verbs" ]; then # apply has tried in vain
+        unit_wrong="$unit is not running"
+        unit_do="To find the cause: systemctl status $unit_id; journalctl -b -u $unit_id"
+        if [ "$units_rule" = required ]; then stop "$unit_wrong" "$unit_do"; fi
+        failed "$unit_wrong" help "$unit_do"
+    elif [ "$unit_active" = active ]; then
+        same "$unit is enabled and running"
+    elif [ "$unit_state" = unmet ]; then
+        point ok "$unit" 'SKIP the unit'\''s start condition is not met on this node'
+    else
+        same "$unit is enabled"
+    fi
 }
 
 # wait_for_start UNIT: waits until systemd has finished starting the unit. If it is not running then, "differs" must not
@@ -147,11 +153,14 @@ find_unit_verbs() {
     look_at_unit "$unit"
     unit_verbs=''
     case $unit_file in disabled | linked* | *-runtime) unit_verbs=enable ;; esac
-    case $units_what-$unit_active-$units_rule-$unit_state in
-        boot-* | run-active-* | run-*-present-unmet) ;;
-        *) unit_verbs="${unit_verbs:+$unit_verbs }start" ;;
-    esac
+    if does_unit_need_start; then unit_verbs="${unit_verbs:+$unit_verbs }start"; fi
     [ -z "$unit_verbs" ] || [ "$unit_state" != busy ]
+}
+
+# does_unit_need_start: returns whether $unit must run, and does not. Unmet conditions excuse one that is not required.
+does_unit_need_start() {
+    if [ "$units_what" = boot ] || [ "$unit_active" = active ]; then return 1; fi
+    [ "$units_rule" != present ] || [ "$unit_state" != unmet ]
 }
 
 # on_change UNIT: names the service to reload if one of the following files changes.

@@ -2,6 +2,11 @@
 
 guest_record=/etc/pve/pvegen-guests
 
+# add_described_references NAME GUESTS: notes that this script describes these references.
+add_described_references() {
+    described_references="${described_references:-}$1 $2$line_break"
+}
+
 # print_described_references FILE: prints the lines of a record whose references this script still describes. A deleted
 # HA resource or replication job keeps its guest until it is removed, under the name "deleted:NAME".
 print_described_references() {

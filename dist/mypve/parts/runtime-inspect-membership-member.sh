@@ -1,4 +1,5 @@
-# --- Cluster membership, the node's certificate and the web interface
+# --- Cluster membership, and pmxcfs, the file system of /etc/pve. $cluster and $other_nodes are as described;
+# $member_cluster and $member_nodes are what corosync.conf has now.
 
 # pmxcfs_is_up: returns whether /etc/pve is mounted.
 pmxcfs_is_up() {
@@ -74,6 +75,7 @@ need_own_cluster() {
     elif [ -z "$other_nodes" ] && [ "$member_nodes" != "$node" ]; then
         refuse_other_members
     else
+        # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
         need_member_address "$known_as" "${1:-$known_as}"
@@ -88,8 +90,8 @@ report_other_cluster() {
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then
-        set -- "the cluster of $member_nodes"
-        need_failed --fault "need.newest|found=$1" "This script is older than the last one applied, and would restore the earlier state of: $1" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+        grown_cluster_text="the cluster of $member_nodes"
+        need_failed --fault "need.newest|found=$grown_cluster_text" "This script is older than the last one applied, and would restore the earlier state of: $grown_cluster_text" "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
     else
         need_failed --fault "cluster.more_members|node=$node|nodes=$member_nodes" "only $node is described, but its cluster has the members $member_nodes" 'Describe the other members, or remove them from the cluster. pvegen apply shows the steps of the removal; without ssh access, use: pvegen diff --runbook change'
     fi

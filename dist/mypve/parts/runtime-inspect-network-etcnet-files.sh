@@ -1,4 +1,7 @@
 # --- Only with etcnet: the files in /etc/net/ifaces
+# $network_interfaces are the described interfaces, and $network_lacks the "ip" commands that the running network lacks.
+# $files_text is the result of the merge: "NAME/FILE:TEXT" for each line of the new files, "NAME/FILE unchanged" after
+# a file that stays, and "complete" at the end. A NIC's "heir" is the interface that takes over its addresses.
 
 # The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
 etcnet_files='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route'
@@ -18,7 +21,7 @@ network_files() {
         return 0
     fi
     # A check changes nothing, so the result from its requirements phase still holds.
-    [ "$call-$phase" = check-want ] || files_text=$(new_network whole && echo complete)
+    if ! is_checking; then files_text=$(new_network whole && echo complete); fi
     case $files_text in
         unclear:*)
             unclear=$(printf '%s\n' "$files_text" | sed -n 's|^unclear: |/etc/net/ifaces/|p' | hide_secrets quote)
@@ -33,10 +36,10 @@ network_files() {
         *) want_content /etc/net/ifaces '' ;; # awk has failed, which want_content reports
     esac
     if [ -n "${wants_port_macs:-}" ]; then want_link_files; fi
-    for made in $network_interfaces; do
-        [ -d "/etc/net/ifaces/$made" ] ||
-            path_differs "/etc/net/ifaces/$made/" 'create' '' make_directory "/etc/net/ifaces/$made"
-        for made_file in $etcnet_files; do want_merged_file "$made/$made_file"; done
+    for etcnet_name in $network_interfaces; do
+        [ -d "/etc/net/ifaces/$etcnet_name" ] ||
+            path_differs "/etc/net/ifaces/$etcnet_name/" 'create' '' make_directory "/etc/net/ifaces/$etcnet_name"
+        for etcnet_file in $etcnet_files; do want_merged_file "$etcnet_name/$etcnet_file"; done
     done
 }
 
@@ -44,9 +47,15 @@ network_files() {
 want_merged_file() {
     # Name servers need no network change: want_resolver passes them on.
     if [ "${1#*/}" = resolv.conf ]; then on_change ''; else on_change network; fi
-    case $phase-$call-$line_break$files_text in
-        need-*"$line_break$1 unchanged"*) ;;
-        want-check-*"$line_break$1 unchanged"* | want-verify-*"$line_break$1 unchanged"*) same "/etc/net/ifaces/$1" ;;
+    case $line_break$files_text in *"$line_break$1 unchanged"*)
+        if [ "$phase" = need ]; then return 0; fi
+        if is_checking || is_verifying; then
+            same "/etc/net/ifaces/$1"
+            return
+        fi
+        ;;
+    esac
+    case $line_break$files_text in
         *"$line_break$1:"*)
             want_content "/etc/net/ifaces/$1" "$(printf '%s\n' "$files_text" | sed -n "s|^$1:||p" && printf x)"
             ;;
@@ -98,8 +107,8 @@ need_bridge_options() {
         grep -r -q -s -F -w -e BRIDGE_OPTIONS /etc/net/scripts
 }
 
-# need_no_etcnet_profile: requires that no profile overrides the described files. Scripts up to 0.2.0 test a new network
-# in the profile "pvegen", and apply waits until that has ended.
+# need_no_etcnet_profile: requires that no etcnet profile overrides the described files. Scripts up to 0.2.0 test a new
+# network in the profile "pvegen", and apply waits until that has ended.
 need_no_etcnet_profile() {
     need --fault 'net.no_profile' 'etcnet uses a profile (/etc/net/profile)' \
         'etcnet uses no profile (/etc/net/profile)' 'A profile overrides the files that this script manages. Rename the profile'\''s files to the standard names, remove /etc/net/profile, then run the script again.' \
@@ -115,8 +124,8 @@ need_not_disabled() {
 # cannot read such files.
 need_unix_line_endings() {
     [ "$phase" = need ] || return 0
-    windows=$(cd /etc/net/ifaces && for made in default $network_interfaces; do
-        for made_file in $etcnet_files; do set -- "$@" "$made/$made_file"; done
+    windows=$(cd /etc/net/ifaces && for etcnet_name in default $network_interfaces; do
+        for etcnet_file in $etcnet_files; do set -- "$@" "$etcnet_name/$etcnet_file"; done
     done && grep -l -s -e "$(printf '\r')" "$@")
     [ -z "$windows" ] || need_failed --fault "net.windows|files=$windows" "files in /etc/net/ifaces have Windows line endings: $windows" 'etcnet cannot read them, and would leave the node without a network. Fix each file: sed -i '\''s/\r$//'\'' FILE'
 }

@@ -1,4 +1,7 @@
 # --- Only with etcnet: merging the description into its files
+# A wanted line is NAME/FILE, a mark (one of : ? ~ +) that says when to write it, and its text. A state line is the "ip"
+# command for one part of a network: $network_state has the described ones, and $network_lacks those not in effect.
+# $own_now is the address that the node's name resolves to before the change.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_model='
@@ -1108,7 +1111,7 @@ network_lines_if_unset() {
     print_wanted_lines "$1" +
 }
 
-# print_wanted_lines PATH MARK <<END: prints the lines as awk/etcnet/main.awk above reads them.
+# print_wanted_lines PATH MARK <<END: prints the lines as network/etcnet/main.awk above reads them.
 print_wanted_lines() {
     while IFS= read -r wanted_line; do printf '%s\n' "${1#*/ifaces/}$2$wanted_line"; done
 }

@@ -1,6 +1,7 @@
-# need_interface NAME UPPERS: requires a wired NIC that only our bridges and bonds use.
+# need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS.
 need_interface() {
-    { [ "$phase" = need ] && nics=$(cd /sys/class/net && echo *); } || return 0
+    if [ "$phase" != need ]; then return 0; fi
+    nics=$(cd /sys/class/net && echo *) || return 0
     need --fault "need.nic|nic=$1" "interface $1 does not exist" \
         "interface $1 exists" "Correct the name in the description and build again. This node has: $nics. To see their alternative names: ip link" test -d "/sys/class/net/$1"
     [ ! -d "/sys/class/net/$1/wireless" ] || need --fault "need.nic_wired|nic=$1" "interface $1 is wireless" \

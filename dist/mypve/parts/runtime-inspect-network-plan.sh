@@ -1,14 +1,21 @@
 # --- Network change: its description in a plan
+# The functions print the plan's lines, "KEYWORD TEXT", and change nothing. They read:
+#   $activate            when the change takes effect: "now" or "reboot"
+#   $network_interfaces  the described interfaces; $network_bridges are the bridges among them
+#   $network_state       the described network, as "ip" commands; $change_difference has those that are not in effect
+#   $network_differs     has the word "network" if a network file differs
 
 # describe_switch_over: describes the network change. Only its desired state binds apply to the plan: the commands and
 # the missing state depend on the running network, which can change with a reboot.
 describe_switch_over() {
     printf '%s\n' 'network interfaces' "activate $activate"
     printf '%s\n' "$network_state" | sed 's/^/state /'
-    if [ -n "$plan_from" ]; then return 0; fi
+    # The remaining lines are only for the reviewer, so the comparison with a plan does not need them.
+    if is_following_plan; then return 0; fi
     # If the files differ, their diffs are the reason for the change.
     if ! is_word network "$network_differs"; then printf '%s\n' "$change_difference" | sed -n 's/^./info missing now: &/p'; fi
     if [ "$activate" = reboot ]; then return 0; fi
+    # Other interfaces' routes to the same networks are added again last, so that they keep their lower priority.
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route del /'
     plan_network_commands
     print_shadowed_routes "$network_interfaces" | sed 's/^/run ip route append /'

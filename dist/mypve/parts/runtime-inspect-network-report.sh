@@ -1,4 +1,7 @@
 # --- Network change: messages to the administrator
+# A new network has SECONDS to pass a test, and is otherwise reverted. A file in the directory $switch marks the stage:
+# is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
+# addresses that are tested, "missing" what the test lacked, and "not-back" what a revert could not restore.
 
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {
@@ -14,7 +17,7 @@ announce_network_change() {
 end_until_reboot() {
     if [ "$confirm" = manual ]; then announce "Log in within $1 s of that boot, and run: sh $again confirm. Otherwise the old network is restored."; fi
     subtest_end
-    out "1..$top"
+    out "1..$top" # the TAP plan line
     end 1 "The new network starts at the next boot; until then nothing changes. Reboot, then continue with the remaining steps: sh $again apply"
 }
 

@@ -1,4 +1,10 @@
 # --- The running state that is carried over a network change
+# A state line is the command that creates one link attribute, address, route, rule or kernel setting. A floating
+# address belongs to a failover service. The first word of each input line tells awk its source. The files:
+#   $switch/old, $switch/new       the network files before and after the change
+#   $switch/before, $switch/state  the state lines of the running and of the described network
+#   /run/pvegen/$cluster.ran       the state lines from before pvegen's first network change, until the next boot
+#   $state_dir/links               "NAME down" and "NAME mtu SIZE" from that time
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_floating='

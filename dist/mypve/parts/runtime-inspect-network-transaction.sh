@@ -1,25 +1,40 @@
 # --- Network change: whether one is needed, and what its test requires
+# A network change, or "switch", is reverted unless it passes a test. Its files are in the directory $switch.
+# $network_state has the described network as state lines: the commands that would create it. The requirements set:
+#   $network_lacks    the state lines that are not in effect; "all" in a rollback
+#   $network_differs  the services of the files that differ: "network" if they need a network change
+#   $servers_lack     "yes" if resolvconf needs a network change to get the described DNS servers
+#   $guests           the running guests that a change would disconnect
+#   $own_now          the address that the node's name resolves to before the change
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
     if [ "$phase" = need ]; then need_switchable_network; else want_switched_network; fi
 }
 
-# need_switchable_network: finds what differs, and requires that a network change is safe if anything does. Sets
-# $network_lacks to the missing running state, $network_differs to the services of the files that differ, and $guests to
-# the running guests that a change would disconnect.
+# need_switchable_network: finds what differs, and requires that a network change is safe if anything does.
 need_switchable_network() {
     network_lacks=$(list_missing_network_state)
     own_now=$(getent ahosts "$node")
     own_now=${own_now%% *}
-    network_files
+    network_files # compares the files, and adds to $touched
     network_differs=$touched
-    if [ -n "$network_lacks${servers_lack:-}" ]; then provide network "$step"; fi
+    if does_running_network_differ; then provide network "$step"; fi
     need_ports_stay
-    if [ -n "$network_differs$network_lacks" ]; then
+    if does_network_differ; then
         need_nothing_lost
         need_safe_network_change
     fi
+}
+
+# does_network_differ: returns whether a file or a state line is not as described.
+does_network_differ() {
+    [ -n "${network_differs:-}" ] || [ -n "$network_lacks" ]
+}
+
+# does_running_network_differ: returns whether a state line or a DNS server is not in effect.
+does_running_network_differ() {
+    [ -n "$network_lacks" ] || [ -n "${servers_lack:-}" ]
 }
 
 # want_switched_network: reports or corrects the differences that need_switchable_network has found.
@@ -29,7 +44,7 @@ want_switched_network() {
     # work for name servers, which take effect only through one.
     if [ -n "${servers_lack:-}" ]; then guests=''; fi
     if [ -n "$network_lacks" ] || { is_word network "$network_differs" && [ -z "$guests" ]; }; then
-        if [ "$call" != apply ]; then network_files; fi
+        if [ "$call" != apply ]; then network_files; fi # in apply, switch_over writes them
         if [ "$call" != verify ]; then differs 'running network' 'apply the new network; systemd restores the old one unless the new one passes its test' "$network_lacks" switch_over; fi
         if [ "$call" = check ]; then predict_network; fi
         # The conditions of host steps are judged again: udev's answers depend on MAC addresses, which a bond replaces.
@@ -56,6 +71,7 @@ predict_network() {
         print_running_state
     } | awk '
         $1 == "leaving" { is_leaving[$2] }
+        # The line is "ip address add ADDRESS[/PREFIX] ...".
         $2 == "address" && split($4, part, "/") && !(part[1] in is_leaving) && !seen[part[1]]++ {
             printf "%s/%s ", part[1], (part[2] == "" ? 32 : part[2])
         }')
@@ -128,7 +144,7 @@ need_safe_network_change() {
         'this script runs from a file' 'Save the script to a file, then run: sh FILE apply. A copy of that file applies the network, so that the change continues if your session drops.' test -f "$script_file"
     fi
     guests=$(print_affected_guests)
-    if [ -n "$network_lacks${servers_lack:-}" ] && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
+    if does_running_network_differ && [ -n "$guests" ] && [ "$activate" = now ] && ! guests_stay; then
         need_failed --fault "net.guests|guests=$guests" "the network change would disconnect guests: $guests" "The bridge goes down, and its guests are not reconnected. Migrate or shut down the guests first, or defer the change to the next boot: sh $again apply --activate reboot"
     fi
 }
@@ -151,11 +167,11 @@ need_ports_stay() {
         holder=$(readlink "/sys/class/net/$port/master")
         if ! is_word "$port" "$network_interfaces" && ! is_word "${holder##*/}" "$network_interfaces"; then
             # A restart can also take the port of an undescribed bridge, which may have the node's address.
-            if [ -z "$holder" ] || [ -z "${network_differs:-}$network_lacks" ]; then continue; fi
+            if [ -z "$holder" ] || ! does_network_differ; then continue; fi
             goes_down "${holder##*/}" || continue
         fi
         why="$upper is configured to take over $port the next time the network starts"
-        case $call-${network_differs:-}$network_lacks in check- | apply-) note "also: $why" && continue ;; esac
+        if is_word "$call" 'check apply' && ! does_network_differ; then note "also: $why" && continue; fi
         need_failed --fault "net.dormant|port=$port|upper=$upper" "$upper is configured to take over $port the next time the network starts" "If the port belongs in $upper, correct the description. Otherwise remove it from /etc/network/interfaces and the files that it sources (with etcnet: from /etc/net/ifaces/$upper)."
     done
 }
@@ -201,9 +217,15 @@ print_test_seconds() {
 }
 
 # print_test_failures: prints the state that the new network lacks, or else the first address that does not answer.
+# Fails if the test itself does.
 print_test_failures() {
     # Kernel settings and links that are to be down are not tested: udev and others may change them at any time.
-    grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" | filter_missing settings | grep . && return 0
+    missing_state=$(grep -h -v -e '^sysctl' -e ' down$' "$switch/state" "$switch/carried" |
+        filter_missing settings) || return 1
+    if [ -n "$missing_state" ]; then
+        printf '%s\n' "$missing_state"
+        return 0
+    fi
     while read -r asked asked_on; do
         if ! answers "$asked" "$asked_on"; then printf '%s\n' "a response from $asked" && break; fi
     done <"$switch/must-answer"
@@ -225,12 +247,11 @@ print_created_interfaces() {
 }
 
 # print_test_addresses LOGIN-ADDRESS: prints the addresses that the new network must reach. These are the described
-# gateways that are not in $silent_gateways, and whichever of the other nodes, the login address and the present gateway
-# answer now.
+# gateways that were not silent before, and whichever of the other nodes and the login address answer now. Without such
+# a gateway, the present one is tried too.
 print_test_addresses() {
     gateway_now=''
-    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" |
-        awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")' | grep . ||
+    sed -n 's/.* add default via \([^ ]*\) dev /\1 /p' "$switch/state" | omit_silent_gateways | grep . ||
         gateway_now=$(ip -4 route show default | awk 'NR == 1 { print $3 }')
     # A rollback may return to another network, in which none of the present addresses answers.
     if [ "$call" = rollback ]; then

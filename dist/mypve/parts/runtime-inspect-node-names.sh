@@ -1,4 +1,6 @@
-# --- Host names
+# --- Host names.
+# $future_addresses has the node's addresses after a network change that check has reported, as ADDRESS/PREFIX. The step
+# sets $further_addresses to the other described addresses of the nodes, as NAME=ADDRESS.
 
 # want_hosts <<END: ensures that /etc/hosts maps these names to these addresses. The node must also resolve them that
 # way. Input lines are "ADDRESS FQDN SHORT-NAME". They are inserted before the first entry that is not a loopback
@@ -58,12 +60,12 @@ need_hosts_kept() {
     if [ "$phase" = want ] || [ ! -d /etc/cloud ]; then return 0; fi
     # A removed package leaves its configuration files behind.
     if [ "$(dpkg-query -W -f '${db:Status-Status}' cloud-init 2>/dev/null)" = config-files ]; then return 0; fi
-    cloud_says=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
+    cloud_setting=$(grep -h -s -E -e "^(# Your system has configured ')?manage_etc_hosts" \
         /etc/hosts /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg | tail -n 1)
-    case $cloud_says in
+    case $cloud_setting in
         '' | *[Ff]alse* | *no | *off) ;;
-        *) need --fault "names.cloud|value=$cloud_says" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_says" \
-        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_says" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
+        *) need --fault "names.cloud|value=$cloud_setting" "cloud-init rewrites /etc/hosts at each boot; found: $cloud_setting" \
+        "cloud-init does not rewrite /etc/hosts at each boot; found: $cloud_setting" 'Disable cloud-init: touch /etc/cloud/cloud-init.disabled. Otherwise the node'\''s name resolves to a loopback address after the next boot, and pve-cluster does not start.' test -e /etc/cloud/cloud-init.disabled ;;
     esac
 }
 
@@ -77,6 +79,7 @@ allows_more_addresses() {
 # be its own. The input lines are as for want_hosts.
 list_foreign_hosts() {
     awk '
+        # node[NAME] is "SHORT-NAME DESCRIBED-ADDRESS", for both names of a node.
         part == "want" { if (NF) node[tolower($2)] = node[tolower($3)] = $3 " " $1; next }
         {
             sub(/[#\r].*/, "")
@@ -142,21 +145,23 @@ new_hosts() {
     extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
         -v members=" $member_nodes " -v single="$single_name" \
         -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
+        # By address: ours has the described line, short its short name, and canonical a pattern for its first name.
+        # By name: address has the described address, and is_mapped marks a name that an earlier line gives it to.
         # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
         # version.
-        function may_stay(name, there, wanted,    line, word) {
-            if (single != "" && index(name ".", tolower(single) ".") == 1 || there ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(there) " ")) return 0
-            if (index(" " future, " " there "/")) return 1
+        function may_stay(name, listed, wanted,    line, word) {
+            if (single != "" && index(name ".", tolower(single) ".") == 1 || listed ~ /^(127[.].*|::1)$/) return 0
+            if (index(tolower(foreign), " " short[wanted] "=" tolower(listed) " ")) return 0
+            if (index(" " future, " " listed "/")) return 1
             while (future == "" && ("ip -o address show scope global" | getline line) > 0)
                 if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_right) || (there in is_own) || (there ~ /:/) != (wanted ~ /:/)
+            return (name in is_mapped) || (listed in is_own) || (listed ~ /:/) != (wanted ~ /:/)
         }
         part == "want" && NF {
             order[++count] = $1
             ours[$1] = $0 "\n"
             # If no domain is described, any domain is accepted.
-            called[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
+            canonical[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
             short[$1] = tolower($3)
             address[tolower($2)] = address[tolower($3)] = $1
         }
@@ -165,30 +170,33 @@ new_hosts() {
         $0 == "# BEGIN " tag, $0 == "# END " tag {
             # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
             # $extra_hosts have a tab.
-            if (NF == 3 && !/\t/ && index(members, " " $3 " ") && !(tolower($3) in address)) still = still $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_right[tolower($i)]
-            is_half = $0 != "# END " tag
+            is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
+            if (is_member_line && !(tolower($3) in address)) member_lines = member_lines $0 "\n"
+            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_mapped[tolower($i)]
+            is_unclosed = $0 != "# END " tag
             next
         }
+        # An entry outside our block loses the names that must not have its address.
         NF && !/^[ \t]*#/ {
-            left = ""
+            kept_names = ""
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
                 wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) left = left " " $i
-                if (wanted == $1) { is_right[tolower($i)]; is_theirs[$1, tolower($i)] }
+                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) kept_names = kept_names " " $i
+                if (wanted == $1) { is_mapped[tolower($i)]; is_outside_block[$1, tolower($i)] }
             }
             # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in called) && (tolower(left) " ") ~ called[$1]) is_called[$1]
-            if (split(left, word, " ") < i - 2) $0 = $1 left (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
-            if (left == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_behind = 1
+            if (!seen[$1]++ && ($1 in canonical) && (tolower(kept_names) " ") ~ canonical[$1]) has_canonical_name[$1]
+            has_lost_names = split(kept_names, word, " ") < i - 2
+            if (has_lost_names) $0 = $1 kept_names (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (kept_names == "") next
+            if ($1 !~ /^(127[.].*|::1)$/) is_after_block = 1
         }
-        { text[is_behind + 0] = text[is_behind + 0] $0 "\n" }
+        { text[is_after_block + 0] = text[is_after_block + 0] $0 "\n" }
         END {
-            if (is_half) exit 1
-            for (one in is_called) if ((one, short[one]) in is_theirs) ours[one] = ""
+            if (is_unclosed) exit 1
+            for (ip in has_canonical_name) if ((ip, short[ip]) in is_outside_block) ours[ip] = ""
             for (i = 1; i <= count; i++) block = block ours[order[i]]
-            block = block still ENVIRON["extra"]
+            block = block member_lines ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
             printf "%s", text[0] block text[1]
         }' part=want - part=have "$(existing /etc/hosts)"
@@ -196,11 +204,11 @@ new_hosts() {
 
 # expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.
 expect_names() {
-    while read -r name_address name_whole name_short && [ -n "$name_short" ]; do
+    while read -r name_address name_fqdn name_short && [ -n "$name_short" ]; do
         expect --fault "names.resolves|name=$name_short|address=$name_address" "$name_short does not resolve to $name_address, or the reverse lookup gives another name" \
         "$name_short resolves to $name_address, and back" 5 \
             "An earlier line in /etc/hosts, or DNS, may give another result. See: getent ahosts $name_short; grep $name_short /etc/hosts; grep hosts: /etc/nsswitch.conf" \
-            resolves "$name_short" "$name_address" "$name_whole"
+            resolves "$name_short" "$name_address" "$name_fqdn"
     done
 }
 

@@ -2,14 +2,15 @@
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
     read_pve_version
+    # On another OS release, no major version is accepted.
     # shellcheck disable=SC2254 # match as a pattern
-    case $release in $2) release_fits=${3:-${pve_version%%.*}} ;; *) release_fits='' ;; esac
+    case $release in $2) accepted_majors=${3:-${pve_version%%.*}} ;; *) accepted_majors='' ;; esac
     report_planned_stops
-    if report_upgrade is_word "${pve_version%%.*}" "$release_fits"; then return 0; fi
+    if report_upgrade is_word "${pve_version%%.*}" "$accepted_majors"; then return 0; fi
     if [ "$phase" = need ]; then need_proxmox_ve; fi
     need --fault "need.release|file=$1|wanted=$2|series=${3:--}|found=$release|version=${pve_version:--}" "wrong system: the script needs Proxmox VE ${3:--} and $2 in $1; found: $release, ${pve_version:--}" \
         "$1 matches $2, and the Proxmox VE major version is ${3:--}; found: $release, ${pve_version:--}" "The script was built for $target. If this node is being upgraded, finish that first. A new node needs the same release as its cluster: install that on it, or upgrade the cluster before you describe the node (docs/update.md). If all nodes run this system, correct the target; to list them: pvegen targets" \
-        is_word "${pve_version%%.*}" "$release_fits"
+        is_word "${pve_version%%.*}" "$accepted_majors"
 }
 
 # need_proxmox_ve: ends the run unless Proxmox VE is installed, because the advice of all other checks would mislead.
@@ -72,9 +73,10 @@ is_managed_by_dpkg() {
 # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
 query_packages() {
     # A step of the site's own may install packages without "run".
-    if ! has_answer packages || [ "${call:-} ${phase:-}" = 'apply want' ]; then
+    if ! has_answer packages || is_applying; then
         package_records='' queried_packages=''
     fi
+    # Keep only the new names in the arguments.
     for queried_package in "$@"; do
         shift
         if ! is_word "$queried_package" "$queried_packages"; then set -- "$@" "$queried_package"; fi

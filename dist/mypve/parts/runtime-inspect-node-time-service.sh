@@ -23,6 +23,8 @@ want_time_service() {
             loaded-*) time_off="$time_off $unit" ;;
         esac
     done
+
+    # Choose the first running service, or else the first enabled one, or else the first installed one.
     time_service=''
     for time_unit in $time_running $time_enabled $time_off; do time_service=${time_service:-$time_unit}; done
     need --fault 'time.service' 'no time service is available' \
@@ -33,6 +35,7 @@ want_time_service() {
     want_units required run "$time_service"
     settle "$time_service" systemctl restart "$time_service"
     if [ "$phase" = need ]; then return 0; fi
+
     for time_unit in $time_running $time_enabled; do
         if [ "$time_unit" = "$time_service" ]; then continue; fi
         time_verbs='disable stop'

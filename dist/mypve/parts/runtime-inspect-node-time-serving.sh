@@ -1,15 +1,15 @@
 # want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE".
 want_time_serving() {
-    serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
-    case $1:$serving_lines in
-        *:) want_no_time_serving "$1" "$2" ;;
-        chrony:* | chronyd:*)
-            warn_of_own_clock "$2"
-            if ! may_set_hardware_clock "$2"; then serving_lines=$(printf '%s\n' "$serving_lines" | sed '/^rtc/d'); fi
-            want_serving_block "$2" "$serving_lines"
-            ;;
-        *) if [ "$phase" = want ]; then note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $1 manually, or replace it with chrony."; fi ;;
-    esac
+    serving_unit=$1 serving_file=$2 serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
+    if [ -z "$serving_lines" ]; then
+        want_no_time_serving "$serving_unit" "$serving_file"
+    elif is_word "$serving_unit" 'chrony chronyd'; then
+        warn_of_own_clock "$serving_file"
+        may_set_hardware_clock "$serving_file" || serving_lines=$(printf '%s\n' "$serving_lines" | sed '/^rtc/d')
+        want_serving_block "$serving_file" "$serving_lines"
+    elif [ "$phase" = want ]; then
+        note "also: ""[time] servers names this node, but only chrony is configured as a time server. Configure $serving_unit manually, or replace it with chrony."
+    fi
 }
 
 # warn_of_own_clock FILE: shows the node's clock if $serving_lines are about to make it the time of the cluster.

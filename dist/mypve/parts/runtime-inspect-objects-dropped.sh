@@ -1,5 +1,9 @@
 # --- Objects that an applied script has described, and this one does not. "git revert" also reverts the built scripts,
 # so only the nodes know them: the first node has its last script, and the cluster has a record
+#
+# objects/dropped.awk compares those with $described_objects, and prints lines "VERDICT NAME". This file uses:
+#   deleted   it was applied, and is no longer described      access   such an object still gives access
+#   stays     any other dropped object that remains           takeover, found   it existed before it was described
 
 # shellcheck disable=SC2016 # awk text
 awk_object_names='
@@ -48,6 +52,7 @@ awk_dropped_objects='
 #   takeover STEP NAME   a described object exists, and this step has yet to apply it
 #   deleted NAME         an applied object is no longer described, and may still exist
 #   gone STEP NAME       such an object no longer exists, and leaves the record
+#   disabled NAME        such a user still exists, but is disabled
 #   found NAME           that deleted object is recorded as found
 #   revoked NAME         like "deleted", but any apply removes it
 #   access NAME          it is no longer described, and still gives access
@@ -106,7 +111,10 @@ function read_entry(line,    field, name, items, count, i) {
     split(line, field, ":")
     name = field[1] "/" field[2]
     Exists[name] = 1
-    if (field[1] == "user") IsEnabled[name] = field[3] !~ /^0?$/ && !has_expired(field[4])
+    if (field[1] == "user") {
+        IsDisabled[name] = field[3] ~ /^0?$/
+        IsEnabled[name] = !IsDisabled[name] && !has_expired(field[4])
+    }
     if (field[1] == "token") {
         IsEnabled[name] = !has_expired(field[3])
         HasOwnPermissions[name] = field[4] !~ /^0?$/
@@ -270,6 +278,7 @@ function judge_applied_object(name) {
     if (get_step(name) == "" || !is_applied_object(name)) return
     if (!(name in IsDescribed)) {
         if (is_absent(name)) print "gone", get_step(name), name
+        if (IsDisabled[name] && !is_excepted(name)) print "disabled", name
         if (is_absent(name) || is_excepted(name) || name in IsLeftToExceptedUser || is_never_removed(name)) return
         IsDeleted[name] = 1
         print (is_revoked(name) ? "revoked" : "deleted"), get_plan_name(name)
@@ -399,7 +408,8 @@ has_described_objects() {
     [ -n "${described_objects+set}" ]
 }
 
-# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts of the awk program above.
+# judge_dropped_objects [FINISHED-STEP [all]]: prints the verdicts. The objects of that step, or of all, count as
+# applied. Each line of awk's input starts with its source, such as "last" or "planned".
 judge_dropped_objects() {
     if ! has_described_objects; then return 0; fi
     recorded_objects=''
@@ -411,7 +421,7 @@ judge_dropped_objects() {
         printf '= %s\n%s\n' described "$described_objects" last "$last_objects" recorded "$recorded_objects" |
             awk '$1 == "=" { source = $2; next } { print source, $0 }'
         if [ "${1:-}" = access ]; then printf '%s\n' "${described:-}" | tr ' ' '\n' | sed -n 's|^sync/|handled &|p'; fi
-        if [ "${phase:-} $call" = 'want apply' ] && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
+        if is_applying && [ -n "${secret:-}" ]; then printf 'handled %s\n' "$secret"; fi
         read_realm_user_record | sed 's/^/applied /'
         if [ -n "$planned_changes${approved_plan:-}" ]; then
             printf '%s\n' "$planned_changes" "${approved_plan:-}" | sed -n 's/^change [^ ]* removal /planned /p'
@@ -456,6 +466,16 @@ find_dropped_objects() {
     if [ -z "${is_other_build:-}" ]; then dropped_verdicts=$(judge_dropped_objects); fi
     if [ -z "$dropped_verdicts" ]; then return 0; fi
     dropped_objects=$(printf '%s\n' "$dropped_verdicts" | sed -n '/^access /p; /^stays /p')
+}
+
+# list_dropped_objects: prints those verdicts.
+list_dropped_objects() {
+    printf '%s\n' "${dropped_objects:-}"
+}
+
+# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
+list_deleted_access() {
+    if [ -n "${dropped_objects:-}" ]; then list_dropped_objects | sed -n 's/^access //p'; fi
 }
 
 # explain_dropped_objects: prints one warning with up to twenty that give access, and one for each of the others.

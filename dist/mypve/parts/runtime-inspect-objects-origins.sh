@@ -1,4 +1,7 @@
 # --- What a plan says about the objects that pvegen has found, and about its removals
+#
+# $dropped_verdicts and $firewall_origins have "takeover STEP NAME" for an existing object that is applied for the first
+# time, and "found NAME" for a deleted one that began that way. $undoes_deletions is set if plans remove such objects.
 
 # shellcheck disable=SC2016 # awk text
 awk_removal_summary='
@@ -71,7 +74,7 @@ function print_removals(rank, are_found,    i, text) {
 }
 '
 
-# list_origins takeover|found: prints the verdicts of this kind, without their first word. See dropped.awk above.
+# list_origins takeover|found: prints the verdicts of this kind, without their first word.
 list_origins() {
     printf '%s\n' "${dropped_verdicts:-}" "${firewall_origins:-}" | sed -n "s/^$1 //p"
 }

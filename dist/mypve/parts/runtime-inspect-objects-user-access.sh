@@ -1,10 +1,13 @@
 # --- The items in user.cfg that give access: users, tokens, memberships, permissions, and "user/NAME/enabled"
+#
+# An apply lists the items that it takes away, and $removed_access has those of earlier runs. Giving one back is a
+# return, which needs --take-back: track_return tests that. $makes is set on the node that applies the step.
 
 # read_present_access: sets $present_access to their names, each between line breaks. Fails if they cannot be read.
 read_present_access() {
     present_access=''
     pmxcfs_is_up && encoded_entries=$(print_encoded_user_entries) && pmxcfs_is_up || return 1
-    # At the time 0, no user has expired.
+    # The two awk programs fill Exists and IsEnabled. At the time 0, no user has expired.
     present_access=$line_break$(printf '%s\n' "$encoded_entries" | awk -v Now=0 "$awk_object_names$awk_dropped_objects"'
         END {
             for (Name in Exists) if (is_access_object(Name)) print Name
@@ -25,7 +28,8 @@ track_cluster_return() {
 
 # gives_access_to HOLDER: returns whether this run applies the items of this user, group or token.
 gives_access_to() {
-    [ "$step ${makes:-}" = 'access yes' ] && [ "${secret:-$1}" = "$1" ]
+    [ "$step" = access ] && [ -n "${makes:-}" ] || return 1
+    [ -z "${secret:-}" ] || [ "$secret" = "$1" ] # the "secret" command handles one object
 }
 
 # track_user_returns OBJECT WORD...: calls track_return for the items of a user or token with these words of want_thing.
@@ -55,9 +59,17 @@ track_membership_returns() {
 }
 
 # remember_present_access: keeps the items in $access_before_step, if this step of apply can take some away.
+# $applied_before_step gets the objects that earlier runs have applied.
 remember_present_access() {
-    if [ "$phase $call $makes" != 'want apply yes' ] || ! is_word "$step" 'access exclusive'; then return 0; fi
+    if ! is_applying || [ -z "$makes" ] || ! is_word "$step" 'access exclusive'; then return 0; fi
     if read_present_access; then access_before_step=$present_access; fi
+    applied_before_step=$(read_described_lines object)
+}
+
+# record_revoked_access: lists the items that the step has taken away since then.
+record_revoked_access() {
+    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
+    access_before_step=''
 }
 
 # list_revoked_access EARLIER-ITEMS: prints "access NAME [TIME]" for each formerly described item that the step has
@@ -68,8 +80,9 @@ list_revoked_access() {
         printf '%s\n' '= before' "$1" '= after' "$present_access" '= recorded'
         read_described_lines object
         printf '%s\n' '= described' "${described_objects:-}" "${described:-}" '= disabled' "${disabled_users:-}"
-        printf '%s\n' '= listed' "${removed_access:-}"
+        printf '%s\n' '= listed' "${removed_access:-}" '= applied' "${applied_before_step:-}"
     } | awk -v step="$step" -v is_repeated="${is_repeated_script:-}" '
+        # A line "= SET" starts each list of names.
         $1 == "=" { set = $2; next }
         { for (i = 1; i <= NF; i++) has[set, $i] }
         set == "recorded" && NF { recorded[$1] }
@@ -80,10 +93,20 @@ list_revoked_access() {
             for (user in disabled) {
                 name = user "/enabled"
                 if (!(("after", user) in has) || ("after", name) in has) continue
-                # A script that was applied before only corrects drift. A new user has had no access to lose.
+                # A script that was applied before only corrects drift.
                 if (("listed", name) in has && (is_repeated || !is_removed(name))) continue
-                print "access", name (("before", user) in has ? "" : " 0")
+                # A new user has had no access to lose, unlike one who was deleted manually.
+                is_new = !(("before", user) in has) && !(("applied", user) in has)
+                print "access", name (is_new ? " 0" : "")
             }
         }' | sort
+}
+
+# select_unlisted_disabled_users <VERDICTS: prints "access user/NAME/enabled" for each verdict "disabled" of
+# judge_dropped_objects that the cluster's list lacks. The others keep their dates.
+select_unlisted_disabled_users() {
+    { read_removed_access /etc/pve/pvegen-removals && cat; } | awk '
+        $1 ~ /^[0-9]+$/ { item = $3; is_listed[item] = 1 }
+        $1 == "disabled" { item = $2 "/enabled"; if (!(item in is_listed)) print "access", item }'
 }
 

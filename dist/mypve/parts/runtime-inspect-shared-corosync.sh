@@ -14,7 +14,7 @@ parse_corosync_conf() {
         conf_line=${conf_rest%%"$conf_newline"*}
         conf_rest=${conf_rest#*"$conf_newline"}
         conf_line=${conf_line%%#*}
-        conf_line=${conf_line%%[!!-~]*}
+        conf_line=${conf_line%%[!!-~]*} # up to the first character that is not printable ASCII
         conf_key=${conf_line%%:*} conf_value=${conf_line#*:}
         case $conf_line in
             name:*) conf_node=$conf_value corosync_nodes="${corosync_nodes:+$corosync_nodes }$conf_value" ;;
@@ -26,7 +26,7 @@ parse_corosync_conf() {
             *:*) corosync_options="$corosync_options${conf_path##*/} $conf_key $conf_value$conf_newline" ;;
             'device{') conf_path=$conf_path/device corosync_qdevice=- ;;
             *'{') conf_path=$conf_path/${conf_line%?} ;;
-            '}')
+            '}') # at the end of a node, its addresses in $conf_rings become links
                 for conf_link in ${conf_rings:+0 1 2 3 4 5 6 7}; do
                     case $conf_rings in *" ring${conf_link}_addr="*) ;; *) continue ;; esac
                     conf_value=${conf_rings#*" ring${conf_link}_addr="}

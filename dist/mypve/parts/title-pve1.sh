@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='471cf94d02b24cfb63fa28a282b9f04e77114b47df21619d3f25b0939cadb9ff'
+digest='2c1a8ab2842e434124ca13dab2b0ada4abd9cd0116a2421ec916341a2e4901ea'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a36c00d52aff98fdc03999a84b1249acc5ed4b5ebac2feb1775e88afe82ca306'
+digest='d5d2d8733d6e78dc448c67698fbf72e9b470fe19a3e2130871e4b9df80dacfa9'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # "admit" temporarily allows root password login, so that other nodes can join this one. "close" ends it.
-# CHAPTER admission 3091f9a5c8167d38a25b88f4eac264c8fcedb14f53e01ba7a5e244dad91a4cac
+# CHAPTER admission 62969d68c5bc6d6392cc1aecc7711333d7199db3d98c2b73c2b26cdfe513b299
 
 # Meanwhile sshd reads an extended copy of its configuration. All these files are in /run, so a reboot removes them.
 admission=/run/pvegen/sshd_config
@@ -51,6 +51,9 @@ close_after_last_join() {
     if [ -e "$admission_ends" ] && ! is_join_pending; then run_own_command close || end_ask_early 1; fi
 }
 
+# --- State-changing functions of "admit" and "close". Their files are in /run: $admission is a copy of sshd_config that
+# allows root's password, the drop-in $admission_unit makes sshd read it, and the script $admission_ends undoes both.
+
 # call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {
     begin_call admission
@@ -62,9 +65,10 @@ call_admit() {
     (umask 077 && print_admitting_config <"$sshd_config" >"$admission") || cannot_write "$admission"
     shut_out=$(list_root_login_blockers password -f "$admission")
     if [ -n "$shut_out" ]; then stop "the sshd configuration blocks root logins from the joining nodes; nothing was changed. Blocked by: $shut_out" 'Let the nodes join with SSH keys (ssh.trust), or remove these settings until the nodes have joined.'; fi
+
     # If the regular configuration has become invalid by then, sshd keeps using the copy, without our lines, so that
     # administrators can still log in.
-    cat >"$admission_ends" <<END || cannot_write "$admission_ends"
+    cat >"$admission_ends" <<END || stop_without_close_script
 sed -i '/^# pvegen admit\$/,/^# END pvegen admit\$/d' $admission
 rm -f $admission_unit
 systemctl daemon-reload
@@ -77,6 +81,7 @@ fi
 END
     systemd-run --unit=pvegen-close --on-active="${open_minutes}m" --timer-property=AccuracySec=1s \
         /bin/sh "$admission_ends" >/dev/null 2>&1 || stop 'cannot start the timer that ends the password login; nothing was changed'
+
     sshd_starts=$(systemctl cat "$sshd_unit" | sed -n 's/^ExecStart=//p' | tail -n 1)
     mkdir -p "${admission_unit%/*}" || cannot_write "$admission_unit"
     printf '[Service]\nExecStart=\nExecStart=%s -f %s\n' "$sshd_starts" "$admission" >"$admission_unit" ||
@@ -85,6 +90,12 @@ END
     run sshd systemctl restart "$sshd_unit" || stop "systemctl restart $sshd_unit failed"
     say "Root may log in by password for $open_minutes minutes: now set up the joining nodes. To end this earlier: sh $again close"
     if [ -z "$(list_root_login_blockers password)" ]; then say 'Root password login was already allowed, and stays allowed afterwards: the Proxmox installer sets PermitRootLogin yes. To disable it, set ssh.root_login = "prohibit-password" in the description, build again, and run apply.'; fi
+}
+
+# stop_without_close_script: stops admit. An incomplete script never deletes itself, so "close" would keep failing.
+stop_without_close_script() {
+    rm -f "$admission_ends"
+    cannot_write "$admission_ends"
 }
 
 # call_close: ends the password login that admit allowed.

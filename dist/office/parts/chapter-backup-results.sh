@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
-# CHAPTER backup-results f70c592df562ceb75325526a0b73015df4be5f5882a9ae3269d543ea1f4b7b55
+# CHAPTER backup-results 8f096f462bcad4fd06af0eb416aa0cd9107de079ef378f9bf3f7d9b2a8622ce4
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests='
@@ -231,7 +231,7 @@ function print_failure(    upid, status) {
 END { print_failure() }
 '
 
-# check_undescribed_backups: checks the backups in a script without the step "backup". It starts no process on a node
+# check_undescribed_backups: reports failed backup jobs, unless the step "backup" does. It starts no process on a node
 # without jobs and guests.
 check_undescribed_backups() {
     if [ "$phase" != want ] || is_word backup "$step_names"; then return 0; fi
@@ -259,7 +259,7 @@ $(list_backup_guests)
 END
 }
 
-# list_backup_guests: prints the records of the first awk program above.
+# list_backup_guests: prints "missing ID VMID", "job ID TARGET SELECTION GUEST..." and "unsaved - GUESTS" records.
 list_backup_guests() {
     {
         printf '%s\n' /etc/pve/nodes/*/qemu-server/*.conf /etc/pve/nodes/*/lxc/*.conf
@@ -282,6 +282,7 @@ check_backup_job() {
 # report_stalled_backup ID: reports a run whose log has not grown for two days. Nothing else would: the scheduler starts
 # no further run, and sends no mail (starting_job in PVE::Jobs).
 report_stalled_backup() {
+    # A task's log is in the folder named by the last digit of its start time, the fifth field of its UPID.
     running_log=$(read_json "/var/lib/pve-manager/jobs/vzdump-$1.json" | awk '
         { state[$1] = $2 }
         END {
@@ -294,8 +295,8 @@ report_stalled_backup() {
     report_job_failure --fault "backup.stalled|id=$1|name=$node" "backup job $1 has stalled on $node: its log has not grown for two days, and no further run starts" "$running_log" 'Check the job'\''s storage, then stop the task in the web interface. To find it: pvenode task list --source active'
 }
 
-# print_backup_failure ID TARGET SELECTION GUEST...: prints the result of the second awk program above. It must run in
-# a subshell.
+# print_backup_failure ID TARGET SELECTION GUEST...: prints "GUESTS|ERROR" if the job's last run has failed, and these
+# guests have had no backup since. It must run in a subshell.
 print_backup_failure() {
     backup_state=/var/lib/pve-manager/jobs/vzdump-$1.json backup_target=$2 backup_selection=$3
     shift 3

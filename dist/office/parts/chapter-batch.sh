@@ -1,14 +1,13 @@
 # ---------------------------------------------------------------------------
 # Many calls of pveum, pvesm and pvesh in one step. These programs spend most of their time loading Perl modules, so a
 # helper process loads them once, and forks for each command.
-# CHAPTER batch 092fecdd8af7d010edaa33b8d200a998c0eca58b730c2e212eb3a9fb65a9f2c6
+# CHAPTER batch 9dce37ae73f8f9c938348b1d9083fb68f693e517cc83267ea46dc3ccb00445e0
 
 # in_batch STEP-FUNCTION: runs the step, and lets helper processes run its Proxmox VE commands. They end with the step.
 in_batch() {
-    if [ "$phase $call" = 'want apply' ] && is_batch_supported; then
-        batch_runner='run_in_batch' batch_sockets=/run/pvegen/batch.$$.$step batch_calls=''
+    if is_applying && is_batch_supported; then
+        begin_batch
         "$1"
-        batch_runner=''
         end_batch_helpers
     else
         "$1"
@@ -21,7 +20,15 @@ is_batch_supported() {
     case $pve_version in 9.2.*) ;; *) return 1 ;; esac
 }
 
-# --- State-changing functions of a batch
+# --- A batch: a helper process loads the Perl modules of pveum, pvesm or pvesh once, and forks for each command
+#
+# It listens on $batch_sockets.PROGRAM. A client sends "PID WORD... end PID", separated by NUL, and gets the line
+# "started" and then the wait status. $batch_calls has PROGRAM after its first call, and PROGRAM.again after the second.
+
+# begin_batch: makes in_utf8, which runs all Proxmox VE commands, use run_in_batch.
+begin_batch() {
+    batch_runner='run_in_batch' batch_sockets=/run/pvegen/batch.$$.$step batch_calls=''
+}
 
 # run_in_batch COMMAND...: does the work of in_utf8 in a batch. The second call of a program starts its helper.
 run_in_batch() {
@@ -147,6 +154,7 @@ send_to_batch_helper() {
 
 # end_batch_helpers: ends the helpers by removing their sockets, and removes those that a killed run has left.
 end_batch_helpers() {
+    batch_runner=''
     rm -f "${batch_sockets%/*}"/batch.*
 }
 

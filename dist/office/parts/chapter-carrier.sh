@@ -1,10 +1,10 @@
 # ---------------------------------------------------------------------------
 # The cables of the described NICs.
-# CHAPTER carrier d4b4536015fdb191d58796865f6929c4a60d7a9898ca80854617210edf8458c4
+# CHAPTER carrier 38935aedd51ec0f0c47ddc0abe0c8cded3ac8f56bb89539783eb6baf7c98a646
 
 # expect_carriers NIC...: fails verify for each of these NICs that has no carrier.
 expect_carriers() {
-    if [ "$call $phase" != 'verify want' ]; then return 0; fi
+    is_verifying || return 0
     for carrier_nic in "$@"; do
         # expect_bond_ports reports a bond port. The kernel cannot tell for a NIC that is down (carrier_show in
         # net-sysfs.c), which is a difference from the described network instead.

@@ -1,6 +1,13 @@
 # ---------------------------------------------------------------------------
 # Cluster-wide settings. One node's script applies them with Proxmox VE's own commands.
-# CHAPTER cluster 5f6652f0ffcbc43be620751d2bf162057482acf51490c2c3e7d000f025acc0c0
+#
+# That node is the $maker. $makes is "yes" if this run applies the step; other runs only compare. $described collects
+# the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
+# $thing_ran is the command as text, and $thing_had the diff before it.
+# CHAPTER cluster d47cb77856b10fb1a620fbb887689db71eb600e92e1938710909b16f6bf45e15
+
+built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
+built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
 
 # stop_without_quorum: ends the run if /etc/pve is read-only. Proxmox VE tests the same permission bit of this link.
 stop_without_quorum() {
@@ -14,23 +21,22 @@ made_by() {
     end_verify_without_pmxcfs
     set_maker "$1"
     # Root's keys can be revoked from this node's own key files without quorum.
-    if [ "$phase $makes" = 'need yes' ] && [ "$step" != root-keys ]; then need_quorum; fi
+    if [ "$phase" = need ] && [ -n "$makes" ] && [ "$step" != root-keys ]; then need_quorum; fi
     remember_present_access
     last_cluster_step=$step
-    built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
-    built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '
     described=$built_in_objects
 }
 
-# set_maker NODE: like made_by, for the following objects of a step.
+# set_maker NODE: names the node whose script applies the following objects of the step.
 set_maker() {
     maker=$1 makes=''
     if [ "$node" = "$maker" ] || [ "$only" = "$step" ]; then makes=yes; fi
 }
 
-# in_its_cluster OBJECT: returns whether the local /etc/pve is the cluster's, or will become it. A script of another
-# build does not know the cluster's objects, so it must neither judge them nor advise on them.
+# in_its_cluster OBJECT|'': returns whether this run can judge the object: the local /etc/pve must be the cluster's, or
+# become it. A named object that waits for the join is reported as skipped.
 in_its_cluster() {
+    # A script of another build does not know the cluster's objects.
     if [ -n "${is_other_build:-}" ]; then return 1; fi
     # The "secret" command handles only the object that it names.
     if [ -n "${secret:-}" ] && [ "$secret" != "$1" ]; then return 1; fi
@@ -71,7 +77,8 @@ defer_for_upgrade() {
     fi
 }
 
-# is_made_here: returns whether this run handles a difference in $thing. verify reports it on every node.
+# is_made_here: returns whether this run handles a difference in $thing, and otherwise reports it as skipped. verify
+# handles it on every node.
 is_made_here() {
     if defer_for_upgrade "${thing:?}"; then return 1; fi
     if [ "$call" != verify ] && [ -z "$makes" ]; then
@@ -174,7 +181,7 @@ report_outcome() {
 # as a failure; ssh uses 255 for an unreachable node. A run that changes nothing tests only this node.
 list_failing_nodes() {
     sh -c "$1" >/dev/null 2>&1 || printf '%s ' "$node"
-    if [ "$call-$makes" != apply-yes ]; then return 0; fi
+    if [ "$call" != apply ] || [ -z "$makes" ]; then return 0; fi
     look_member
     for other in $other_nodes; do
         if ! is_word "${other%%=*}" "$member_nodes"; then continue; fi

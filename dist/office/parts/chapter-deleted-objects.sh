@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
-# CHAPTER deleted-objects 5cafa0319bf3f5059cfc99c80462cb15ed7ec62b0b35855c673fde506a7861bf
+# CHAPTER deleted-objects a731fe41a41f8b37ef553d7256d60ba4db7af87c983f88f4eecf9d3843778d21
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules='kind acl acl/ user.cfg acl
@@ -151,7 +151,8 @@ want_no_deleted_objects() {
     case $deleted_objects in *'deleted sdn/'*) is_word sdn-running "$step_names" || want_sdn_running ;; esac
 }
 
-# list_deleted_objects: prints the lines "deleted", "revoked" and "unrecognized" that exclusive/model.awk explains.
+# list_deleted_objects: prints "deleted NAME" for each object that a plan may remove, and "revoked NAME" if any apply
+# does. "unrecognized NAME" follows if its guest may be a later one with the same number, so that it must stay.
 list_deleted_objects() {
     judge_dropped_objects | while read -r deleted_verdict deleted_name; do
         case "$deleted_verdict $deleted_name" in
@@ -173,11 +174,12 @@ select_by_recorded_guest() {
     esac
 }
 
-# judge_recorded_guest NAME: prints "GUEST=VERDICT" as guests/references.awk does, if the object was ever in place.
+# judge_recorded_guest NAME: prints "GUEST=same|gone|replaced|unknown", if the record has a guest for the object.
 judge_recorded_guest() {
     recorded_reference=$(read_guest_record | awk -v name="$1" '$1 == name || $1 == "deleted:" name { print $1, $2 }')
     if [ -z "$recorded_reference" ]; then return 0; fi
     recorded_reference=${recorded_reference##*"$line_break"}
+    # compare_references reads these. The object counts as missing, so that the verdict is about its guest.
     reference_kind=object reference_name=${recorded_reference% *} reference_guests=${recorded_reference#* }
     compare_references verdicts ''
 }

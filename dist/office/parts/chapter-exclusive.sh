@@ -1,6 +1,12 @@
 # ---------------------------------------------------------------------------
 # Exclusive tables. An object that the description does not list is drift, and only "apply --plan" removes it.
-# CHAPTER exclusive a5f8350c6ce7914f84592375ffc873c0d0064442787c02a557538421e547695b
+#
+# $maker is the node that removes them. find_removals sets $removals, and for_each_removal makes each object in it the
+# current one: $removal_name, with its options, the effects and the commands of its removal. $removal_verdict is:
+#   remove      it can be removed              unplanned   it could be, but the plan of this run lacks it
+#   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
+# Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
+# CHAPTER exclusive dcae143be0eb2cf3ad2de8b15738cb4913d1b64ab37b77b75612ac7b5395d06e
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.
@@ -19,10 +25,10 @@ want_exclusive() {
         for_each_removal defer_removal
         return 0
     fi
-    if [ "$call $node" = "apply $maker" ]; then remove_planned_objects || return 0; fi
+    if [ "$call" = apply ] && [ "$node" = "$maker" ]; then remove_planned_objects || return 0; fi
     if [ -z "$removals" ]; then same 'no object has to be removed'; fi
     for_each_removal report_removal
-    if [ "$call" != verify ] && [ "$node" = "$maker" ] && [ -z "$is_planning$plan_from" ] &&
+    if [ "$call" != verify ] && [ "$node" = "$maker" ] && ! uses_plan &&
         [ -n "$(list_removals remove)$(list_removals unplanned)" ]; then
         note "also: ""Only a plan removes objects: sh $again plan FILE; sh $again apply --plan FILE"
     fi
@@ -61,6 +67,7 @@ remove_planned_objects() {
 # objects of one kind: there may be thousands of those, and no guest can start to use them.
 remove_in_batch() {
     if [ "$removal_verdict" != remove ] || [ -n "$is_batch_over" ]; then return 0; fi
+    # A name starts with its kind. Another kind waits for the next batch.
     case $removal_batch in '' | "${removal_name%%/*}"/*) ;; *) is_batch_over=1 && return 0 ;; esac
     case ${removal_name%%/*} in acl | member | token | user | group | role) ;; *) is_batch_over=1 ;; esac
     removal_batch=$removal_batch$removal_name$line_break
@@ -87,7 +94,7 @@ report_removed() {
 # describe_remove_object: describes the removal of the current object, for a plan.
 describe_remove_object() {
     printf 'removal %s\n' "$removal_name"
-    print_removal_effect
+    print_removal_effect "$removal_name" "${removal_guest_counts:-}"
     case $line_break$removal_effects in *"${line_break}grants "*) printf 'mark grants-access\n' ;; esac
     for_each_line print_removal_command "$removal_commands"
     case $removal_commands in *' <GROUPS>'*) printf 'info %s\n' '<GROUPS> stands for the user'\''s remaining groups, which are read just before the command runs.' ;; esac
@@ -112,7 +119,7 @@ with_words() {
     "$@"
 }
 
-# report_removal: reports the current object, which is still there.
+# report_removal: reports the current object, which is still there. apply has already made its removals.
 report_removal() {
     explain_removal
     if [ "$removal_verdict" = remove ]; then
@@ -131,7 +138,7 @@ report_removal() {
         point ok "$removal_name" "SKIP not in the description; only the script of $maker removes objects"
         others_changes=$((others_changes + 1))
     elif [ "$removal_verdict" = remove ]; then
-        warn_of_lost_recipient
+        warn_of_lost_recipient "$removal_name" "$removal_targets"
         request_removal
     elif [ "$removal_verdict" = in-use ]; then
         report_task --fault "exclusive.in_use|thing=$removal_name" "$removal_name is not in the description, but it cannot be removed because it is used by: $removal_cause" \
@@ -146,6 +153,7 @@ report_removal() {
 
 # explain_removal: sets $removal_todo and $removal_help for the current object. Programs recognize "TODO by plan".
 explain_removal() {
+    # $1 says how the object gets removed, and $2 is the task.
     case $removal_verdict in
         in-use) set -- hand "remove it when it is no longer used by: $removal_cause" ;;
         ha-replica) set -- hand "remove it manually together with its replica, which an HA failover would otherwise start: pvesr delete ${removal_name#*/} (add --force if the target node is permanently dead)" ;;
@@ -161,12 +169,57 @@ explain_removal() {
     removal_help="To keep it, describe it or add it to except in [exclusive]. Otherwise $2"
 }
 
-# --- The effect of a removal in words. objects/removal_summary.awk explains the ranks
+# for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
+for_each_removal() {
+    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
+    while read -r removal_field removal_text; do
+        case $removal_field in
+            option) removal_options=$removal_options-$removal_text$line_break ;;
+            with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
+            replica)
+                removal_replica="The replica of guest ${removal_text% *} stays on ${removal_text#* }, and is no longer updated. Delete it there before you add the guest to HA."
+                ;;
+            backs-up) removal_guest_counts=$removal_text ;;
+            recipient) removal_targets="$removal_targets $removal_text" ;;
+            gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
+            run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
+            object)
+                with_words "$removal_text" set_current_removal
+                "$1" </dev/null
+                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
+                ;;
+        esac
+    done <<END
+$removals
+END
+}
 
-# print_removal_effect: prints the detail "effect RANK TEXT" of the current object, for a plan.
+# add_grant gains|unblocks SUBJECT PATH [ROLE...]: adds the access that a removal grants to $removal_effects.
+add_grant() {
+    grant_subject=$2 grant_path=$3
+    if [ "$1" = unblocks ]; then
+        set -- "$grant_subject is no longer blocked by NoAccess on $grant_path"
+    else
+        shift 3
+        set -- "$grant_subject inherits $* on $grant_path"
+    fi
+    removal_effects="${removal_effects}grants $1$line_break"
+}
+
+# set_current_removal VERDICT NAME [CAUSE...]: sets the variables for an object's last line.
+set_current_removal() {
+    removal_verdict=$1 removal_name=$2
+    shift 2
+    removal_cause=$*
+    case $removal_options in *%*) removal_options=$(decode_escapes "$removal_options")$line_break ;; esac
+}
+
+# --- The effect of a removal in words. A plan sorts its removals by a rank, from 1 (most harmful) to 5 (harmless)
+
+# print_removal_effect OBJECT 'COUNT ONLY': prints its detail "effect RANK TEXT". Only a backup job has the numbers.
 print_removal_effect() {
-    case $removal_name in
-        job/*) with_words "$removal_guest_counts" print_backup_effect ;;
+    case $1 in
+        job/*) with_words "$2" print_backup_effect ;;
         replication.cfg/*) print_effect 1 'the guest'\''s replica is no longer updated' ;;
         user/*) print_effect 3 'can no longer log in' ;;
         token/*) print_effect 3 'programs that use it lose their access' ;;
@@ -196,14 +249,17 @@ print_backup_effect() {
     esac
 }
 
-# warn_of_lost_recipient: warns of each notification target that has no recipient without the current user.
+# warn_of_lost_recipient USER TARGETS: warns that these notification targets have no recipient without the user.
 warn_of_lost_recipient() {
-    for abandoned_target in $removal_targets; do
-        note_warning "Without $removal_name, the notification target ${abandoned_target#*/} has no recipient."
+    for abandoned_target in $2; do
+        note_warning "Without $1, the notification target ${abandoned_target#*/} has no recipient."
     done
 }
 
 # --- The list of undescribed objects. The step sets $exclusive_rules, and $exclusive_sources for cluster_values
+#
+# An awk program decides on each object, from the facts that these functions print. Its result, $removals, has the
+# details of each object, followed by "object VERDICT NAME CAUSE". exclusive/verdicts.awk explains the verdicts.
 
 # shellcheck disable=SC1003,SC2016 # awk text
 awk_removals='
@@ -1133,13 +1189,12 @@ function get_placeholder(name, key,    holder) {
 }
 '
 
-# find_removals: sets $removals to the records of print.awk above. If anything cannot be read, it reports that and
-# fails.
+# find_removals: sets $removals. If anything cannot be read, it reports that and fails.
 find_removals() {
-    is_applying=''
-    if [ "$phase $call" = 'want apply' ]; then is_applying=1; fi
+    removes_now=''
+    if is_applying; then removes_now=1; fi
     if removals=$(list_removal_facts |
-        declared=$harmless_options awk -v IsApplying="$is_applying" "$awk_harmless$awk_object_names$awk_removals"); then
+        declared=$harmless_options awk -v IsApplying="$removes_now" "$awk_harmless$awk_object_names$awk_removals"); then
         return 0
     fi
     failed --fault 'exclusive.unreadable' 'the cluster'\''s objects and guests cannot be read completely, so nothing is removed' found "$removals" help 'Check that the files in /etc/pve can be read (systemctl status pve-cluster). If a permission is named above, correct its line in /etc/pve/user.cfg.'
@@ -1147,10 +1202,10 @@ find_removals() {
     return 1
 }
 
-# list_removal_facts: prints the input of model.awk above. The last line is missing if anything cannot be read.
+# list_removal_facts: prints the input of that program. The last line is missing if anything cannot be read.
 list_removal_facts() {
     printf '%s\n' "${removal_rules:-}" "$exclusive_rules" "${deleted_objects:-}"
-    if [ -n "$plan_from" ]; then printf '%s\n' "${approved_plan:-}" | sed -n 's/^change exclusive removal /planned /p'; fi
+    if is_following_plan; then printf '%s\n' "${approved_plan:-}" | sed -n 's/^change exclusive removal /planned /p'; fi
     # While /etc/pve is not mounted, every file seems to be missing.
     pmxcfs_is_up || return 1
     for removal_source in ${removal_sources:-$exclusive_sources}; do
@@ -1171,11 +1226,13 @@ list_guest_references() {
         Key == "vmstatestorage" { print "used", "storage/" $0, "guest/" GuestId }
         Key ~ /^virtiofs[0-9]+$/ { print "used", "mapping/directory.cfg/" get_source($0), "guest/" GuestId }' ||
         return 1
-    printf '%s\n' "$guest_texts" | parse_guest_disks | awk '
-        function print_use(name) { print "used", name, "guest/" $3 }
-        $6 ~ /^mapping=/ { print_use("mapping/" ($5 ~ /^usb/ ? "usb" : "pci") ".cfg/" substr($6, 9)) }
-        $6 ~ /^\// { print "used-path", "guest/" $3, substr($0, index($0, " /") + 1) }
-        match($6, /^[^\/:]+:/) { print_use("storage/" substr($6, 1, RLENGTH - 1)) }'
+    referenced_disks=$(printf '%s\n' "$guest_texts" | parse_guest_disks) || return 1
+    printf '%s\n' "$referenced_disks" | awk '
+        function print_use(name) { print "used", name, guest }
+        { guest = "guest/" $3; key = $5; source = $6 }
+        source ~ /^mapping=/ { print_use("mapping/" (key ~ /^usb/ ? "usb" : "pci") ".cfg/" substr(source, 9)) }
+        source ~ /^\// { print "used-path", guest, substr($0, index($0, " /") + 1) }
+        match(source, /^[^\/:]+:/) { print_use("storage/" substr(source, 1, RLENGTH - 1)) }'
 }
 
 # list_acme_references: prints "used OBJECT node/NAME" for the ACME plugins of all nodes.
@@ -1216,51 +1273,6 @@ list_removals() {
 # list_remaining_objects: prints the names of all undescribed objects, except those that Proxmox VE is removing.
 list_remaining_objects() {
     printf '%s\n' "$removals" | awk '$1 == "object" && $2 != "leaving" { print $3 }'
-}
-
-# for_each_removal FUNCTION: calls the function for each object in $removals, which the $removal_... variables describe.
-for_each_removal() {
-    removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
-    while read -r removal_field removal_text; do
-        case $removal_field in
-            option) removal_options=$removal_options-$removal_text$line_break ;;
-            with) removal_effects="${removal_effects}with $removal_text$line_break" ;;
-            replica)
-                removal_replica="The replica of guest ${removal_text% *} stays on ${removal_text#* }, and is no longer updated. Delete it there before you add the guest to HA."
-                ;;
-            backs-up) removal_guest_counts=$removal_text ;;
-            recipient) removal_targets="$removal_targets $removal_text" ;;
-            gains | unblocks) with_words "$removal_text" add_grant "$removal_field" ;;
-            run) removal_commands=${removal_commands:+$removal_commands$line_break}$removal_text ;;
-            object)
-                with_words "$removal_text" set_current_removal
-                "$1" </dev/null
-                removal_options='' removal_effects='' removal_commands='' removal_replica='' removal_targets=''
-                ;;
-        esac
-    done <<END
-$removals
-END
-}
-
-# add_grant gains|unblocks SUBJECT PATH [ROLE...]: adds the access that a removal grants to $removal_effects.
-add_grant() {
-    grant_subject=$2 grant_path=$3
-    if [ "$1" = unblocks ]; then
-        set -- "$grant_subject is no longer blocked by NoAccess on $grant_path"
-    else
-        shift 3
-        set -- "$grant_subject inherits $* on $grant_path"
-    fi
-    removal_effects="${removal_effects}grants $1$line_break"
-}
-
-# set_current_removal VERDICT NAME [CAUSE...]: sets the variables for an object's last line.
-set_current_removal() {
-    removal_verdict=$1 removal_name=$2
-    shift 2
-    removal_cause=$*
-    case $removal_options in *%*) removal_options=$(decode_escapes "$removal_options")$line_break ;; esac
 }
 
 # --- Removing an undescribed object

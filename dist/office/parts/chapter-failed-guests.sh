@@ -2,7 +2,7 @@
 # Guests that should have started at boot. Proxmox VE tries each one once, and its task "startall" ends with OK even if
 # a start has failed. If that task loses quorum or is stopped, the remaining guests are never tried (startall in
 # PVE::API2::Nodes).
-# CHAPTER failed-guests b61b2ec22ec274e110598517743b473c959dbd8734ba113159372bf546346100
+# CHAPTER failed-guests 0f23fb62c873d71599c001d5533dd8a7e0822eee4d5cfd369b620345b0bba0b0
 
 # shellcheck disable=SC2016 # for awk
 awk_failed_starts='
@@ -13,13 +13,15 @@ awk_failed_starts='
 # It reads Proxmox VE'\''s task lists: "index" has the finished tasks, oldest first, and "active" also the running ones
 # (active_workers in PVE::RESTEnvironment). A line of "index" is "UPID END STATUS", with hexadecimal times, and a UPID
 # is "UPID:NODE:PID:TICKS:START:TYPE:ID:USER:". It also reads /proc/stat, for the time of the boot.
+# The times have eight digits, so they can be compared as text. An appended "" makes awk do that.
 
 $1 == "btime" { BootTime = sprintf("%08X", $2) }
 
 split($1, Upid, ":") < 8 || Upid[1] != "UPID" { next }
+{ Start = Upid[5]; Type = Upid[6]; Vmid = Upid[7] }
 
 # This task starts the guests at each boot. If the clock was set forward afterwards, it seems to precede the boot.
-Upid[6] == "startall" && Upid[5] "" > LastStartAll "" { LastStartAll = Upid[5] }
+Type == "startall" && Start "" > LastStartAll "" { LastStartAll = Start }
 
 FILENAME ~ /active$/ { next }
 
@@ -29,11 +31,11 @@ FILENAME ~ /active$/ { next }
     if (Status ~ /^(OK|WARNINGS: [0-9]+|(VM|CT) [0-9]+ already running)$/) Status = ""
 }
 
-Upid[6] == "startall" { StartAllError[Upid[5]] = Status }
+Type == "startall" { StartAllError[Start] = Status }
 
-Upid[6] ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
-    TaskTime[Upid[7]] = Upid[5]
-    StartError[Upid[7]] = Upid[6] ~ /start$/ ? Status : ""
+Type ~ /^(qm|vz)(start|stop|shutdown|suspend|create|restore|destroy|template|migrate)$|^qmigrate$/ {
+    TaskTime[Vmid] = Start
+    StartError[Vmid] = Type ~ /start$/ ? Status : ""
 }
 
 # Returns the error of the first "startall" since the boot, or "". Later ones are bulk starts of selected guests.
@@ -46,7 +48,6 @@ function get_startall_error(    time, first) {
 }
 
 END {
-    # The times have eight digits, so they can be compared as text.
     if (LastStartAll != "" && LastStartAll "" < BootTime) BootTime = LastStartAll ""
     UntriedError = get_startall_error()
     split(Guests, GuestAt, " ")

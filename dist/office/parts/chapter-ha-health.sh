@@ -1,15 +1,15 @@
 # ---------------------------------------------------------------------------
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
-# CHAPTER ha-health f5d77006d01d70b832cf2dd44cf5ade0a35ebb5ca91d54c3bea966e0fdd0d2dd
+# CHAPTER ha-health e8551597fe48dca39032bf8869e1878a3f39f305777e520cbfaaf746db5da7dd
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes='
 # --- health/disk_nodes.awk
 # Finds the disks that not all nodes have. Nodes and Guests are lists with spaces. The input, in this order:
-#   storage RECORD    from read_storages
-#   job RECORD        from read_sections for replication.cfg
-#   disk RECORD       from list_attached_disks
+#   storage ID TYPE SHARED ENABLED NODES         from read_storages; NODES is "-" for all
+#   job ID TYPE KEY VALUE                        from read_sections for replication.cfg
+#   disk NODE VMID KEY SHARED REPLICATE SOURCE   from list_attached_disks
 #
 # For each such disk of the Guests it prints "VMID KEY OTHERS HOLDERS SOURCE". OTHERS are all nodes but the guest'\''s,
 # and HOLDERS are those of them that have the disk. Both lists have a comma before each name, and one at the end.
@@ -62,6 +62,7 @@ expect_working_ha() {
     if [ "$phase" != want ] || [ ! -s /etc/pve/ha/resources.cfg ] || ! has_ha; then return 0; fi
     if ! is_ha_suspended_by_pvegen; then report_suspended_ha; fi
     look_member
+    # A record starts with the resource, such as vm:100, and its requested state.
     recovered_guests=$(read_ha_resources | awk '$2 !~ /^(ignored|disabled)$/ { printf "%s ", substr($1, 4) }')
     while read -r stranded_guest stranded_key stranded_source; do
         if [ -z "$stranded_guest" ]; then continue; fi
@@ -102,6 +103,7 @@ list_stranded_disks() {
         list_attached_disks "$1" "$2" | sed 's/^/disk /'
     } | awk -v Guests="$3" -v Nodes="$4" "$awk_disk_nodes" |
         while read -r disk_guest disk_key disk_others disk_holders disk_source; do
+            # The holders are those of the other nodes that have the disk. A guest that may not move is not stranded.
             if permits_any_node "$disk_guest" "$disk_holders"; then continue; fi
             if ! permits_any_node "$disk_guest" "$disk_others"; then continue; fi
             printf '%s\n' "$disk_guest $disk_key $disk_source"

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
-# CHAPTER health 4f69ee09c3706f181acec70d55fadd02c9bf414c46400da5c7dafe7d50617f9d
+# CHAPTER health c8d49d16109aef12e1c2e6400187d680ba1b383c3d064659d6dc02ce38504817
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks='
@@ -17,6 +17,7 @@ awk_used_disks='
 #
 # MountInfo, Fstab and CommandLine are file names. $mount_units has those of systemd'\''s mount units, one on each line.
 # Option[ID, KEY] has the options of the storages, such as path, is_mountpoint, mkdir, pool, vgname and thinpool.
+# PoolMountPoints lists the mount points of the pools that only other nodes have.
 
 function print_once(line) {
     if (!IsPrinted[line]++) print line
@@ -150,6 +151,7 @@ function print_storage(id, type,    path) {
     print_directory(id, path "/images")
 }
 
+# A storage is "ID TYPE SHARED ENABLED NODES", with "-" for all nodes. An option is "ID TYPE KEY VALUE".
 NF == 0 { HasOptions = 1 }
 !HasOptions && $4 == 1 && ($5 == "-" || index("," $5 ",", "," Node ",")) {
     Storage[++Storages] = $1
@@ -166,8 +168,8 @@ END {
 }
 '
 
-# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests everything that list_used_disks finds. OWN-POOLS, such as zfs/tank,
-# are described for this node, so that only their free space is tested here.
+# expect_healthy_disks OWN-POOLS MOUNT-POINTS: tests the disks below the system and the storages. OWN-POOLS, such as
+# zfs/tank, are described for this node, so only their free space is tested here. MOUNT-POINTS are other nodes' pools.
 expect_healthy_disks() {
     if [ "$phase" != want ]; then return 0; fi
     described_pools=$1 used_devices='' used_groups=''
@@ -186,10 +188,10 @@ expect_healthy_disks() {
     done <<END
 $used_disks
 END
-    report_degraded_arrays
+    report_degraded_arrays "$used_groups"
 }
 
-# list_used_disks MOUNT-POINTS: prints the result of the awk program above. It accesses no storage.
+# list_used_disks MOUNT-POINTS: prints the records of $awk_used_disks, "KIND NAME...". It accesses no storage.
 list_used_disks() {
     pool_mount_points=$1
     # Only an enabled mount unit counts.
@@ -247,8 +249,10 @@ is_zfs_pool_reserved() {
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
 expect_used_thin_pool() {
     read_thin_pool "$1" || return 0
-    if [ "${1%/*}" != "${1#*/}" ] || ! is_word "lvmthin/${1#*/}" "$described_pools"; then
-        expect_healthy_thin_pool "lvmthin/$1" "${1%/*}"
+    thin_group=${1%/*} thin_name=${1#*/}
+    # The step "disks" tests a described pool, which has the name of its group.
+    if [ "$thin_group" != "$thin_name" ] || ! is_word "lvmthin/$thin_name" "$described_pools"; then
+        expect_healthy_thin_pool "lvmthin/$1" "$thin_group"
     fi
     # An inactive pool has no percentages.
     if [ -z "$thin_data" ]; then return 0; fi
@@ -275,7 +279,8 @@ has_link_in_path() {
     return 1
 }
 
-# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid
+# --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid.
+# $used_devices collects the block devices below the system and the storages.
 
 # expect_boot_partitions POOL: tests that the node still boots after one disk of its redundant root pool has failed.
 # Call read_zfs_pool first.
@@ -312,13 +317,13 @@ expect_complete_btrfs() {
     used_devices="$used_devices $(printf '%s\n' "$actual" | awk '$1 == "devid" { print $8 }')"
 }
 
-# report_degraded_arrays: reports those below $used_devices and $used_groups. The host also assembles arrays that it
-# finds on guests' disks, and these may well be incomplete.
+# report_degraded_arrays VOLUME-GROUPS: reports the arrays below these groups and $used_devices. The host also assembles
+# arrays that it finds on guests' disks, and these may well be incomplete.
 report_degraded_arrays() {
     if [ ! -e /proc/mdstat ]; then return 0; fi
     degraded_arrays=$(list_degraded_arrays </proc/mdstat)
     if [ -z "$degraded_arrays" ]; then return 0; fi
-    for used_group in $used_groups; do
+    for used_group in $1; do
         used_devices="$used_devices $(query_disks vgs --noheadings -o pv_name "$used_group")"
     done
     lower_devices=$(for used_device in $used_devices; do

@@ -1,14 +1,14 @@
 # ---------------------------------------------------------------------------
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
-# CHAPTER join-storages d5dc4bbda08d58389e32444da9f75e6327e9ba86e714a190977b63e66bc540c3
+# CHAPTER join-storages 36bef76ba2a612b50cd02d0bec5663ee7854575ca4d375d60c3b86962e860652
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member. It suggests no table: if the member has the storage too, one for this node would disable it there.
 warn_of_storages_at_risk() {
-    for storage_id in $(list_installer_storages); do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        note "also: ""Joining removes storage $storage_id from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
+    for local_storage in $(list_installer_storages); do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        note "also: ""Joining removes storage $local_storage from this node, unless $join_member has it too. Nodes that were installed on the same file system need no action. Otherwise apply shows how to keep the storage; its data stays on the disks."
     done
 }
 
@@ -16,21 +16,21 @@ warn_of_storages_at_risk() {
 # without their disks. The member has printed "storage ID NODES" for each of its storages, with "-" for all nodes.
 warn_of_storage_changes() {
     own_storages=$(list_installer_storages)
-    for storage_id in $own_storages; do
-        if is_word "$storage_id" "${described_storages:-}"; then continue; fi
-        storage_nodes=$(get_member_value "storage $storage_id")
+    for local_storage in $own_storages; do
+        if is_word "$local_storage" "${described_storages:-}"; then continue; fi
+        storage_nodes=$(get_member_value "storage $local_storage")
         case ,$storage_nodes, in
             ,-, | *",$node,"*) ;;
-            ,,) advise_keeping_storage "$storage_id" "Joining removes storage $storage_id from this node; its data stays on the disks." ;;
-            *) note "also: ""The cluster restricts storage $storage_id to other nodes. To keep it on this node, run after the join: pvesm set $storage_id --nodes $storage_nodes,$node" ;;
+            ,,) advise_keeping_storage "$local_storage" "Joining removes storage $local_storage from this node; its data stays on the disks." ;;
+            *) note "also: ""The cluster restricts storage $local_storage to other nodes. To keep it on this node, run after the join: pvesm set $local_storage --nodes $storage_nodes,$node" ;;
         esac
     done
-    for storage_id in local-lvm local-zfs local-btrfs; do
-        if is_word "$storage_id" "$own_storages ${described_storages:-}"; then continue; fi
-        if [ "$(get_member_value "storage $storage_id")" != - ]; then continue; fi
+    for local_storage in local-lvm local-zfs local-btrfs; do
+        if is_word "$local_storage" "$own_storages ${described_storages:-}"; then continue; fi
+        if [ "$(get_member_value "storage $local_storage")" != - ]; then continue; fi
         storage_nodes=$(get_member_value members |
             parse_members | awk '$1 == "node" { printf "%s%s", (count++ ? "," : ""), $2 }')
-        note "also: ""The cluster has storage $storage_id on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $storage_id --nodes $storage_nodes"
+        note "also: ""The cluster has storage $local_storage on all nodes, but this node was installed without it, so it will be inactive here. To restrict it, list only the nodes that have it: pvesm set $local_storage --nodes $storage_nodes"
     done
     show
 }

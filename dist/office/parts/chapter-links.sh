@@ -1,6 +1,10 @@
 # ---------------------------------------------------------------------------
-# Corosync links.
-# CHAPTER links b63293d1dfecf0ace53bc485c26c394661218257828611f410db420f46e92565
+# Corosync links. A failed test shows $actual. The awk programs read these records:
+#   node NAME ID ONLINE ADDRESS                  a member, from read_members
+#   ID LINK CONNECTED                            a link that corosync has loaded, from $link_states
+#   link NAME LINK ADDRESS                       a link in corosync.conf; $corosync_links lacks the first word
+#   nodelist.node.N.ringLINK_addr ... ADDRESS    a link in the configuration that corosync runs with
+# CHAPTER links 0be394f174fd91668fc1ceff1863d8404b0e5dbff63dea7c82649b917131fa2b
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.
@@ -8,9 +12,10 @@ want_links() {
     if [ "$phase" = need ] || ! is_member; then return 0; fi
     actual=''
     for link in $1; do
-        link_end=$(printf '%s' "$corosync_links" | sed -n "s/^$node ${link%%=*} //p")
+        wanted_link_number=${link%%=*} wanted_link_ip=${link#*=}
+        link_end=$(printf '%s' "$corosync_links" | sed -n "s/^$node $wanted_link_number //p")
         # Proxmox VE 4 and 5 used the node's name for the first link, and administrators use other host names.
-        if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${link#*=}[[:blank:]]"; then
+        if [ "$link_end" != "$node" ] && ! getent ahosts "$link_end" | grep -q "^${wanted_link_ip}[[:blank:]]"; then
             actual="$actual $link"
         fi
     done
@@ -64,8 +69,10 @@ are_links_loaded() {
         $1 == "node" && $2 "" != own && $4 == 1 { peer_id[$2] = $3 }
         sub(/^nodelist[.]node[.][0-9]+[.]ring/, "") { is_listed[$1 + 0, $NF] = 1; next }
         /^[0-9]/ { is_in_knet[$1, $2] = uses_knet = 1 }
-        $1 == "link" && (!is_listed[$3, $4] || uses_knet && ($2 in peer_id) && !is_in_knet[peer_id[$2], $3]) {
-            print $2 ": link " $3 " (" $4 ")"
+        $1 == "link" {
+            name = $2; link = $3; address = $4
+            is_refused = uses_knet && (name in peer_id) && !is_in_knet[peer_id[name], link]
+            if (!is_listed[link, address] || is_refused) print name ": link " link " (" address ")"
         }')
     [ -z "$actual" ]
 }

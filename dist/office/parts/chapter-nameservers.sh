@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # DNS servers that the description specifies.
-# CHAPTER nameservers 92954db8622fe8e6448cb5e10ab7bd1a6514876dabe7e400051328845aa5493d
+# resolvconf, if it is installed, generates /etc/resolv.conf from one record for each interface. Only a network change
+# renews a record, and $servers_lack tells it that one is outdated. A failed test shows $actual.
+# CHAPTER nameservers 902ea9b63d6fd8ca242c6088342cfe4bd27b71c0472f4297ee38f0d9a9b2f081
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {
@@ -79,8 +81,12 @@ expect_search_domains() {
 # uses_search_domains DOMAINS: returns whether the last "search" or "domain" line of /etc/resolv.conf has them all.
 uses_search_domains() {
     awk -v domains="$1" '
-        /^(search|domain)[ \t]/ { $1 = ""; found = tolower($0) " "; gsub(/[.] /, " ", found) }
-        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(found, " " domain[i] " ")) exit 1 }
+        /^(search|domain)[ \t]/ {
+            $1 = ""
+            listed = tolower($0) " "
+            gsub(/[.] /, " ", listed) # a final dot makes no difference
+        }
+        END { for (i = split(tolower(domains), domain, " "); i > 0; i--) if (!index(listed, " " domain[i] " ")) exit 1 }
     ' "$(existing /etc/resolv.conf)"
 }
 
@@ -89,7 +95,7 @@ prepare_resolvconf_for() {
     if has_resolvconf; then takes_nameservers "$@"; fi
 }
 
-# prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf.
+# prepare_resolvconf_order INTERFACE SERVERS: makes the network change put these DNS servers first in resolvconf.
 prepare_resolvconf_order() {
     if ! has_resolvconf || [ -z "$(list_nameservers_before "$2")" ]; then return 0; fi
     if [ -n "$(read_resolvconf_record "$1" | list_preceding_nameservers "$2")" ]; then servers_lack=yes; fi

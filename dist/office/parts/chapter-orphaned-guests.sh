@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
-# CHAPTER orphaned-guests b8e218122f6420a6937d6762d31f7e864565d5abd2516990996b985c44c22e8f
+# CHAPTER orphaned-guests 2a843c23cd3f4daf376a081e6e45ec22738d9c9ed7ac944c7c553501b947ce87
 
-# report_orphaned_guests: reports each such guest, with the command that gives it to a node.
+# report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {
     if [ "$phase" != want ]; then return 0; fi
     look_member
@@ -37,17 +37,20 @@ advise_on_orphan() {
             *) orphan_task=$(print_orphan_move "$1" "${member_nodes%% *}") ;;
         esac
     fi
+    shift 2
     if [ "$call" = verify ] && [ -z "$member_nodes" ]; then
-        failed "$3" "$4" "$5" help "$orphan_task"
+        failed "$@" help "$orphan_task"
     else
-        report_task "$3" "$4" "$5" "TODO by hand: $orphan_task"
+        report_task "$@" "TODO by hand: $orphan_task"
     fi
 }
 
 # print_orphan_return FILE: prints how this node gets its saved guest back, or which storage it must activate first.
 print_orphan_return() {
-    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks |
-        awk '$4 == "-" && $5 !~ /^unused/ && $6 !~ /^\/|:iso\// && sub(/:.*/, "", $6) { print $6 }'); do
+    for orphan_storage in $(print_guest_lines "$1" | parse_guest_disks | awk '
+        { is_current = ($4 == "-"); key = $5; source = $6 }
+        !is_current || key ~ /^unused/ || source ~ /^\/|:iso\// { next }
+        source ~ /:/ { sub(/:.*/, "", source); print source }'); do
         if ! has_storage_state "$orphan_storage" 'active|1'; then
             printf '%s\n' "make storage $orphan_storage active on $node: import its pool, or create it again if its disks are lost. Then verify again. See there: pvesm status"
             return 0

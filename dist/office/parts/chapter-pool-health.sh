@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The health of ZFS pools and LVM thin pools, whether or not they are described.
-# CHAPTER pool-health 71c555bf0816a3d10988906ad279886b3b109684f4bee3fbbecab9b856367f65
+# CHAPTER pool-health f4167d15463598905a20d08fbc3211889420e30534e58084af752f87e575725c
 
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs='
@@ -23,12 +23,14 @@ sub(/^errors: */, "") {
 }
 !InTable || !/^\t/ { next }
 
-Query == "faults" && $1 ~ /^(\/|[0-9]+$)/ && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
+{ IsDevice = $1 ~ /^(\/|[0-9]+$)/ }
+Query == "faults" && IsDevice && $2 !~ /^(ONLINE|AVAIL|INUSE)$/ { $1 = $1; print; next }
 Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
 
 # The heading is section 1, the pool is section 2.
 /^\t[^ ]/ {
-    Class = ++Section == 2 ? "data" : $1
+    Section++
+    Class = Section == 2 ? "data" : $1
     sub(/s$/, "", Class)
 }
 !(Query == "devices" || Query == "" && Class == "data") { next }
@@ -42,10 +44,16 @@ Query == "spares" && $2 == "INUSE" && /currently in use/ { print $1 }
     if (IsSubstitution && !SubstitutionIndent) SubstitutionIndent = Indent
 }
 
-/^\t  [^ ]/ { Vdev = $1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution ? $1 : "single-" Singles++ }
+# Level 1 has the vdevs.
+/^\t  [^ ]/ {
+    if ($1 ~ /^[a-z].*-[0-9]+$/ && !IsSubstitution) Vdev = $1
+    else Vdev = "single-" Singles++
+}
 
 # A missing device is shown by its GUID, with "was PATH" at the end of the line.
-$1 ~ /^(\/|[0-9]+$)/ && !(SubstitutionIndent && HasOriginal++) {
+IsDevice {
+    if (SubstitutionIndent && HasOriginal) next
+    if (SubstitutionIndent) HasOriginal = 1
     Device = $1 ~ /^\// ? $1 : $NF
     if (Query == "devices") print Class, Vdev, Device, $2
     else print Vdev, Device
@@ -90,6 +98,7 @@ read_zfs_pool() {
     read_kernel_pool_state "$1"
     if [ "$zfs_health" = SUSPENDED ]; then return 0; fi
     zfs_row=$(query_disks zpool list -H -o health,capacity "$1") && zfs_status=$(query_disks zpool status -P "$1")
+    # If zpool fails, a fault that the kernel has named is kept. 124 is a timeout.
     case $?:$zfs_health in
         0:*)
             zfs_health=${zfs_row%%[[:blank:]]*}
@@ -101,7 +110,7 @@ read_zfs_pool() {
     esac
 }
 
-# query_zfs_status QUERY: prints a part of $zfs_status. The queries are explained in vdevs.awk above.
+# query_zfs_status QUERY: prints a part of $zfs_status. QUERY is devices, faults, spares, errors, or '' for data vdevs.
 query_zfs_status() {
     printf '%s\n' "$zfs_status" | awk -v Query="$1" "$awk_zfs_vdevs"
 }
@@ -135,7 +144,10 @@ $thin_row
 END
             ;;
         124:*) thin_health='unknown, because lvs does not respond' ;;
-        *) return 1 ;;
+        *)
+            thin_health='unknown, because lvs does not respond'
+            return 1
+            ;;
     esac
 }
 

@@ -1,6 +1,7 @@
 # ---------------------------------------------------------------------------
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
-# CHAPTER quorum-options 75d15de7d23fb4b8aa410d93789ae8476e734efc206fab1d7b90ea00cd5c9359
+# CONFLICTS are lines "FILE:LINE: OPTION: VALUE (EFFECT)", one for each option that does not fit the cluster.
+# CHAPTER quorum-options c0b87ecc9feade43422e9f4e161eb06f3ad7ae46eaecb1e763e511130dd94e81
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.
@@ -10,7 +11,9 @@ report_quorum_conflicts() {
     if [ -n "$actual" ]; then
         quorum_advice=$(advise_on_local_file "$actual"; advise_on_quorum_options "$node" "$actual")
     fi
-    leave_to_people --fault "$3" "$4" "$5" 'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
+    conflict_id=$3 conflict_text=$4 conflict_condition=$5
+    leave_to_people --fault "$conflict_id" "$conflict_text" "$conflict_condition" \
+        'correct the quorum options in /etc/pve/corosync.conf' "$quorum_advice" test -z "$actual"
 }
 
 # warn_of_unknown_quorum_options: names the options in the quorum section that corosync 3.1 does not have
@@ -23,7 +26,8 @@ warn_of_unknown_quorum_options() {
     for quorum_option in $quorum_options; do
         case $quorum_option in
             provider | votes | expected_votes | expected_votes_tracking | two_node | wait_for_all | allow_downscale) ;;
-            last_man_standing | last_man_standing_window | auto_tie_breaker | auto_tie_breaker_node | leaving_timeout) ;;
+            last_man_standing | last_man_standing_window | leaving_timeout) ;;
+            auto_tie_breaker | auto_tie_breaker_node) ;;
             *) note_warning "The quorum option $quorum_option in corosync.conf is unknown, so its effect is not checked. See: man votequorum" ;;
         esac
     done

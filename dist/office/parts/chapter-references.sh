@@ -1,7 +1,18 @@
 # ---------------------------------------------------------------------------
 # References to guests. Proxmox VE gives a free number to the next guest, so the cluster records which guest each
 # reference was in place for. A missing reference is restored only for that guest.
-# CHAPTER references f77a2a4cea3cd77dce920b7e8175726ee1f78e480451a7f540d1d70b5b372d57
+#
+# A reference is a guest's number in a described object, such as a permission or a backup job. It is in place if
+# Proxmox VE has it now. For each object, a caller runs select_references and judge_references, applies the object for
+# $kept_guests only, and runs record_references if keeps_guest_record succeeds. The verdicts are:
+#   present, new, same   kept: in place; never in place before; missing, but the guest is still the recorded one
+#   waiting              never in place, and its guest does not exist yet
+#   gone, replaced       missing, and its guest was deleted; or another guest has the number
+#   unknown              missing, and the guest cannot be recognized
+#   outlived             in place, although its guest is gone or replaced. Only an exclusion is kept
+# The record has lines "NAME GUEST IDENTITY VALUE": the object, the guest, its UUID or MAC addresses, and the roles or
+# the HA state that were applied, or "-".
+# CHAPTER references 788c6b9c00940d79bd390e56496c15ba297bde454e0b6b40117e849750a37a52
 
 # shellcheck disable=SC2034 # read by the runtime
 reference_keeper='keep_last_references'
@@ -166,7 +177,7 @@ function print_object(name) {
 select_references() {
     reference_kind=$1 reference_name=$2 reference_guests=$3
     if [ "$phase" = need ]; then
-        described_references="${described_references:-}$2 $3$line_break"
+        add_described_references "$reference_name" "$reference_guests"
         return 1
     fi
     ! is_cluster_state_unknown && in_its_cluster "${secret:-}"
@@ -200,14 +211,14 @@ print_guest_identities() {
             set -- "$@" "$guest_path"
         done
     done
-    shift
+    shift # this leaves the paths
     print_guest_lines "$@" | awk "$awk_properties$awk_guests"'
         Section != "-" { next }
         Key == "smbios1" { print "guest vm", GuestId, tolower(get_property($0, "uuid")) }
         GuestType == "lxc" && Key ~ /^net[0-9]/ { print "guest ct", GuestId, tolower(get_property($0, "hwaddr")) }'
 }
 
-# compare_references verdicts|record PRESENT [VALUE]: runs the first awk program above on the selected references.
+# compare_references verdicts|record PRESENT [VALUE]: prints "GUEST=VERDICT" for each selected one, or the new record.
 compare_references() {
     { read_guest_record && print_guest_identities "$reference_guests" && echo complete; } |
         name=$reference_name awk -v Output="$1" -v Present="$2" -v Value="${3:--}" -v Kind="$reference_kind" \
@@ -216,8 +227,7 @@ compare_references() {
 
 # judge_references PRESENT LINE [REVOCATION]: sets $kept_guests to the selected guests whose references are in place, or
 # may be made, and reports the others. PRESENT lists those that are in place, LINE names the object in the description,
-# and REVOCATION is the command that revokes a permission. For a single guest, $reference_verdict has the verdict. Fails
-# if no guest is kept.
+# and REVOCATION is the command that revokes a permission. Fails if no guest is kept.
 judge_references() {
     kept_guests=''
     reference_verdicts=$(compare_references verdicts "$1") || stop '/etc/pve/pvegen-guests or the configuration of a guest cannot be read'
@@ -230,6 +240,11 @@ judge_references() {
         if [ -z "${secret:-}" ]; then report_reference "$judged_guest" "$reference_verdict" "$2" "${3:-}"; fi
     done
     [ -n "$kept_guests" ]
+}
+
+# has_reference_verdict VERDICT: returns whether judge_references has given this verdict to its only guest.
+has_reference_verdict() {
+    [ "$reference_verdict" = "$1" ]
 }
 
 # report_reference GUEST VERDICT LINE REVOCATION: reports a reference that waits for its guest, or has lost it.

@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
-# CHAPTER resolv-conf 2f7ef33eb1ce0884b5827a14f0875be8f25f4ec98b9a09267e0dd7d57434cce4
+# CHAPTER resolv-conf 72e4ad558cb8571b69aca8937c38a4ddb0ddaf0c4d4cb4a520d85c3f13ebad7a
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.
@@ -11,7 +11,7 @@ want_resolv_conf() {
     fi
     resolver_generator=$(print_resolver_generator)
     if [ -z "$resolver_generator" ]; then
-        provide network "$step"
+        provide network "$step" # tells the requirements of later steps that the network will change
         want_content /etc/resolv.conf "$(print_resolv_conf "$@" && printf x)" '' edited
     elif [ "$phase" = need ]; then
         need_failed --fault "net.resolver_generated|found=$resolver_generator" "/etc/resolv.conf lacks the described DNS settings, and another program writes it: $resolver_generator" 'Set the same servers in that program, and run the script again. Or disable the program and make the file a regular one, without its header. With resolvconf or etcnet you can also set nic, so that the main bridge carries the servers.' \
@@ -55,7 +55,9 @@ print_resolv_conf() {
         /^(search|domain)[ \t]/ { own_search = $0; next }
         !/^nameserver[ \t]/ { rest = rest $0 "\n" }
         END {
-            print (search != "" ? "search " search : own_search != "" ? own_search : "search " domain)
+            if (search != "") print "search " search
+            else if (own_search != "") print own_search
+            else print "search " domain
             count = split(servers, server, " ")
             for (i = 1; i <= count; i++) print "nameserver", server[i]
             printf "%s", rest

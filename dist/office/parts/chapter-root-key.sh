@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Root's SSH key, which a node needs to log in to a member before it has joined.
-# CHAPTER root-key 06eee0fd19cca616847b3e0e3b1f6e75a824170fa3e998de8ed571085b22829c
+# CHAPTER root-key 5a394d1f061e12d55c8ac3df5d024f2dcdc321ac33cf0250ec6386eff5335927
 
 # need_described_keys_of NODES: refuses every run except "--only trust", because the description lacks the SSH keys of
 # these nodes. That run creates this node's key.
@@ -29,19 +29,20 @@ describe_make_root_key() {
 # make_root_key: generates the key pair. The public key is put in place first, so that an interrupted run never leaves a
 # private key without it.
 make_root_key() {
-    new_key=$(beside /root/.ssh/id_rsa)
+    new_root_key=$(beside /root/.ssh/id_rsa)
     if [ ! -d /root/.ssh ]; then
         keep /root/.ssh ''
         mkdir -m 700 /root/.ssh || cannot_write /root/.ssh
     fi
     keep /root/.ssh/id_rsa.pub ''
     keep /root/.ssh/id_rsa ''
-    rm -f "$new_key" "$new_key.pub"
-    run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_key" || cannot_write /root/.ssh/id_rsa
+    rm -f "$new_root_key" "$new_root_key.pub"
+    run ssh-keygen ssh-keygen -q -t rsa -b 4096 -N '' -C "root@$node" -f "$new_root_key" ||
+        cannot_write /root/.ssh/id_rsa
     # Only the checksums of the keys are stored.
-    add_line paths "$step - $(sum_of "$new_key") /root/.ssh/id_rsa"
-    add_line paths "$step - $(sum_of "$new_key.pub") /root/.ssh/id_rsa.pub"
-    replace "$new_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
-    replace "$new_key" /root/.ssh/id_rsa || cannot_write /root/.ssh/id_rsa
+    add_line paths "$step - $(sum_of "$new_root_key") /root/.ssh/id_rsa"
+    add_line paths "$step - $(sum_of "$new_root_key.pub") /root/.ssh/id_rsa.pub"
+    replace "$new_root_key.pub" /root/.ssh/id_rsa.pub || cannot_write /root/.ssh/id_rsa.pub
+    replace "$new_root_key" /root/.ssh/id_rsa || cannot_write /root/.ssh/id_rsa
 }
 

@@ -1,7 +1,9 @@
 # ---------------------------------------------------------------------------
 # Software-defined networks. Changes stay pending until one API call makes all nodes reload their network. That call
 # also activates any pending interfaces.new, and does not report its result.
-# CHAPTER sdn 54ea94d3583eb380cc5151c8e5cf45cc8e3fb0f42ea54c1da128b90340c0dc9c
+# $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
+# $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
+# CHAPTER sdn 2129ef879837eca7f20b98026248bb9f5dbad154dbd8cedc912c7741ac52a3ca
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {
@@ -18,13 +20,17 @@ want_sdn_running() {
     fi
     # SDN objects that wait for another node are applied as soon as they are created, and so are planned removals.
     if has_planned_sdn_changes && ! is_sdn_pending; then conditionally activate_sdn; fi
-    if is_sdn_pending && is_made_here; then
+    if is_sdn_pending; then
+        is_made_here || return 0
         can_reload_networks || return 0
         activate_sdn || return 0
         within "$limit_network" is_sdn_active || :
-    elif is_sdn_pending; then
-        return 0
     fi
+    report_sdn_state
+}
+
+# report_sdn_state: reports whether the nodes run the current configuration. $sdn_lacks names those that do not.
+report_sdn_state() {
     if is_sdn_active; then
         if [ -n "$thing_ran" ]; then report_outcome true; else same "$thing"; fi
     elif [ "$call" = check ]; then
@@ -42,12 +48,12 @@ is_sdn_missing_here() {
 
 # reload_own_network: activates the SDN on this node alone. Succeeds only if it has run the command.
 reload_own_network() {
-    set -- "$makes"
+    makes_before_reload=$makes
     makes=yes
     change_thing pvesh set "/nodes/$node/network"
-    set -- "$?" "$1"
-    makes=$2
-    return "$1"
+    own_reload_status=$?
+    makes=$makes_before_reload
+    return "$own_reload_status"
 }
 
 # can_reload_networks: returns whether apply may reload the network of the nodes. If not, it reports why.
@@ -117,6 +123,9 @@ END
 }
 
 # --- Pending SDN changes: the description's own, and the drafts of other administrators
+#
+# A change is pending until an activation copies it to .running-config. $described_sdn has a line "OBJECT OPTION..." for
+# each described object. $sdn_changes has a line "own NAME" or "draft NAME" for each pending change.
 
 # shellcheck disable=SC2016 # awk text
 awk_sdn_changes='
@@ -188,7 +197,7 @@ $1 == "section" && NF > 4 { add_value("file", File "/" $2, $4, substr($0, length
 END { print_changes() }
 '
 
-# find_sdn_changes: sets $sdn_changes to the records of the awk program above, and $sdn_drafts to the drafts' names.
+# find_sdn_changes: sets $sdn_changes, and $sdn_drafts to the drafts' names.
 find_sdn_changes() {
     sdn_changes=$(list_changed_sdn_objects && list_other_changed_sdn_files)
     if ! are_own_sdn_objects_known; then sdn_changes=$(printf '%s\n' "$sdn_changes" | sed 's/^draft/own/'); fi
@@ -201,7 +210,7 @@ are_own_sdn_objects_known() {
     [ -n "${described_sdn:-}" ] || ! is_word sdn "$step_names"
 }
 
-# list_changed_sdn_objects: prints the records of the awk program above.
+# list_changed_sdn_objects: prints the lines of $sdn_changes for controllers, zones, VNets and subnets.
 list_changed_sdn_objects() {
     {
         printf '%s\n' "${described_sdn:-}" | sed 's/^/described /'

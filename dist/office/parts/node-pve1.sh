@@ -69,6 +69,7 @@ step_time() {
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Berlin
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # The empty first argument means that none is masked.
     # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
 chrony /etc/chrony/chrony.conf server 192.168.10.1 iburst
@@ -83,11 +84,12 @@ END
 # Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
-    need_interface nic1 'vmbr0' # requires a wired NIC that only our bridges and bonds use
+    # need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS
+    need_interface nic1 'vmbr0'
     need_interface nic0 'vmbr0'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 192.168.10.1
-    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf
+    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change put these DNS servers first in resolvconf
     prepare_resolvconf_order vmbr0 '192.168.10.1'
     on_change network # names the service to reload if one of the following files changes
     # Writes the file of network_files below. If it or the running network differs, it reloads the network:
@@ -95,9 +97,12 @@ step_bridge() {
     #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
-    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
+    # check_pending_interfaces: warns of pending network changes in the web interface, and refuses to change the network
+    # while there are any
+    check_pending_interfaces
     expect_carriers nic1 nic0 # fails verify for each of these NICs that has no carrier
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf '192.168.10.1' '' example.org
     expect_gateway 192.168.10.1 # tests that the gateway responds
     expect_nameserver 192.168.10.1 # tests that the DNS server is in /etc/resolv.conf
@@ -111,7 +116,7 @@ step_bridge() {
     want_units required boot networking
 }
 
-# Settings for applying the network.
+# Settings for applying the network. An empty path of ifup or of its add-ons stands for the default.
 network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0'
 network_interfaces='vmbr0 nic0 nic1'
@@ -220,8 +225,8 @@ step_manager() {
     expect_own_certificate 192.168.10.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
-    report_orphaned_guests # reports each such guest, with the command that gives it to a node
-    check_undescribed_backups # checks the backups in a script without the step "backup"
+    report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
+    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
 # Sets cluster-wide options in /etc/pve/datacenter.cfg. Options that were never described are left unchanged.
@@ -234,10 +239,12 @@ step_datacenter() {
 # Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
 # failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
-    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
+    expect_healthy_disks '' ''
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
-    expect_time_source chrony client # reports a clock that runs free, or is far off
+    expect_time_source chrony client # reports a clock that has no source, or is far off
 }
 
 # Only apply --plan removes what has left the description, and only after all additions. It deletes no guest, volume,

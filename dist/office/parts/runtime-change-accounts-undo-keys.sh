@@ -3,19 +3,16 @@
 # remove_keys_of OWNER FINGERPRINT|all PATH: removes each line with this key, or with any key, from the file.
 remove_keys_of() {
     old_keys=$(print_key_file_of "$1" "$3") || return 1
-    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys |
-        awk -v key="$2" 'key == "all" || $1 == key { print $2 "d" }')
-    if [ -z "$key_deletions" ]; then return 0; fi
-    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
+    new_keys=$(print_without_key "$2" "$old_keys") || return 1
+    if [ "$new_keys" = "$old_keys" ]; then return 0; fi
     write_key_file_of "$1" "$new_keys" "$3"
 }
 
 # replace_key_lines OWNER FINGERPRINT LINES ENTRY: records the key's lines in the main file, and replaces them.
 replace_key_lines() {
     old_keys=$(print_key_file_of "$1") || return 1
+    new_keys=$(print_without_key "$2" "$old_keys") || return 1
     record_entry "$4" "$(encode_key_lines "$1" "$2")"
-    key_deletions=$(printf '%s\n' "$old_keys" | read_authorized_keys | awk -v key="$2" '$1 == key { print $2 "d" }')
-    new_keys=$(printf '%s\n' "$old_keys" | sed -e "$key_deletions") || return 1
     write_key_file_of "$1" "${new_keys:+$new_keys$line_break}$3" "$(get_key_file "$1")"
 }
 

@@ -15,10 +15,10 @@ close_account() {
 
 # save_expiry NAME: keeps the expiry date of an account that we did not create, until the account is described again.
 save_expiry() {
-    set -- "$1" "$(get_account_field shadow "$1" 8)"
-    if [ "$2" = 1 ]; then return 0; fi
+    expiry_day=$(get_account_field shadow "$1" 8)
+    if [ "$expiry_day" = 1 ]; then return 0; fi # already closed
     forget_expiry "$1"
-    case $(read_entry "$1") in '' | found) add_line expiries "$1 $2" ;; esac
+    case $(read_entry "$1") in '' | found) add_line expiries "$1 $expiry_day" ;; esac
 }
 
 # forget_expiry NAME: removes the account from the store's list "expiries", whose lines are "NAME [DAY]".
@@ -35,5 +35,12 @@ end_lingering() {
 # adopt_entry KEY [DATA]: records the state before a change that the run is about to make, or has to leave out.
 adopt_entry() {
     if is_changing; then record_entry "$@"; fi
+}
+
+# record_revoked_sudo NAME: lists the account's sudo as removed access, if the run is making changes.
+record_revoked_sudo() {
+    if ! is_changing; then return 0; fi
+    record_node_removal "$1/sudo"
+    rm -f "$state_dir/sudo/$1.granted"
 }
 

@@ -1,5 +1,8 @@
 # --- Writing the lists of removals; see read_removed_access. Every apply lists the access that it takes away. One at a
 # console also lists its other removals, because the workstation has no other record of them
+#
+# A list has two files: LIST has the names, as "SCRIPT STEP NAME", and LIST.dates has "TIME STEP NAME" for the items
+# that give access. To "end" an entry is to delete it from both. PVEGEN_RUN is set if the workstation runs the script.
 
 # record_cluster_removals LINES: lists objects in /etc/pve, because any node can create them again. Each line is
 # "STEP NAME [TIME]". Without quorum, the node's list takes them.
@@ -38,16 +41,18 @@ edit_removal_lines() {
     awk -v action="$1" -v file="$2" -v script="$digest" -v time="${PVEGEN_TIME:-$(date +%s)}" \
         -v is_remote="${PVEGEN_RUN:-}" "$awk_access_items"'
         function append(line) { if (!seen[line]++) lines[++count] = line }
-        function is_listed_by_name() {
-            return is_access_item($1, $2) ? $2 !~ /^user\/[^\/]*\/enabled$/ : is_remote == ""
+        function is_listed_by_name(step, name) {
+            if (is_access_item(step, name)) return name !~ /^user\/[^\/]*\/enabled$/
+            return is_remote == ""
         }
         $0 == "-" { is_item = 1; next }
         !NF { next }
         !is_item { old[++old_count] = $0; next }
-        action == "end" || file == "dates" { is_dropped[$1, $2] }
+        { step = $1; name = $2; item_time = (NF > 2 ? $3 : time) }
+        action == "end" || file == "dates" { is_dropped[step, name] = 1 }
         action == "end" { next }
-        file == "dates" && is_access_item($1, $2) { added[++added_count] = (NF > 2 ? $3 : time) " " $1 " " $2 }
-        file == "names" && is_listed_by_name() { added[++added_count] = substr(script, 1, 16) " " $0 }
+        file == "dates" && is_access_item(step, name) { added[++added_count] = item_time " " step " " name }
+        file == "names" && is_listed_by_name(step, name) { added[++added_count] = substr(script, 1, 16) " " $0 }
         END {
             for (i = 1; i <= old_count; i++) {
                 split(old[i], field, " ")

@@ -1,4 +1,4 @@
-# --- The lock, log, commands and receipt of a run
+# --- The lock (descriptor 9), log (descriptor 8), commands and receipt of a run
 
 # take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
 # lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that
@@ -42,7 +42,7 @@ begin_changes() {
         if is_last_applied; then is_repeated_script=yes; fi
         prune_realm_user_record
         record_described_objects
-        "${reference_keeper:-true}"
+        "${reference_keeper:-true}" # a function of scripts that refer to guests
         record_build
     fi
 }
@@ -70,12 +70,12 @@ run() {
     run_what=$1
     shift
     # A command outside "differs" is invisible to check, and therefore in no plan.
-    if [ -n "${plan_from:-}" ] && [ "$phase $call $allows_commands" = 'want apply ' ]; then
-        stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+    if [ -z "$allows_commands" ]; then
+        if is_following_plan && is_applying; then
+            stop "a step runs a command that cannot be recorded in a plan: $*" 'Change the step so that it runs the command through "differs", or run apply without --plan.'
+        fi
+        case $step in site-*) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;; esac
     fi
-    case $step-$allows_commands in
-        site-*-) stop "the step runs a command that check cannot show: $*" 'Use want_state WHAT TEST COMMAND... in the step'\''s script.' ;;
-    esac
     stop_exporting_tmpdir
     # Use a file, because a pipe would break if this script is killed. If /run is full, the output is discarded.
     run_file=$(mktemp /run/pvegen/output.XXXXXX 2>/dev/null) || run_file=/dev/null

@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # The state-changing functions. To verify their checksum:
 #   sed '1,/^# HANDS /d; /^# -----/,$d' SCRIPT | sha256sum
-# HANDS 6cd953fcffc5e2eba2276154aa7451876346b0b4ed7920b1dc2f15f289007d08
+# HANDS 04eb6dc8c3245c7b545e26c76bfedf62ab3d73a06e723d037f7af163d5f2a6e3
 
 # A state-changing function gets its object as arguments. It may also read these values, which are fixed for a run:
 #   from the node's own part  node, cluster, digest, step_names, sshd_config, limit_..., network_..., is_classic,

@@ -7,6 +7,7 @@
 #   units            one line for each systemctl command, with the state before it: UNIT ENABLED ACTIVE STEP VERB
 #   entries          one line for each change that only its step can undo: STEP KEY DATA
 #   pending/SERVICE  exists while the service still has to be reloaded; after an undo, it contains the step's name
+#   sudo/NAME.granted  exists if the account was last applied with sudo
 #   links            the interfaces that were down before the first network change, and all MTUs
 #   journal/         the state before the host step that is running, or that was killed
 #   damage/STEP/     what worked before this step broke something that could not be put back
@@ -54,7 +55,7 @@ keep() {
 keep_original() {
     guard_path "$1"
     mkdir -p "$state_dir/first${1%/*}" "$state_dir/written${1%/*}" || cannot_write
-    if ! grep -q -e "$(print_path_pattern "$1")" "$state_dir/paths"; then
+    if ! is_path_in_store "$1"; then
         # An unlisted backup was left by a run that was killed before it changed the file.
         rm -f "$state_dir/first$1" 2>/dev/null
         # PATH may once have been a directory with files of ours.

@@ -1,4 +1,7 @@
 # --- The records from which a step is undone. Each is written before the change, and removed after it is reverted
+#
+# In $state_dir, "entries" has lines "STEP KEY DATA", and "paths" has "STEP SERVICE SHA-256 PATH". SERVICE reads the
+# file, or is "-". pending/SERVICE exists until it is settled, that is, reloaded. first/PATH is a file's original.
 
 # record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
 # state before our first change.
@@ -17,10 +20,10 @@ write_record() {
 # take_over_path PATH FUNCTION: records a file that already has the content that "FUNCTION PATH" prints. The file is its
 # own original, unless only pvegen writes such a file. No service has to load it.
 take_over_path() {
-    set -- "$1" "$2" "$on_change"
+    service_before_takeover=$on_change
     on_change ''
     keep_original "$1"
-    on_change "$3"
+    on_change "$service_before_takeover"
     { "$2" "$1" >"$state_dir/save.new" && replace "$state_dir/save.new" "$state_dir/written$1"; } || cannot_write
     record_checksum "$1" "$(sum_of "$state_dir/written$1")"
     if is_generated_file "$1"; then rm -f "$state_dir/first$1"; fi

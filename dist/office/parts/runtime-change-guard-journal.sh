@@ -53,8 +53,11 @@ add_to_journal() {
 # is older, and stays.
 add_trees_to_journal() {
     if [ -s "$state_dir/journal/trees" ]; then return 0; fi
-    printf '%s\n' "$1" | list_files_below | grep -v -x -F -f "$state_dir/journal/files" | tr '\n' '\0' |
-        (cd / && xargs -0 -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
+    # A revert removes each file of the trees that has no copy, so the list must be complete.
+    tree_files=$(printf '%s\n' "$1" | list_files_below) || cannot_write
+    tree_files=$(printf '%s' "$tree_files" | grep -v -x -F -f "$state_dir/journal/files")
+    if [ "$?" -gt 1 ]; then cannot_write; fi
+    printf '%s' "$tree_files" | (cd / && xargs -d '\n' -r cp -a --parents -t "$state_dir/journal/saved") || cannot_write
     sync -f "$state_dir/journal"
     save "$state_dir/journal/trees" "$1$line_break"
     save "$state_dir/journal/checksum" "$(print_inputs_checksum restorable)"
@@ -110,7 +113,7 @@ revert_store_lists() {
     reverted_records=$(
         select_path_records except "$1" <"$saved_store/paths" &&
             select_path_records only "$1" <"$state_dir/paths"
-    )
+    ) || cannot_write
     save "$state_dir/paths" "$reverted_records$line_break"
     # The step's new entries stay, because they record changes other than files. An undo can be repeated.
     for_each_line restore_entry "$(cat "$(existing "$saved_store/entries")")"
@@ -170,6 +173,8 @@ revert_directory() {
     if set_directory_attributes "$saved_directory" "$saved_mode" "$saved_owner" 2>/dev/null; then
         reverted_paths=$reverted_paths$saved_directory$line_break
         point ok "$saved_directory: put back"
+    elif [ -d "$saved_directory" ]; then
+        failed --fault "file.failed|path=$saved_directory" "cannot write $saved_directory" help 'Is the disk full or read-only? Does the file system support all attributes of the file? See: df -h; mount; getfattr -d -m - FILE; dmesg | tail'
     fi
 }
 

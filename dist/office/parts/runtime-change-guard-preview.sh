@@ -1,5 +1,6 @@
 # --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
-# candidate files, which replace the originals only in the private mount namespace of "consult"
+# candidate files, which replace the originals only in the private mount namespace of "consult".
+# CANDIDATES are the files that the run would write: lines "PATH|BASE64" for a new content, or "PATH|-" for a removal.
 
 # with_preview CANDIDATES FUNCTION [ARGUMENT...]: runs the function with these files in the preview. Returns its status,
 # or $no_preview.

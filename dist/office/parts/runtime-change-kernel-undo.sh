@@ -1,4 +1,6 @@
-# --- The kernel command line, the boot entries and the initramfs
+# --- The kernel command line, the boot entries and the initramfs.
+# The notes in /run/pvegen/kernel let list_reboot_reasons compare the running kernel with the next boot. They have the
+# settings before our first change, and each update of the boot files since.
 
 # note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
 # list_reboot_reasons. This covers MODULES, and those that the last script configured.
@@ -26,7 +28,7 @@ edit_kernel_cmdline() {
     cmdline_text=$(merge_kernel_cmdline text "$2" "$3") || return 1
     cmdline_first=$(cat "$(existing "$state_dir/first$1")")
     # Replaced words come back at the end of the line. The original has them in their places.
-    if [ -z "$3$(list_missing_words "$cmdline_text" "$cmdline_first")" ] &&
+    if [ -z "$3" ] && [ -z "$(list_missing_words "$cmdline_text" "$cmdline_first")" ] &&
         [ -z "$(list_missing_words "$cmdline_first" "$cmdline_text")" ]; then
         mark_pending boot-entries
         restore_original "$1"
@@ -57,11 +59,12 @@ note_default_entry() {
     add_kernel_note "entry $(print_entry_checksum)"
 }
 
-# note_boot_changes CHECKSUMS: notes how the boot files differ from this earlier output of print_boot_checksums.
+# note_boot_changes 'ENTRY INITRAMFS': notes how the boot files differ from this earlier output of print_boot_checksums.
 note_boot_changes() {
-    set -- "$1" "$(print_boot_checksums)"
-    if [ "${1%% *}" != "${2%% *}" ]; then add_kernel_note "entry ${1%% *}${line_break}entry ${2%% *}"; fi
-    if [ "${1#* }" != "${2#* }" ]; then add_kernel_note initramfs; fi
+    boot_checksums=$(print_boot_checksums)
+    entry_now=${boot_checksums%% *}
+    if [ "${1%% *}" != "$entry_now" ]; then add_kernel_note "entry ${1%% *}${line_break}entry $entry_now"; fi
+    if [ "${1#* }" != "${boot_checksums#* }" ]; then add_kernel_note initramfs; fi
 }
 
 # make_all_initrds: rebuilds the initramfs of each kernel on ALT Linux, where make-initrd takes one at a time.

@@ -4,7 +4,7 @@
 change_network() {
     # Without the directory of its lock, ifupdown2 claims that another instance is running (lockFile in utils.py).
     mkdir -p /run/network
-    # Only scripts for Proxmox VE 6 have the chapter "classic", which sets is_classic if ifupdown2 is not installed.
+    # Only scripts for Proxmox VE 6 have the chapter "classic-ifupdown", which sets is_classic without ifupdown2.
     if [ -n "${is_classic:-}" ]; then change_by_classic "$1"; else change_by_reload "$1"; fi
     # Neither brings up allow-hotplug interfaces. Classic ifupdown has taken down the undescribed ones, too.
     for hotplug_interface in $(query_interfaces hotplug); do

@@ -1,10 +1,13 @@
 # --- Network change: preparing the transaction
+# It fills the directory $switch, from which systemd tries the new network and, if its test fails, restores the old one.
+# The files are listed where that variable is set. The marker is-for-now or is-for-reboot comes last, so an incomplete
+# directory is never used. The store, $state_dir, keeps what a later rollback needs.
 
 # prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
 # space and the network works. The new network has SECONDS to pass its test.
 prepare_network_change() {
     (umask 077 && mkdir -p "$switch") || cannot_write "$switch"
-    # systemd runs a copy of this script. It must be the same one that was checked at the start.
+    # systemd runs a copy of this script. It must be the same one that was checked at the start. Line 2 has its digest.
     cp "$script_file" "$switch/script.sh" || cannot_write "$switch"
     [ "$(sed 2d "$switch/script.sh" | sha256sum)" = "$digest  -" ] ||
         stop "$script_file was changed or removed while it was running" 'The network was not changed. Run the script again.'
@@ -32,6 +35,8 @@ save_old_network() {
     cp "$state_dir/paths" "$state_dir/copy.new" || cannot_write
     mv "$state_dir/copy.new" "$state_dir/paths-before.new" || cannot_write
     print_restorable_state >"$switch/before" || cannot_write "$switch"
+    # A revert deletes the described interfaces that this file does not list.
+    grep -q -e '^ip link set ' "$switch/before" || stop 'cannot read the running network, so it could not be restored' 'The network was not changed. See: ip -d link show'
     print_firewall_rules >"$switch/filters" || cannot_write "$switch"
     print_shadowed_routes "$network_interfaces" >"$switch/behind" || cannot_write "$switch"
     # A rollback restores the state from before our first network change.

@@ -12,6 +12,10 @@ record_described_objects() {
         record_cluster_removals "$(printf '%s\n' "$access_verdicts" | sed -n 's/^gone //p')"
         ;;
     esac
+    case $access_verdicts in *"${line_break}disabled "*)
+        record_cluster_removals "$(printf '%s\n' "$access_verdicts" | select_unlisted_disabled_users)"
+        ;;
+    esac
     save_described_record "$(
         print_described_record | sed -E '/ /!d; /^(cluster|found|new|object) /d'
         if [ -n "$access_verdicts" ]; then printf 'cluster %s\n' "$cluster"; fi

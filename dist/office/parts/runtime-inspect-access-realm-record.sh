@@ -3,12 +3,12 @@
 realm_user_record=/etc/pve/pvegen-realm-users
 
 # read_realm_user_record: prints "user/NAME" for each such user who has existed, and "user/NAME/group/GROUP" for each
-# membership that was applied. If the node's last script kept no record, all that it described counts as applied.
+# membership that was applied.
 read_realm_user_record() {
     if [ -e "$realm_user_record" ]; then
         cat "$realm_user_record"
-    elif [ -n "${last_objects:-}" ] && ! grep -q -s -e '^realm_user_record=' "$state_dir/newest.sh"; then
-        printf '%s\n' "$last_objects" | awk -F / '$1 == "user" && $2 !~ /@(pam|pve)$/'
+    else
+        list_realm_users_of_old_script
     fi
 }
 

@@ -1,4 +1,6 @@
-# --- The authorized_keys files of an OWNER, which is root or an account
+# --- The authorized_keys files of an OWNER, which is root or an account.
+# A file is the cluster's (root's in /etc/pve), the owner's own, or shared with other users. A key's record is
+# "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]".
 
 # can_edit_key_file OWNER PATH: returns whether the file can be read and replaced. An account's user controls that, and
 # must not be able to stop the run.
@@ -50,6 +52,7 @@ list_files_with_key() {
 print_key_file_of() {
     set -- "$1" "${2:-$(get_key_file "$1")}"
     case $2 in
+        # Without pmxcfs, the file only seems to be missing.
         /etc/pve/*) pmxcfs_is_up && print_key_file "$1" "$2" && pmxcfs_is_up ;;
         *) print_key_file "$1" "$2" ;;
     esac
@@ -70,6 +73,15 @@ list_keys_of() {
 lacks_key() {
     key_records=$(list_keys_of "$1" "$3") || return 1
     case $line_break$key_records in *"$line_break$2 "*) return 1 ;; esac
+}
+
+# print_without_key FINGERPRINT|all TEXT: prints a key file without the lines that have this key, or any key.
+print_without_key() {
+    parsed_keys=$(printf '%s\n' "$2" | read_authorized_keys) || return 1
+    key_deletions=$(printf '%s' "$parsed_keys" | awk -v key="$1" '
+        { fingerprint = $1; line_number = $2 }
+        key == "all" || fingerprint == key { print line_number "d" }') || return 1
+    printf '%s\n' "$2" | sed -e "$key_deletions"
 }
 
 # name_key OWNER FINGERPRINT [PATH]: prints the name of a key in the output and in plans. It includes a PATH other than

@@ -40,10 +40,12 @@ format_present_keys() {
 # find_surviving_keys <RECORDS: prints "FINGERPRINT [(COMMENT)]|PLACE, ..." for each revoked key that keeps a place.
 find_surviving_keys() {
     awk '
-        NF > 3 && !($3 in comment) { comment[$3] = " (" substr($0, length($1 $2 $3) + 4) ")" }
-        $2 == "account/root" { $2 = "root-keys" }
-        $1 == "revoked" && !is_revoked[$3]++ { keys[++count] = $3 }
-        !seen[$2, $3]++ && $1 != "revoked" { places[$3] = places[$3] ", " $2 }
+        { state = $1; place = $2; key = $3 }
+        NF > 3 && !(key in comment) { comment[key] = " (" substr($0, length($1 $2 $3) + 4) ")" }
+        place == "account/root" { place = "root-keys" }
+        state == "revoked" && !is_revoked[key]++ { keys[++count] = key }
+        # The changes come before the present keys, so the first record for a place decides.
+        !seen[place, key]++ && state != "revoked" { places[key] = places[key] ", " place }
         END {
             for (i = 1; i <= count; i++)
                 if (keys[i] in places) print keys[i] comment[keys[i]] "|" substr(places[keys[i]], 3)

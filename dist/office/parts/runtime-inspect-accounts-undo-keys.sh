@@ -2,6 +2,7 @@
 # "added", or "found" if the key was there before. Both are revoked when they leave the description, but a rollback
 # revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
 # data is the key's earlier lines in base64.
+# A function fails if the key has to stay, so that its entry is kept. The spare_ and leave_ functions always fail.
 
 # undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
 undo_root_keys() {
@@ -11,36 +12,44 @@ undo_root_keys() {
 # undo_key_options OWNER ENTRY DATA: in a rollback, restores the options of a key that stays. Otherwise the key is about
 # to be revoked, and keeps its restrictions until then.
 undo_key_options() {
-    if [ "$call $(read_entry "${2%:options}")" != 'rollback found' ] || [ -z "$3" ]; then return 0; fi
-    restored_key=${2#"$1/key/"}
-    set -- "$1" "${restored_key%:options}" "$3" "$2"
-    case $(encode_key_lines "$1" "$2") in '' | "$3") return 0 ;; esac
-    want_key_lines "$1" "$2" "$(printf '%s' "$3" | base64 -d)" "$4"
+    restored_entry=${2%:options} earlier_key_lines=$3
+    if [ "$call" != rollback ] || [ -z "$earlier_key_lines" ]; then return 0; fi
+    if [ "$(read_entry "$restored_entry")" != found ]; then return 0; fi
+    restored_key=${restored_entry#"$1/key/"}
+    case $(encode_key_lines "$1" "$restored_key") in '' | "$earlier_key_lines") return 0 ;; esac
+    want_key_lines "$1" "$restored_key" "$(printf '%s' "$earlier_key_lines" | base64 -d)" "$2"
 }
 
 # undo_root_key FINGERPRINT added|found: revokes one of root's keys, unless a node logs in with it. Each node revokes it
 # in its own files. A node that joins changes the cluster's file only if it has added the key, or with --only.
 undo_root_key() {
-    case $1 in *:options)
+    undone_key=$1 undone_key_origin=$2
+    case $undone_key in *:options)
         undo_key_options root "$@"
         return
         ;;
     esac
-    if [ "$call $2" = 'rollback found' ]; then return 0; fi
-    root_key_files=$(list_files_with_key root "$1")
+    if [ "$call" = rollback ] && [ "$undone_key_origin" = found ]; then return 0; fi
+    root_key_files=$(list_files_with_key root "$undone_key")
     if [ -n "$root_key_files" ]; then
-        case $(judge_root_key "$1" "$(list_node_keys)") in
+        case $(judge_root_key "$undone_key" "$(list_node_keys)") in
             node) return 0 ;;
-            unsure) if [ "$2" = found ]; then spare_possible_node_key "$1" || return 1; fi ;;
+            other) ;;
+            *) if [ "$undone_key_origin" = found ]; then spare_possible_node_key "$undone_key" || return 1; fi ;;
         esac
     fi
-    if [ "$2" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
-        revoke_key_of root "$1" later
+    if [ "$undone_key_origin" = found ] && [ "$only" != "$step" ] && is_word join "$step_names"; then
+        revoke_key_of root "$undone_key" later
     else
-        revoke_key_of root "$1"
+        revoke_key_of root "$undone_key"
     fi || return 1
     # Other nodes that only drop their record may run in parallel, and /etc/pve has no lock.
-    if has_described_objects || [ -n "$root_key_files" ]; then record_cluster_removals "root-keys $1"; fi
+    if has_described_objects || [ -n "$root_key_files" ]; then
+        record_cluster_removals "root-keys $undone_key"
+    elif [ "$only" = "$step" ] && ! is_removed_access "$undone_key"; then
+        # This run takes the place of the first node, and the key was deleted manually.
+        record_cluster_removals "root-keys $undone_key"
+    fi
 }
 
 # list_node_keys: prints "key FINGERPRINT" for root's own keys on this node and on the other members, and "unasked NODE"
@@ -71,11 +80,14 @@ judge_root_key() {
         $1 == "key" && $2 == key { is_node = 1 }
         $1 == "unasked" { is_unasked[$2]; has_unasked = 1 }
         $1 != key { next }
-        $4 == "ssh-rsa" && has_unasked { is_unsure = 1 }
+        { type = $4; comment = $6 }
+        type == "ssh-rsa" && has_unasked { is_unsure = 1 }
         / pvegen [0-9a-f]+ on [^ ]+ [^ ]+ joins$/ { is_node = 1 }
-        NF == 6 && sub(/^root@/, "", $6) {
-            sub(/[.].*/, "", $6)
-            if (($6 in is_unasked) || index(nodes, " " $6 "=") && !index(members, " " $6 " ")) is_node = 1
+        NF == 6 && comment ~ /^root@/ {
+            host = substr(comment, length("root@") + 1)
+            sub(/[.].*/, "", host)
+            has_yet_to_join = index(nodes, " " host "=") && !index(members, " " host " ")
+            if ((host in is_unasked) || has_yet_to_join) is_node = 1
         }
         END { print is_node ? "node" : is_unsure ? "unsure" : "other" }'
 }
@@ -117,19 +129,21 @@ revoke_key_of() {
     [ -z "$is_key_left" ]
 }
 
-# revoke_key_in 'KIND PATH': revokes $revoked_key in one file, or sets $is_key_left.
+# revoke_key_in 'cluster|own|shared PATH': revokes $revoked_key in one file, or sets $is_key_left.
 revoke_key_in() {
-    set -- "$revoked_owner" "$revoked_key" "${1#* }" "${1%% *}"
-    if [ "$4" = shared ]; then
-        leave_shared_key "$1" "$2" "$3"
-    elif [ "$4 $revoked_when" = 'cluster later' ] && [ "$call" != verify ]; then
-        leave_to_first_node "$2"
-    elif ! can_edit_key_file "$1" "$3"; then
-        leave_key_file "$(name_key "$1" "$2")" "$1" "$3"
+    revoked_file_kind=${1%% *} revoked_file=${1#* }
+    set -- "$revoked_owner" "$revoked_key"
+    if [ "$revoked_file_kind" = shared ]; then
+        leave_shared_key "$@" "$revoked_file"
+    elif [ "$revoked_file_kind" = cluster ] && [ "$revoked_when" = later ] && [ "$call" != verify ]; then
+        leave_to_first_node "$revoked_key"
+    elif ! can_edit_key_file "$revoked_owner" "$revoked_file"; then
+        leave_key_file "$(name_key "$@")" "$revoked_owner" "$revoked_file"
     else
-        note_unrevoked "$(name_key "$1" "$2")"
-        differs --fault "key.undescribed|name=$1|fingerprint=$2" "$1 still has the SSH key $2, which is no longer described" "$(name_key "$1" "$2" "$3")" 'remove: no longer described' \
-            "$(print_key_removals "$1" "$2" "$3")" remove_keys_of "$1" "$2" "$3"
+        note_unrevoked "$(name_key "$@")"
+        differs --fault "key.undescribed|name=$revoked_owner|fingerprint=$revoked_key" "$revoked_owner still has the SSH key $revoked_key, which is no longer described" \
+            "$(name_key "$@" "$revoked_file")" 'remove: no longer described' \
+            "$(print_key_removals "$@" "$revoked_file")" remove_keys_of "$@" "$revoked_file"
     fi || is_key_left=yes
 }
 

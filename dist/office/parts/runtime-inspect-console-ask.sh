@@ -1,8 +1,11 @@
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
+#
+# Each is a new process of this script. The exit status 2 means that changes or access remain, and 78 a refusal.
 
 # apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
 # command line.
 apply_interactively() {
+    # $copy differs from $0 if the script comes from standard input, so that it cannot be started again.
     if ! has_terminal || [ "$copy" != "$0" ]; then end_call 78 "Nothing was changed: there is no terminal for the question. Run the script's file at the console or through ssh -t. Or save a plan, review it, and apply it: sh $again plan FILE; sh $again apply --plan FILE"; fi
     need_this_host
     make_ask_folder
@@ -23,7 +26,8 @@ apply_interactively() {
         if [ "$ask_round" = 1 ] && is_last_applied; then copy_scripts; fi
         # The "secret" command replaces the receipt.
         waiting_removals=$(grep -s -e '# TODO by plan' "$apply_receipt")
-        if ! offer_secrets "$(list_missing_secrets "$apply_receipt")" && [ -z "$waiting_removals" ]; then break; fi
+        offer_secrets "$(list_missing_secrets "$apply_receipt")" && continue
+        if [ -z "$waiting_removals" ]; then break; fi
     done
     verify_and_end_ask
 }

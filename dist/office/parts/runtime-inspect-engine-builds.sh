@@ -1,8 +1,12 @@
 # --- The history of applied scripts, which keeps an older script from reverting the changes of a newer one
+#
+# In $state_dir, "builds" lists the digests of the applied scripts, and newest.sh is a copy of the last one. STEP/look
+# is the program with which a timer runs that copy. --take-back allows an older script to revert changes.
 
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
 need_newest() {
+    # A script from a pipe leaves no copy for the timers.
     if [ "$call" = apply ] && [ ! -f "$script_file" ] && find_timers; then
         failed --fault 'watch.file' 'a timer of pvegen needs a copy of this script, but the script was read from a pipe' help 'Save the script to a file, and run that file.'
     fi
@@ -20,6 +24,11 @@ need_newest() {
         awk '{ printf "%s%s", (NR > 1 ? ", " : ""), $0 }')
     if [ -z "$reverted_changes" ]; then return 0; fi
     failed --fault "need.newest|found=$reverted_changes" "This script is older than the last one applied, and would restore the earlier state of: $reverted_changes" help "If that is intended, for example after git revert, run: sh $again apply$repeated_options --take-back; otherwise use the script that was applied last: $state_dir/newest.sh"
+}
+
+# is_refused_as_older: returns whether need_newest has found changes that this script would revert.
+is_refused_as_older() {
+    [ -n "${reverted_changes:-}" ]
 }
 
 # find_timers: sets $timer_steps to the steps whose timer runs the last applied script. Fails if there is none.
@@ -71,7 +80,7 @@ list_reverted_changes() {
 may_revert_other_steps() {
     if [ ! -f "$script_file" ]; then return 0; fi
     full_check=$(/bin/sh "$script_file" check --tap --take-back </dev/null 2>/dev/null 8>&- 9>&-)
-    case $? in 0 | 2) ;; *) return 0 ;; esac
+    case $? in 0 | 2) ;; *) return 0 ;; esac # 2 means that changes are pending
     for reverting_step in $(printf '%s\n' "$full_check" | list_reverted_changes | cut -d : -f 1 | uniq); do
         comes_to "$reverting_step" || return 0
     done

@@ -1,29 +1,57 @@
-# --- Files: comparing their content, showing the difference and testing whether they can be replaced
+# --- Files: comparing their content, and showing the difference
+#
+# In $state_dir, first/PATH is the original of a file, written/PATH our last content, and "paths" has the checksums of
+# all that we wrote. $stage is set while the files of a network change are collected, to be installed together.
 
 # want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
-# protects its final newlines; an empty CONTENT means that generating it failed. An "edited" file also contains lines
+# protects its final newlines; without it, generating the content has failed. An "edited" file also contains lines
 # that we do not manage.
 want_content() {
-    if [ -z "$2" ]; then stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a'; fi
-    set -- "$1" "${2%x}" "${3:-}" "${4:-}"
-    # check changes nothing, so a file that matched in the first phase still matches.
-    case $call-$phase-${matching_files:-} in
-        check-want-*"$1>$2<$1"*) if ! will_provide content "$1"; then same "$1" && return 0; fi ;;
+    case $2 in
+        *x) ;;
+        *) stop "cannot generate the new content of $1; the file was not changed" 'Check that each "# BEGIN pvegen" line in the file has its END line. If so, the system may be out of memory or processes. See: dmesg | tail; ulimit -a' ;;
     esac
-    if has_content "$1" "$2" "$3"; then
-        if [ "$phase" = need ]; then matching_files="${matching_files:-}$1>$2<$1"; else same "$1"; fi
-        # A manual edit has since been added to the description.
-        if [ "$phase-$call-$4$stage" = want-apply- ] && ! is_ours "$1"; then take_over "$1" "$2"; fi
+    content_path=$1 content_text=${2%x} content_mode=${3:-} content_edited=${4:-}
+    if is_checking && has_matched_before "$content_path" "$content_text"; then
+        same "$content_path"
+    elif has_content "$content_path" "$content_text" "$content_mode"; then
+        accept_matching_content
+    else
+        request_new_content
+    fi
+}
+
+# has_matched_before PATH CONTENT: returns whether the file matched in the phase "need", and no step would change it.
+has_matched_before() {
+    case ${matching_files:-} in *"$1>$2<$1"*) ! will_provide content "$1" ;; *) return 1 ;; esac
+}
+
+# accept_matching_content: handles a file of want_content that is as described.
+accept_matching_content() {
+    if [ "$phase" = need ]; then
+        matching_files="${matching_files:-}$content_path>$content_text<$content_path"
         return 0
     fi
-    if [ "$phase" = need ] && [ -z "$4$overwrite" ] && ! is_ours "$1"; then
-        need_failed --fault "file.by_hand|path=$1" "$1 was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
-            "$(print_manual_edits "$1" "$3")"
+    same "$content_path"
+    # A manual edit has since been added to the description.
+    if is_applying && [ -z "$content_edited" ] && [ -z "$stage" ] && ! is_ours "$content_path"; then
+        take_over "$content_path" "$content_text"
     fi
-    if [ -e "$1" ] || will_provide content "$1"; then content_how='change'; else content_how='create'; fi
-    content_change=$(printf '%s' "$2" | with_planned_file "$1" diff_to_input 3 | hide_in_change "$1" "$3" "$4")
-    path_differs "$1" "$content_how" "$content_change" write_file "$@"
-    if [ "$call $phase" = 'check want' ]; then provide_content "$1" "$2"; fi
+}
+
+# request_new_content: handles a file of want_content that differs. Replacing a manual edit needs --overwrite.
+request_new_content() {
+    if [ "$phase" = need ] && [ -z "$content_edited" ] && [ -z "$overwrite" ] && ! is_ours "$content_path"; then
+        need_failed --fault "file.by_hand|path=$content_path" "$content_path was edited manually after this script wrote it" "Add the changes to the description, or discard them: sh $again apply --overwrite" \
+            "$(print_manual_edits "$content_path" "$content_mode")"
+    fi
+    content_how='create'
+    if [ -e "$content_path" ] || will_provide content "$content_path"; then content_how='change'; fi
+    content_change=$(printf '%s' "$content_text" | with_planned_file "$content_path" diff_to_input 3 |
+        hide_in_change "$content_path" "$content_mode" "$content_edited")
+    path_differs "$content_path" "$content_how" "$content_change" \
+        write_file "$content_path" "$content_text" "$content_mode" "$content_edited"
+    if is_checking; then provide_content "$content_path" "$content_text"; fi
 }
 
 # has_content PATH CONTENT MODE: returns whether the file has this content and mode. A missing final newline is ignored.
@@ -40,40 +68,44 @@ has_content() {
 # path_differs WHAT HOW DIFFERENCE FUNCTION PATH [CONTENT [MODE [edited]]]: works like "differs" for a path. In the
 # first phase it tests whether PATH can be replaced, and during a network change it stages the file.
 path_differs() {
-    if [ -z "$stage" ]; then touched="$touched $on_change"; fi
-    case $phase$stage in
-        need)
-            need_safe "$5"
-            case $4:${7:-} in
-                write_file:link) ;;
-                write_file:*) remember_candidate "$5" printf %s "$6" ;;
-                remove_file:*) remember_candidate "$5" ;;
-            esac
-            ;;
-        want) if [ "$call" = verify ]; then report_path_fault "$@"; else differs "$@"; fi ;;
-        *)
-            require_planned "$@"
-            # A new directory comes with its first file.
-            if [ "$4" = make_directory ]; then
-                staged_directories="${staged_directories:-} $1"
-            else
-                stage_file "$5" "${6:-}" "${8:-}"
-            fi
-            ;;
-    esac
+    differing_writer=$4 differing_path=$5 differing_text=${6:-} differing_mode=${7:-} differing_edited=${8:-}
+    if [ -n "$stage" ]; then
+        require_planned "$@"
+        # A new directory comes with its first file.
+        if [ "$differing_writer" = make_directory ]; then
+            staged_directories="${staged_directories:-} $1"
+        else
+            stage_file "$differing_path" "$differing_text" "$differing_edited"
+        fi
+        return
+    fi
+    touched="$touched $on_change" # the services that need a reload
+    if [ "$phase" = need ]; then
+        need_safe "$differing_path"
+        # The guard judges the future files before any change.
+        case $differing_writer:$differing_mode in
+            write_file:link) ;;
+            write_file:*) remember_candidate "$differing_path" printf %s "$differing_text" ;;
+            remove_file:*) remember_candidate "$differing_path" ;;
+        esac
+    elif [ "$call" = verify ]; then
+        report_path_fault "$1" "$3"
+    else
+        differs "$@"
+    fi
 }
 
-# report_path_fault WHAT HOW DIFF FUNCTION PATH [CONTENT [MODE]]: fails verify on a difference; see path_differs.
+# report_path_fault WHAT DIFF: fails verify on the difference that path_differs has got.
 report_path_fault() {
-    if has_watched_secrets "$3"; then set -- "$1" "$2" "$(add_checksum "$3" "$(sum_of "$5")")" "$4" "$5"; fi
-    if [ "$4" = remove_file ]; then
-        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$3"
-    elif [ "${7:-}" = link ]; then
-        failed --fault "file.wrong_link|path=$5|target=$6" "$5 is not a link to $6"
-    elif [ -e "$5" ]; then
-        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$3"
+    if has_watched_secrets "$2"; then set -- "$1" "$(add_checksum "$2" "$(sum_of "$differing_path")")"; fi
+    if [ "$differing_writer" = remove_file ]; then
+        failed --fault "file.unwanted|path=$1" "$1 exists, but should be absent" diff "$2"
+    elif [ "$differing_mode" = link ]; then
+        failed --fault "file.wrong_link|path=$differing_path|target=$differing_text" "$differing_path is not a link to $differing_text"
+    elif [ -e "$differing_path" ]; then
+        failed --fault "file.differs|path=$1" "$1 differs from the description" diff "$2"
     else
-        failed --fault "file.missing|path=$1" "$1 is missing" diff "$3"
+        failed --fault "file.missing|path=$1" "$1 is missing" diff "$2"
     fi
 }
 
@@ -109,8 +141,9 @@ difference() {
 
 # print_manual_edits PATH MODE: prints the diff from the content that we wrote last to the present one.
 print_manual_edits() {
-    if is_merged_file "$@" || is_private_file "$@"; then set -- "$1" ''; else set -- "$1" '- '; fi
-    difference "$state_dir/written$1" "$1" "$1" "$2"
+    harmless_signs='- ' # the old and the unchanged lines come from the description
+    if is_merged_file "$@" || is_private_file "$@"; then harmless_signs=''; fi
+    difference "$state_dir/written$1" "$1" "$1" "$harmless_signs"
 }
 
 # sum_of PATH: prints the SHA-256 of a file's content or of a link's target name, and nothing for anything else.
@@ -124,12 +157,22 @@ sum_of() {
 
 # is_first PATH: returns whether PATH is as it was before our first change.
 is_first() {
-    [ "$(sum_of "$1")" = "$(sum_of "$state_dir/first$1")" ]
+    present_checksum=$(sum_of "$1")
+    # A file that cannot be read must not pass for a missing one.
+    if [ -z "$present_checksum" ] && [ -f "$1" ]; then return 1; fi
+    [ "$present_checksum" = "$(sum_of "$state_dir/first$1")" ]
 }
 
 # print_path_pattern PATH: prints a regular expression that matches the lines for PATH in the store's lists.
 print_path_pattern() {
     printf '%s\n' " $1" | sed 's/[.*\[]/\\&/g; s/$/$/'
+}
+
+# is_path_in_store PATH: returns whether any step has recorded PATH. Stops the run if that cannot be read.
+is_path_in_store() {
+    stored_path_pattern=$(print_path_pattern "$1") || stop_for_records
+    grep -q -e "$stored_path_pattern" "$state_dir/paths"
+    case $? in 0) ;; 1) return 1 ;; *) stop_for_records ;; esac
 }
 
 # is_listed_for PATH FILE: returns whether FILE contains the original of PATH, or a content that the store records for
@@ -150,86 +193,5 @@ is_ours() {
         cmp -s "$1" "$state_dir/written$1" || return 1
     fi
     case $our_lines in *"$(sum_of "$1")"*) ;; *) is_first "$1" ;; esac
-}
-
-# need_safe PATH: requires that the file can be replaced without losing anything.
-need_safe() {
-    if ! need_replaceable "$1" || ! is_there "$1"; then
-        return 0
-    elif [ -L "$1" ] || [ ! -f "$1" ]; then
-        kind=$(stat -c %F "$1")
-        need_failed --fault "file.not_plain|path=$1|kind=$kind" "$1 is a $kind, not a regular file" 'The script replaces files and does not follow links. Put a regular file there, or move the link away.'
-    elif [ -z "$overwrite" ] && [ -n "$(find "$1" -prune -type f -links +1)" ]; then
-        need_failed --fault "file.hard_links|path=$1" "$1 has hard links" "The script replaces the file, so its other links would keep the old content. To find them: find / -xdev -samefile $1. If that is acceptable, as for a backup: sh $again apply --overwrite"
-    fi
-}
-
-# need_replaceable PATH: requires that the file system allows replacing PATH, and returns whether it does.
-need_replaceable() {
-    place=${1%/*}
-    until [ -d "$place/" ]; do place=${place%/*}; done
-    # A [[file]] may be directly in a user's directory, because write_host_file follows no link there.
-    if [ "${step#apt-} $place" = "files ${1%/*}" ]; then tested_part=parents; else tested_part=all; fi
-    if is_in_mount_table "$1"; then
-        need_failed --fault "file.mounted|path=$1" "$1 is a mount point, as is common in containers, and cannot be replaced" "See what is mounted there: findmnt $1. Remove that mount from its configuration, or unmount it: umount $1"
-    elif ! ask_once is_closed_to_users "$place" "$tested_part"; then
-        need_failed --fault "file.open_place|path=$1|directory=$open_place" "$1 is under $open_place, which is writable by users other than root" "Another user could replace files while the script runs. See: ls -ld $open_place. If it is a user's directory, such as a home, describe another path. If nobody else needs to write there: chown root $open_place && chmod go-w $open_place"
-    elif ! ask_once is_unprotected "$place" || ! is_unprotected "$1"; then
-        need_failed --fault "file.protected|path=$protected" "$protected is immutable or append-only (attribute i or a)" "If this protection is no longer needed: chattr -i -a $protected"
-    elif [ -z "${full:-}" ] && ! ask_once is_writable_directory "$place"; then # otherwise need_space has reported it
-        need_failed --fault "file.read_only|path=$1|directory=$place" "$1 is under $place, which is mounted read-only" "To find the cause: findmnt -T $place; dmesg | tail. To make it writable: mount -o remount,rw MOUNTPOINT"
-    else
-        return 0
-    fi
-    return 1
-}
-
-# is_in_mount_table PATH: returns whether the kernel's list of mounts names PATH.
-is_in_mount_table() {
-    ask_once read_mount_table
-    case $mount_table in *" $1 "*) ;; *) return 1 ;; esac
-}
-
-# read_mount_table: sets $mount_table.
-read_mount_table() {
-    mount_table=$(cat /proc/self/mounts)
-}
-
-# is_closed_to_users DIRECTORY all|parents: returns whether only root can write to the directory and its parents, or to
-# the parents alone. A user who can write to one can replace the directories below it. Sets $open_place to that one.
-is_closed_to_users() {
-    above=/
-    directory=$(cd -P "$1/" && pwd -P)
-    if [ "$2" = parents ]; then directory=${directory%/*}; fi
-    while [ -n "${directory%/}" ]; do
-        above="$above $directory"
-        directory=${directory%/*}
-    done
-    # shellcheck disable=SC2086 # split into words
-    open_place=$(others_write $above | head -n 1)
-    [ -z "$open_place" ]
-}
-
-# is_unprotected PATH: returns whether PATH is neither immutable nor append-only. Otherwise it sets $protected.
-is_unprotected() {
-    if ! is_there "$1"; then return 0; fi
-    protected=$(lsattr -d "$1" 2>/dev/null | awk '$1 ~ /[ai]/ { print $2; exit }')
-    [ -z "$protected" ]
-}
-
-# is_writable_directory DIRECTORY: returns whether root can write to it, which it cannot on a read-only file system.
-is_writable_directory() {
-    [ -z "$(find "$1/" -prune ! -writable)" ]
-}
-
-# passes_sshd_test NEW PATH: returns false if PATH is the sshd configuration and sshd rejects NEW, which would lock
-# everyone out.
-passes_sshd_test() {
-    [ "$2" != "$sshd_config" ] || sshd_accepts "$1"
-}
-
-# others_write DIRECTORY...: prints the arguments that are not directories, or that users other than root can write to.
-others_write() {
-    find "$@" -prune ! '(' -type d -user 0 ! -perm -020 ! -perm -002 ')'
 }
 

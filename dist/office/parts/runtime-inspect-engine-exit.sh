@@ -1,26 +1,46 @@
 # --- The end of a run: finished, refused, stopped part way or interrupted
+#
+# The exit status is 0 for success, 1 for a failure, 2 if changes or access remain, and 78 for a refusal. The counters:
+#   $bad             failures                      $changes_left      manual tasks
+#   $changes         changes, made or pending      $others_changes    changes that another node's script makes
+#                                                  $deferred_changes  changes that wait for the end of an upgrade
 
 # finish: prints the summary and exits, after all steps have run.
 finish() {
     end_if_access_remains
     if [ "$bad" -gt 0 ] && [ "$call" != check ]; then end_with_failures ''; fi
-    if [ "$deferred_changes" -gt 0 ] && [ "$changes-$changes_left-$others_changes" = 0-0-0 ]; then
+    if [ "$deferred_changes" -gt 0 ] && [ $((changes + changes_left + others_changes)) = 0 ]; then
         conclude 0 "An upgrade is under way. Differences in cluster-wide objects that wait for it: $deferred_changes. Everything else is as described."
     fi
-    if [ "$call" = apply ] && [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
-    advised_options=$repeated_options
-    if [ -z "$plan_to$plan_from" ]; then advised_options=" --ask$advised_options"; fi
-    case $call-$changes-$changes_left-$others_changes in
-        check-0-0-0) conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.' ;;
-        check-0-0-*) conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text" ;;
-        check-0-*) conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change." ;;
-        check-*) end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options" ;;
-        apply-*-0-*) conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}" ;;
-        apply-*) conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}" ;;
-        verify-*-[!0]*-*) conclude 0 "No check has failed, but manual tasks are left: $changes_left." ;;
+    case $call in
+        check) conclude_check ;;
+        apply) conclude_apply ;;
+        *) conclude_verify ;;
     esac
-    if is_word health "${warned_kinds:-}"; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
-    if is_word jobs "${warned_kinds:-}"; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
+}
+
+# conclude_check: exits with the first summary that applies, as do the next two functions.
+conclude_check() {
+    advised_options=$repeated_options
+    if [ -z "$plan_to" ] && ! is_following_plan; then advised_options=" --ask$advised_options"; fi
+    if [ "$changes" != 0 ]; then end 2 "Pending changes: $changes. To apply them:  sh $again apply$advised_options"; fi
+    if [ "$changes_left" != 0 ]; then conclude 2 "Manual tasks: $changes_left. There is nothing for apply to change."; fi
+    if [ "$others_changes" != 0 ]; then conclude 0 "Nothing to do on this node. Pending changes for another node's script: $others_changes; see: sh $again check --text"; fi
+    conclude 0 'Nothing to do: the node is as described.' 'Nothing to do there.'
+}
+
+# conclude_apply: $then_join is a further sentence if other nodes have yet to join.
+conclude_apply() {
+    if [ -n "${is_part_of_ask:-}" ]; then end 0 "Changes made: $changes."; fi
+    if [ "$changes_left" = 0 ]; then conclude 0 "Done. Changes: $changes. Now verify the node: sh $again verify${then_join:-}"; fi
+    conclude 0 "Changes: $changes. Manual tasks: $changes_left; do them, then run: sh $again verify${then_join:-}"
+}
+
+# conclude_verify: manual tasks and warnings do not fail the run.
+conclude_verify() {
+    if [ "$changes_left" != 0 ]; then conclude 0 "No check has failed, but manual tasks are left: $changes_left."; fi
+    if has_warned_of health; then conclude 0 'The node is as described, but has faults that need repair; see the warnings above.' 'No check has failed there, but see the warnings above.'; fi
+    if has_warned_of jobs; then conclude 0 'The node is as described, but backup or replication jobs have failed.' 'No check has failed there, but see the warnings above.'; fi
     conclude 0 'The node is as described and healthy.' 'No check has failed there.'
 }
 
@@ -92,7 +112,7 @@ stop() {
 # end_verify_without_pmxcfs: ends verify with one failure if /etc/pve is not mounted. Every object would seem to be
 # missing, and drift detection keeps its earlier findings only if verify has not finished.
 end_verify_without_pmxcfs() {
-    if [ "$phase $call" != 'want verify' ] || pmxcfs_is_up; then return 0; fi
+    if ! is_verifying || pmxcfs_is_up; then return 0; fi
     # After a boot, or during an update, systemd may be starting it.
     forget_answers
     wait_for pve-cluster "$limit_unit" is_unit_idle pve-cluster

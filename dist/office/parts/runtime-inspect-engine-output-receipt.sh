@@ -1,4 +1,6 @@
 # --- The receipt: the results of a run, for the workstation. It contains no diffs and no command output
+#
+# $receipt_file is the value of --receipt, $receipt_to the file that is written, and $tap the run's output so far.
 
 # receipt_begin: makes the run write a receipt however it ends from here on. check writes one only with --receipt.
 receipt_begin() {
@@ -12,10 +14,10 @@ receipt_begin() {
         fi
     fi
     receipt_to=$receipt_file
-    case $call-$receipt_file in apply- | verify-) receipt_to=/var/log/pvegen/$cluster.$call.receipt ;; esac
+    case $call in apply | verify) receipt_to=${receipt_file:-/var/log/pvegen/$cluster.$call.receipt} ;; esac
     if [ -n "$receipt_to" ]; then receipt_began=$(date -u '+%s %Y-%m-%dT%H:%M:%SZ'); fi
     # A killed verify must not leave an earlier receipt that reports success.
-    if [ "$call-$receipt_file" = verify- ]; then forget_receipts verify; fi
+    if [ "$call" = verify ] && [ -z "$receipt_file" ]; then forget_receipts verify; fi
 }
 
 # short_digest: reads a SHA-256 and prints its first 80 bits for typing, in characters that are hard to confuse,
@@ -38,8 +40,9 @@ receipt_lines() {
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
         'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
-    for warned_kind in ${warned_kinds:-}; do printf '%s failed\n' "$warned_kind"; done
-    printf '%s\n' "${dropped_objects:-}" | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
+    print_warned_kinds
+    # The limits on the number and the length of lines keep the receipt small.
+    list_dropped_objects | awk 'NF && ++count[$1] <= 100 { print substr($0, 1, 200) }'
     printf '%s' "$tap" | awk "$awk_tap"'
         TapKind == "note" && TapText ~ /^access: / && ++subjects <= 100 { print "access", substr(TapText, 9, 200) }
         TapKind == "note" && TapText ~ /^blocked: / && ++blocked <= 100 { print "blocked", substr(TapText, 10, 200) }
@@ -72,7 +75,8 @@ probe_node() {
         reach=silent
     fi
     printf 'reach %s %s %s\n' "$1" "$2" "$reach"
-    # Timestamps count milliseconds since midnight, and midnight may fall between the two.
+    # Timestamps count milliseconds since midnight, and midnight may fall between the two. The line after ours has the
+    # difference, which is brought into the range of half a day (43200000) in each direction.
     printf '%s\n' "$stamps" | awk -v name="$1" '/^TS:.* absolute$/ && getline && /^[ \t]*-?[0-9]+$/ {
         print "clock", name, ($1 + 129600000) % 86400000 - 43200000 }'
 }

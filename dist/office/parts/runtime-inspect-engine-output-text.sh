@@ -1,4 +1,10 @@
 # --- Text output: as wide as the terminal (else 80 columns) and append-only, so that it works on a serial console
+#
+# A row is "WORD STEP TEXT", such as "CHANGE time /etc/chrony.conf". awk_tap sets the variables Tap.... The others are:
+#   form                   screen (the default), all (--text) or tap (--quiet without text)
+#   names                  the changes of the step, which share a row; "warned" is its start up to the last warning
+#   ok_steps, done_steps   the steps that get no row of their own. These three lists have ", " before each item
+#   rows, is_cut           the number of rows so far, and whether --text would show more
 
 # convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the
@@ -36,17 +42,21 @@ convert_tap_to_text() {
             }
             return joined text
         }
-        # put FIRST TEXT: wraps TEXT after the prefix FIRST. It never breaks a word or a known command, and avoids
-        # breaking the text from a colon to a semicolon. A word that is too long gets a smaller margin.
-        function put(first, text,    room, at, clause, size) {
+        # Returns how much of TEXT goes into ROOM columns, or 0 if its first word is too long. A clause from a colon to
+        # a semicolon moves to the next line if it fits there.
+        function find_break(text, room,    at, clause, size) {
+            for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
+            for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
+            size = index(substr(text, clause + 2) "; ", "; ")
+            return (clause > 0 && clause + size > at && size <= room) ? clause : at
+        }
+        # Wraps TEXT after the prefix FIRST. A word or a known command that is too long gets a smaller margin.
+        function put(first, text,    room, at) {
             gsub(/\t/, "  ", text)
             gsub(/[\001-\037\177]/, "?", text)
             text = join_commands(text)
             for (room = width - length(first); length(text) > room && form != "tap"; sub(/^ +/, "", text)) {
-                for (at = room; at > 0 && substr(text, at + 1, 1) != " "; at--) {}
-                for (clause = at; clause > 0 && substr(text, clause, 2) != ": "; clause--) {}
-                size = index(substr(text, clause + 2) "; ", "; ")
-                if (clause > 0 && clause + size > at && size <= room) at = clause
+                at = find_break(text, room)
                 if (at > 0) line(first substr(text, 1, at))
                 else {
                     at = match(text " ", /[^ ] /)
@@ -71,17 +81,32 @@ convert_tap_to_text() {
         }
         # end TEXT: prints the summary rows, then TEXT.
         function end(text) {
-            if (done != "") put("  done    ", substr(done, 3))
-            if (well != "") put("  ok      ", substr(well, 3))
-            if (rows || done well != "") put("", "")
+            if (done_steps != "") put("  done    ", substr(done_steps, 3))
+            if (ok_steps != "") put("  ok      ", substr(ok_steps, 3))
+            if (rows || done_steps != "" || ok_steps != "") put("", "")
             if (is_cut && call != "rollback") put("", ENVIRON["all"])
             put("", text)
-            rows = is_cut = done = well = ""
+            rows = is_cut = done_steps = ok_steps = ""
+        }
+        # Returns the first word of the row for this result, or "" if it needs none.
+        function choose_word(what, how) {
+            if (TapDirective == "SKIP") return call == "rollback" ? "kept" : "skipped"
+            if (TapDirective == "TODO") return (how ~ /^by (hand|plan): / || call != "check") ? "TO DO" : "CHANGE"
+            if (!TapIsOk) return "FAILED"
+            return what ~ /^changed: / ? "done" : ""
+        }
+        # Shortens a list of several names to one row, but keeps its warnings.
+        function shorten(names) {
+            if (length(names) <= 57 || names !~ /., /) return names
+            if (length(warned) > 52) return warned (warned == names ? "" : ", ...")
+            names = substr(names, 1, 54)
+            if (names ~ /^, .* /) sub(/[^ ]*$/, "", names)
+            return names "..."
         }
 
         form == "tap" && !/^    / && TapKind != "subtest" { if (NR > shown) print; next }
         TapKind == "version" { getline; put("", substr($0, 3)); put("", ""); next }
-        TapKind == "subtest" { step = TapStep; names = warned = ""; is_well = 1; next }
+        TapKind == "subtest" { step = TapStep; names = warned = ""; is_step_ok = 1; next }
         TapKind == "note" && sub(/^[.][.][.] /, "", TapText) { row("...", TapText); next }
         TapKind == "note" && sub(/^also: /, "", TapText) { row("also", TapText) }
         TapKind == "note" && TapText == "guard: reverted" { names = "" }
@@ -90,11 +115,9 @@ convert_tap_to_text() {
             gsub(/\\/, "", what)
             gsub(/\\/, "", how)
             if (form != "all" && TapDirective == "SKIP" && is_common_skip()) next
-            if (TapDirective == "SKIP") word = call == "rollback" ? "kept" : "skipped"
-            else if (TapDirective == "TODO")
-                word = sub(/^by (hand|plan): /, "", how) || call != "check" ? "TO DO" : "CHANGE"
-            else if (!TapIsOk) word = "FAILED"
-            else if (sub(/^changed: /, "", what)) word = "done"
+            word = choose_word(what, how)
+            if (word == "TO DO") sub(/^by (hand|plan): /, "", how)
+            if (word == "done") sub(/^changed: /, "", what)
             if (sub(/^run /, "", how)) what = how
             else if (how != "") what = what ": " how
             sub(/: change$/, "", what)
@@ -105,7 +128,7 @@ convert_tap_to_text() {
                 # A command can end with a warning in parentheses, which must not be cut off.
                 if (call == "check" && what == how && how ~ /[)]$/) warned = names
             } else if (word != "") row(word, what)
-            if (word != "") is_well = 0
+            if (word != "") is_step_ok = 0
         }
         TapKind == "key" {
             # The finding of an outdated plan has the same content as its diff.
@@ -134,16 +157,10 @@ convert_tap_to_text() {
             if (form == "all" || ++lines < 7) put("              ", TapText); else is_cut = 1
         }
         TapKind == "summary" {
-            if (length(names) > 57 && names ~ /., /) {
-                if (length(warned) > 52) names = warned (warned == names ? "" : ", ...")
-                else {
-                    names = substr(names, 1, 54)
-                    sub(names ~ /^, .* / ? "[^ ]*$" : "$", "...", names)
-                }
-            }
-            if (is_well && quiet == "") well = well ", " step
+            names = shorten(names)
+            if (is_step_ok && quiet == "") ok_steps = ok_steps ", " step
             else if (names != "" && call == "check") { row("CHANGE", substr(names, 3)); is_cut = 1 }
-            else if (names != "" && rows > 4) done = done ", " step
+            else if (names != "" && rows > 4) done_steps = done_steps ", " step
             else if (names != "") row("done", substr(names, 3))
         }
         TapKind == "remark" { end(TapText) }

@@ -1,11 +1,11 @@
 # --- Waiting. A wait of more than two seconds is announced
 
 # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
-# it for that many seconds.
+# it for that many seconds. The command may set $actual to what it found.
 expect() {
     if [ "$phase" != want ] || [ "$call" = check ]; then return 0; fi
     read_fault "$@"
-    shift "$fault_words"
+    shift "$fault_words" # 3 with --fault, otherwise 0
     expect_what=$1 expect_within=$2 expect_hint=$3 actual=''
     shift 3
     expect_failure="$fault_text (waited $expect_within s)"

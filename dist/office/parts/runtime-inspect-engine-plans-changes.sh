@@ -1,10 +1,14 @@
 # --- Plans: the changes of a run as text. Every change passes through "differs", which records it for a plan in check,
 # and compares it with the given plan in apply. A change is a line "change STEP KIND OBJECT", followed by its details.
+#
+# A change gets a line "mark WORD" for each word of $change_marks. It waits in $unfiltered_changes until its secrets are
+# hidden, and then moves to $planned_changes. $described_details names the kinds of lines that need no filter, so only
+# changes with the same value are filtered together.
 
 # record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $unfiltered_changes, if a plan is
 # made. The filter for secrets then runs once for many changes.
 record_change() {
-    if [ -z "${is_planning:-}" ]; then return 0; fi
+    if ! is_making_plan; then return 0; fi
     if [ "${described_details:-}" != "${unfiltered_details:-}" ]; then filter_recorded_changes; fi
     has_answer salt || read_salt
     compose_change "$@"
@@ -14,10 +18,10 @@ record_change() {
 # filter_recorded_changes: moves the recorded changes to $planned_changes. Fails if the filter has lost any in this run.
 filter_recorded_changes() {
     if [ -n "${unfiltered_changes:-}" ]; then
-        set -- "$(described_details=$unfiltered_details filter_changes "$unfiltered_changes" |
+        filtered_changes="$(described_details=$unfiltered_details filter_changes "$unfiltered_changes" |
             awk '/^change / { print "" } { print }')"
-        if [ -z "$1" ]; then has_lost_changes=yes; fi
-        planned_changes=$planned_changes$1$line_break unfiltered_changes=''
+        if [ -z "$filtered_changes" ]; then has_lost_changes=yes; fi
+        planned_changes=$planned_changes$filtered_changes$line_break unfiltered_changes=''
     fi
     [ -z "${has_lost_changes:-}" ]
 }
@@ -34,7 +38,7 @@ irreversible() {
 # conditionally COMMAND...: adds the changes of a step's command to a plan as conditional, without reporting them. Use
 # it for a change whose need depends on the outcome of an earlier one, on another node, or on a reboot.
 conditionally() {
-    if [ -z "$is_planning" ]; then return 0; fi
+    if ! is_making_plan; then return 0; fi
     filter_recorded_changes
     conditional_changes=$(print_changes_of mark_conditional "$@")
     # A command that refuses (78) has no changes. Any other failure must not pass for that.
@@ -84,8 +88,9 @@ compose_change() {
         case $mark_lines in *" $change_mark"*) continue ;; esac
         mark_lines="${line_break}mark $change_mark$mark_lines"
     done
-    set -- "${composed_change%%"$line_break"*}"
-    composed_change="change $step $1${line_break}title $change_title$mark_lines${composed_change#"$1"}$line_break"
+    kind_and_object=${composed_change%%"$line_break"*}
+    composed_details=$mark_lines${composed_change#"$kind_and_object"}
+    composed_change="change $step $kind_and_object${line_break}title $change_title$composed_details$line_break"
 }
 
 # describe_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: prints "KIND OBJECT" and the details. It must run in a
@@ -137,8 +142,8 @@ describe_set_unit() {
     printf 'unit %s\n' "$changed_unit"
     for verb in "$@"; do
         # Right after a boot, systemd itself may be starting the unit. Waiting for that needs no place in a plan.
-        if [ -n "$plan_from" ] && [ "$verb ${unit:-} ${unit_state:-}" = "start $changed_unit busy" ] &&
-            [ "$unit_active" != deactivating ]; then continue; fi
+        if is_following_plan && [ "$verb" = start ] && [ "${unit:-}" = "$changed_unit" ] &&
+            [ "${unit_state:-}" = busy ] && [ "$unit_active" != deactivating ]; then continue; fi
         print_plan_command run systemctl "$verb" "$changed_unit"
     done
 }
@@ -154,7 +159,7 @@ describe_reload_unit() {
 describe_make_certificate() {
     printf '%s\n' 'command pvecm' 'run pvecm updatecerts --force' 'run systemctl try-restart pveproxy'
     # Only a certificate that is known to be replaced is a loss. A plan that could not know this stays valid.
-    if [ -z "$plan_from" ] && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
+    if ! is_following_plan && ! is_cluster_state_unknown && [ -s /etc/pve/local/pve-ssl.pem ]; then
         echo 'mark irreversible'
     fi
 }
@@ -190,7 +195,7 @@ describe_content() {
     fi
     if [ "$2" != - ]; then new_sum=$(printf '%s' "$salt$2" | sha256sum); fi
     printf '%s\n' "file $shown_path" "before ${old_sum%% *}" "after ${new_sum%% *}" ${3:+"mode $3"}
-    if [ "$context_lines${4:-}" = 0 ]; then
+    if [ "$context_lines" = 0 ] && [ -z "${4:-}" ]; then
         printf 'info %s\n' 'The content is not shown, because the file is not world-readable.'
         return 0
     fi

@@ -1,4 +1,6 @@
 # --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
+#
+# A change is a line "change STEP KIND OBJECT" with its details. In awk's input, a line "pending" separates two texts.
 
 # has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
 has_machine_id() {
@@ -15,7 +17,7 @@ print_salt() {
     fi
 }
 
-# read_salt: keeps that text for the next calls of print_salt.
+# read_salt: keeps that text for the next calls of print_salt. The "x" protects its final newline.
 read_salt() {
     known_salt=$(print_salt && printf x) && remember_answer salt
 }
@@ -41,6 +43,7 @@ filter_changes() {
         printf '%s' "$1"
         return
     fi
+    # awk first gets "NUMBER CHECKSUM-LINE", and appends each of those lines to the change with that number.
     {
         list_hidden_lines "$shown_changes" "$1" | while IFS= read -r hidden_line; do
             printf '%s ' "${hidden_line%% *}"

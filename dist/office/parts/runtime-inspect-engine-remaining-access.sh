@@ -1,11 +1,13 @@
 # --- Access that the description has withdrawn, but that remains on this node
+#
+# Steps mark it with a comment in $tap, the run's output. Unless something has failed, the run then exits with 2.
 
 # note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
 note_access() {
     note "access: $1"
 }
 
-# note_unrevoked NAME: does that in verify, for a revocation that apply has yet to make.
+# note_unrevoked NAME: marks the next result as remaining access in verify, and as a pending revocation in check.
 note_unrevoked() {
     if [ "$call" = verify ]; then note_access "$1"; else note_revocation ''; fi
 }
@@ -39,13 +41,8 @@ list_remaining_access() {
         printf '%s' "$tap" | awk "$awk_tap"'TapKind == "note" && sub(/^access: /, "", TapText) { print TapText }'
         ;;
     esac
-    if [ "$call" != apply ] || [ -n "${secret:-}" ] || [ -z "${dropped_objects:-}" ]; then return 0; fi
+    if [ "$call" != apply ] || [ -n "${secret:-}" ]; then return 0; fi
     if [ -z "$only$from" ] || comes_to access || comes_to exclusive; then list_deleted_access; fi
-}
-
-# list_deleted_access: prints the deleted users, tokens, memberships and permissions that still give access.
-list_deleted_access() {
-    printf '%s\n' "$dropped_objects" | sed -n 's/^access //p'
 }
 
 # join_access_names <NAMES: prints up to twenty different names on one line, and the number of the others.

@@ -3,6 +3,10 @@
 #   PVEGEN_TIME      the workstation's or the signer's time, with which this run lists its removals
 #   PVEGEN_RETURNS   the lines of read_removed_access whose items the workstation's clone has put back since
 #   PVEGEN_APPLIES   set if an apply follows this plan, or this check of a plan
+#
+# An item is "STEP NAME", and an entry is "TIME STEP NAME"; the time 0 means that it never gave access. The cluster and
+# the node each have a list of entries. $described_removals collects the listed items that this script describes, and
+# $returned_access the entries of those that are missing now.
 
 # load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
 load_removed_access() {
@@ -20,7 +24,7 @@ is_removed_access() {
 # track_return NAME COMMAND...: notes an item that the current step gives. The command tests whether it is present.
 # apply asks again before the change, because /etc/pve may not have been mounted at its start.
 track_return() {
-    if ! is_removed_access "$1" || [ "$phase $call" = 'want check' ]; then return 0; fi
+    if ! is_removed_access "$1" || is_checking; then return 0; fi
     tracked_item="$step $1"
     described_removals=${described_removals:-}$tracked_item$line_break
     shift
@@ -30,6 +34,22 @@ track_return() {
     if [ "$phase" = need ]; then return 0; fi
     late_returns=$(list_refused_returns | name_returns)
     [ -z "$late_returns" ] || stop "This script would give back access that was removed: $late_returns" "$(print_return_advice)"
+}
+
+# track_key_return NAME LINE COMMAND...: works like track_return for an SSH key, and keeps the comment of its LINE.
+track_key_return() {
+    is_removed_access "$1" || return 0
+    tracked_key=$1
+    tracked_comment=$(printf '%s\n' "$2" | awk 'match($0, / AAAA[^ "]+ +/) { print substr($0, RSTART + RLENGTH) }')
+    return_comments="${return_comments:-}$step $tracked_key $tracked_comment$line_break"
+    shift 2
+    track_return "$tracked_key" "$@"
+}
+
+# print_return_comment 'STEP NAME': prints the comment that track_key_return has kept for this item, if any.
+print_return_comment() {
+    printf '%s' "${return_comments:-}" |
+        start="$1 " awk 'index($0, ENVIRON["start"]) == 1 { print substr($0, length(ENVIRON["start"]) + 1); exit }'
 }
 
 # list_refused_returns: prints the entries of the returns that nobody has allowed.
@@ -47,7 +67,7 @@ need_no_returns() {
     refused_returns=$(list_refused_returns | name_returns)
     if [ -z "$refused_returns" ]; then
         note_warning "This script gives back access that was removed: $all_returns"
-    elif leads_to_changes && [ -z "${reverted_changes:-}" ]; then
+    elif leads_to_changes && ! is_refused_as_older; then
         failed --fault 'returns.refused' "This script would give back access that was removed: $refused_returns" help "$(print_return_advice)"
     else
         note_warning "This script would give back access that was removed: $all_returns"". $(print_return_advice)"
@@ -63,25 +83,32 @@ leads_to_changes() {
 
 # print_return_advice: prints the advice. A plan that was made without --take-back does not accept that option.
 print_return_advice() {
-    printf '%s\n' "The description may be outdated: run git pull, and build again. If the return is intended, run: sh $again apply${repeated_options%% --plan *} --take-back"
+    return_options=${repeated_options%% --plan *}
+    if [ -n "${PVEGEN_RUN:-}" ]; then
+        # Only pvegen knows which git command can help, and adds it.
+        printf '%s\n' "First check that the description is current. Only if the return is intended, run: sh $again apply$return_options --take-back"
+    else
+        printf '%s\n' "The description may be outdated: run git pull, and build again. Only if the return is intended, run: sh $again apply$return_options --take-back"
+    fi
 }
 
-# name_returns <ENTRIES: prints the items on one line, each with its latest date.
+# name_returns <ENTRIES: prints the items on one line, each with its latest date, and a key with its comment.
 name_returns() {
     sort -k 2,3 -k 1,1nr | awk 'NF && !seen[$2, $3]++' | while read -r return_time return_step return_name; do
+        return_comment=$(print_return_comment "$return_step $return_name")
+        return_date=$(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC')
         case $return_step in
             accounts) return_name=account/$return_name ;;
             root-keys) return_name=root-key/$return_name ;;
             bundle) return_name=bundle-signer/$return_name ;;
         esac
-        printf '%s, ' "$return_name ($(date -u -d "@$return_time" '+%Y-%m-%d %H:%M UTC'))"
+        printf '%s, ' "$return_name (${return_comment:+$return_comment, }$return_date)"
     done | sed 's/, $//'
 }
 
 # finish_access_of_step: updates the lists at the end of a step of apply, even if it has stopped part way.
 finish_access_of_step() {
-    if [ -n "${access_before_step:-}" ]; then record_cluster_removals "$(list_revoked_access "$access_before_step")"; fi
-    access_before_step=''
+    record_revoked_access
     if [ -z "${described_removals:-}" ] || [ "$points_bad" -gt 0 ] || stays_older; then return 0; fi
     # Each item is present now, or is allowed and waits for something else, as a token does for "secret".
     ended_removals=$(printf '%s' "$described_removals" | grep -e "^$step ") || return 0

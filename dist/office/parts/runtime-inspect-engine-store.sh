@@ -1,4 +1,7 @@
 # --- The cluster that a node and its records belong to
+#
+# The store, $state_dir, is /var/lib/pvegen/CLUSTER; its siblings belong to other cluster names. The record,
+# $described_record, lists the applied objects in /etc/pve, and has a line "cluster NAME".
 
 # need_same_cluster: ends the run if this node belongs to another cluster. No step may run then, even to advise: it
 # would take that cluster's objects for deleted ones.

@@ -1,6 +1,9 @@
 # --- Undoing what has left the description. Each of $undo_steps has a function undo_STEP [KEPT...], which reverts all
 # that the store records for the step, except KEPT. The step itself passes what is still described. If the script has no
 # such step, and in a rollback, nothing is kept.
+#
+# In the store, $state_dir, "entries" has lines "STEP KEY DATA", and "paths" has "STEP SERVICE SHA-256 PATH". first/PATH
+# is a file's original, and written/PATH our last content. To settle a service is to reload it after its files changed.
 
 # undo_whole_step: calls the undo function of the current step, and keeps nothing.
 undo_whole_step() {
@@ -85,8 +88,8 @@ print_other_lines() {
     ' "$(existing "$state_dir/$1")"
 }
 
-# undo_entries FUNCTION [KEPT-KEY...]: calls "FUNCTION KEY DATA" for each other entry of the step. The entry is removed
-# only after that has succeeded, so a killed run repeats it.
+# undo_entries FUNCTION [KEPT-KEY...]: lets FUNCTION revert each recorded change of the step, except the kept ones. It
+# gets KEY and DATA. The entry is removed only after it has succeeded, so a killed run repeats it.
 undo_entries() {
     if [ "$phase" != want ]; then return 0; fi
     gone_entries=$(shift && list_gone_entries "$@")$line_break || stop_for_records
@@ -106,17 +109,30 @@ undo_paths() {
 
 # undo_path 'SERVICE PATH': restores the original of PATH, unless someone has edited the file.
 undo_path() {
-    set -- "${1#* }" "${1%% *}"
-    if [ "$call" = rollback ] && is_blocked "$1"; then return 0; fi
-    if is_written_by_other_step "$1" "$step" || is_login_banner "$1"; then
-        release_path "$1"
-    elif is_restored "$1" || { [ -d "$1" ] && [ ! -L "$1" ] && is_created_directory "$1"; }; then
-        if is_changing; then finish_restoring "$1" "$2"; fi
-    elif undo_packaged_file "$1"; then
-        return 0
-    elif { [ -d "$1" ] && [ ! -L "$1" ]; } || { [ -z "$overwrite" ] && ! is_ours "$1"; }; then
-        report_edited_path "$1" "$2"
-    elif [ "$phase" = need ]; then
+    undone_service=${1%% *} undone_path=${1#* }
+    if [ "$call" = rollback ] && is_blocked "$undone_path"; then return 0; fi
+    if is_written_by_other_step "$undone_path" "$step" || is_login_banner "$undone_path"; then
+        release_path "$undone_path"
+    elif is_restored "$undone_path" ||
+        { is_directory_itself "$undone_path" && is_created_directory "$undone_path"; }; then
+        if is_changing; then finish_restoring "$undone_path" "$undone_service"; fi
+    elif undo_packaged_file "$undone_path"; then
+        return 0 # it belongs to a package, and has been handled
+    elif is_directory_itself "$undone_path" || { [ -z "$overwrite" ] && ! is_ours "$undone_path"; }; then
+        report_edited_path "$undone_path" "$undone_service"
+    else
+        request_original "$undone_path" "$undone_service"
+    fi
+}
+
+# is_directory_itself PATH: returns whether it is a directory, and no link to one.
+is_directory_itself() {
+    [ -d "$1" ] && [ ! -L "$1" ]
+}
+
+# request_original PATH SERVICE: handles the return to the original file as a change, or tests its requirements.
+request_original() {
+    if [ "$phase" = need ]; then
         need_replaceable "$1"
         if ! is_there "$state_dir/first$1"; then need_unused_unit_file "$1"; fi
         remember_restored_candidate "$1"
@@ -130,7 +146,7 @@ undo_path() {
 # is_restored PATH: returns whether PATH has its original content, type, mode and owner, or is absent as it was.
 is_restored() {
     # A directory in first/ is no original. It only holds those of the paths below it.
-    if ! is_there "$1" && [ -d "$state_dir/first$1" ] && [ ! -L "$state_dir/first$1" ]; then return 0; fi
+    if ! is_there "$1" && is_directory_itself "$state_dir/first$1"; then return 0; fi
     is_first "$1" &&
         [ "$(stat -c '%f %u %g' "$1" 2>/dev/null)" = "$(stat -c '%f %u %g' "$state_dir/first$1" 2>/dev/null)" ]
 }
@@ -138,7 +154,7 @@ is_restored() {
 # report_edited_path PATH SERVICE: reports a file that stays because someone has edited it. A rollback tries to take
 # our lines out of it.
 report_edited_path() {
-    if [ "$call ${step#apt-}" = 'rollback files' ]; then
+    if [ "$call" = rollback ] && [ "${step#apt-}" = files ]; then
         report_edited_file "$1"
     elif [ "$call" = rollback ]; then
         roll_back_edited_path "$1" "$2"
@@ -153,7 +169,7 @@ report_edited_path() {
 print_restore_diff() {
     if [ -L "$1" ] || [ ! -f "$state_dir/written$1" ]; then return 0; fi
     if is_private_file "$1" || is_private_file "$state_dir/first$1"; then return 0; fi
-    if is_generated_file "$1"; then set -- "$1" '- '; fi
+    if is_generated_file "$1"; then set -- "$1" '- '; fi # the signs of the diff's lines that hold no secret
     diff -u "$(existing "$1")" "$(existing "$state_dir/first$1")" | tail -n +3 | shorten_diff |
         hide_secrets diff "$1" "${2:-}"
 }
@@ -167,7 +183,7 @@ describe_restore_path() {
         printf '%s %s\n' "${restore_side%% *}" "${restore_sum:-none}"
     done
     # The checksums bind apply to the plan. The diff is only for its reader.
-    if [ -n "$plan_from" ]; then return 0; fi
+    if is_following_plan; then return 0; fi
     restore_diff=$change_difference
     if [ ! -L "$1" ] && [ -n "$(print_described_copy "$1")" ] && cmp -s "$1" "$state_dir/written$1"; then
         restore_diff=$(print_planned_restore_diff "$1")

@@ -1,5 +1,6 @@
 # --- Single lines of a file. Setting and restoring them is one edit: FUNCTION prints the described lines, and "true"
-# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains
+# stands for none. The store's lines/PATH has "service NAME", followed by the record that lines.awk explains.
+# Twins are identical lines, of which any may be ours. They are never restored.
 
 # shellcheck disable=SC2016 # awk text
 awk_lines='
@@ -25,7 +26,7 @@ Part == "file" { Old[++OldCount] = $0 ""; next }
 $1 == "start" {
     Key = Text
     if (!(Key in History)) Keys[++KeyCount] = Key
-    History[Key] = History[Key] ""
+    History[Key] = History[Key] "" # creates the element, which collects the "written" lines of the key
     if (Part == "record") IsRecorded[Key] = 1
 }
 $1 == "line" { Wanted[Key] = Text; WantedCount++ }
@@ -77,7 +78,8 @@ function take_line(key, number) {
 
 # If a package has replaced the file (IsPackaged), its line becomes the original one.
 function remember_original(key) {
-    if (key in IsRecorded && (!IsPackaged || key in Place && (key, New[Place[key]]) in IsWritten)) return
+    if (key in IsRecorded && !IsPackaged) return
+    if (key in IsRecorded && key in Place && (key, New[Place[key]]) in IsWritten) return
     if (key in Place) First[key] = New[Place[key]]
     else delete First[key]
 }
@@ -134,6 +136,9 @@ function print_record(key) {
 #   several    the key matches all of these lines
 #   indented   the line has another indentation; KEY is the key that would match it
 #   continued  the line continues on the next one
+#
+# A key is the start of a line, such as "Port ", and Wanted[KEY] is the described line. New has the file'\''s OldCount
+# lines, and IsWritten[KEY, TEXT] marks a text that we wrote earlier. A line is free until take_line gives it to a key.
 
 # A line that we have written, or that is as described, needs no key to match.
 function find_own_line(key,    i, outdated, equal) {
@@ -147,35 +152,38 @@ function find_own_line(key,    i, outdated, equal) {
     else if (equal) take_line(key, equal)
 }
 
-function find_matching_line(key,    found, kind, indented) {
-    found = list_matches(key, 1)
-    if (has_several(found)) kind = "several"
-    else if (found != "" && is_continued(found + 0, Wanted[key])) kind = "continued"
-    else if (found == "" && (found = list_matches(key, 0)) != "") kind = "indented"
+function find_matching_line(key,    numbers, kind, indented) {
+    numbers = list_matches(key, 1)
+    if (has_several(numbers)) kind = "several"
+    else if (numbers != "" && is_continued(numbers + 0, Wanted[key])) kind = "continued"
+    else if (numbers == "") {
+        numbers = list_matches(key, 0)
+        if (numbers != "") kind = "indented"
+    }
     if (kind != "" && Overwrite) {
-        found = list_literal_matches(key)
-        kind = has_several(found) ? "several" : ""
+        numbers = list_literal_matches(key)
+        kind = has_several(numbers) ? "several" : ""
     }
     if (kind == "indented") {
-        indented = New[found + 0]
-        refuse(kind, found + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
-    } else if (kind != "") refuse(kind, found, key)
-    else if (found != "") take_line(key, found)
+        indented = New[numbers + 0]
+        refuse(kind, numbers + 0, get_indentation(indented) (is_comment(indented) ? unindent(key) : uncomment(key)))
+    } else if (kind != "") refuse(kind, numbers, key)
+    else if (numbers != "") take_line(key, numbers)
 }
 
 # Lists the matching lines that have the key'\''s indentation, or those that have another one.
-function list_matches(key, is_aligned,    i, found) {
+function list_matches(key, is_aligned,    i, numbers) {
     for (i = 1; i <= OldCount; i++) {
         if (!is_free(i) || (get_indentation(New[i]) == get_indentation(key)) != is_aligned) continue
-        if (matches_key(New[i], key)) found = add_number(found, i)
+        if (matches_key(New[i], key)) numbers = add_number(numbers, i)
     }
-    return found
+    return numbers
 }
 
 # With Overwrite, a key that would be refused selects the lines that start with it, character for character.
-function list_literal_matches(key,    i, found) {
-    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) found = add_number(found, i)
-    return found
+function list_literal_matches(key,    i, numbers) {
+    for (i = 1; i <= OldCount; i++) if (is_free(i) && index(New[i], key) == 1) numbers = add_number(numbers, i)
+    return numbers
 }
 
 # Indentation is not compared. A comment needs the same comment sign, so that "#Port" skips "# Port to listen on".
@@ -211,6 +219,7 @@ function squeeze(text) {
     return text
 }
 
+# A line continues after a backslash, or if it is an assignment and the next line is indented further.
 function is_continued(number, new_line,    line, i) {
     line = New[number]
     if (is_comment(line)) return 0
@@ -290,6 +299,10 @@ function get_name(line) {
 #   overridden  our line, and another one that sets the same key
 #   order       two of our lines, which the description has in the opposite order
 # The numbers are those in the present file. With IsChanging, and for "order", they are those in the new file.
+#
+# It runs after the edit in lines.awk. Keys has the WantedCount described keys, and then those no longer described.
+# Wanted[KEY] is a key'\''s described line, Place[KEY] its number in New, and First[KEY] the line that it has replaced.
+# Appended lines have numbers above OldCount. Order has all numbers in the new order, and Owner those that have a key.
 
 function print_findings(    i, number) {
     for (i = 1; i <= OrderCount; i++) if (Order[i] in New) NewNumber[Order[i]] = ++number
@@ -308,9 +321,12 @@ function print_finding(kind, numbers, key,    count, list, i, shown) {
 function print_overriding_line(key,    ours, other) {
     ours = Place[key]
     other = find_in_section(key, 1)
-    if (other) print_finding("overridden", ours "," other, key)
-    else if (!(is_active(New[ours]) && matches_key(New[ours], key)) && (other = find_in_section(key, -1)))
-        print_finding("overridden", other "," ours, key)
+    if (other) {
+        print_finding("overridden", ours "," other, key)
+    } else if (!is_active(New[ours]) || !matches_key(New[ours], key)) {
+        other = find_in_section(key, -1)
+        if (other) print_finding("overridden", other "," ours, key)
+    }
 }
 
 # Returns the number of the nearest active line in that direction that has the key and differs from ours, or 0.
@@ -407,10 +423,11 @@ undo_lines() {
         remember_candidate "$1" print_line_edit content "$1" true
         return 0
     elif [ -n "$restored_lines" ]; then
-        set -- "$1" "$(sed -n '1s/^service //p' "$state_dir/lines$1")"
-        touched="$touched $2"
+        lines_service=$(sed -n '1s/^service //p' "$state_dir/lines$1")
+        touched="$touched $lines_service"
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'restore the original lines: no longer described' \
-            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" restore_lines "$1" "$2" || return 1
+            "$(printf '%s\n' "$restored_lines" | hide_in_line_diff "$1" true)" \
+            restore_lines "$1" "$lines_service" || return 1
     elif [ -n "$twin_lines" ]; then
         # The record must go before someone removes our line, or a later undo would take its twin.
         differs --fault "undo.path|path=$1" "$1 is no longer described, but has not been restored" "$1" 'stop managing its lines: no longer described' '' write_record "$1" true
@@ -432,16 +449,18 @@ describe_restore_lines() {
 describe_line_edit() {
     print_line_edit diff "$1" "$2" | sed -n '/^-/p' | print_value_checksums
     printf '%s\n' "--- $1" "+++ $1"
-    if [ -n "$plan_from" ]; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
+    if is_following_plan; then printf '%s\n' "$change_difference"; else number_hidden_lines "$@"; fi
 }
 
 # number_hidden_lines PATH FUNCTION: prints $change_difference, with a hunk header before each hidden line of the file.
 number_hidden_lines() {
+    # awk reads the file, the plain diff, a line "filtered", and the same diff with its secrets hidden.
     { print_line_edit diff "$1" "$2" && printf '%s\n' filtered "$change_difference"; } | awk '
         Part == "file" { if (!(("-" $0) in number)) number["-" $0] = FNR; next }
         !is_filtered && $0 == "filtered" { is_filtered = 1; next }
         !is_filtered { if (/^-/) removed[++count] = $0; next }
-        /^-/ && (at = number[removed[++seen]]) && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
+        /^-/ { at = number[removed[++seen]] }
+        /^-/ && at && index($0, "(hidden)") { print "@@ -" at " +" at ",0 @@" }
         { print }' Part=file "$(existing "$1")" Part=diff -
 }
 

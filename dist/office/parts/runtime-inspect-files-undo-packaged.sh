@@ -4,8 +4,8 @@
 # undo_packaged_file PATH: returns whether PATH is such a file, and reports it. It is forgotten once it has the content
 # of the package, or the original one.
 undo_packaged_file() {
-    if [ "${step#apt-}" != files ] || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
-    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi || return 1
+    if ! is_word "$step" 'files apt-files' || [ ! -f "$1" ] || [ -L "$1" ]; then return 1; fi
+    read_packaged_file "$1" || return 1
     is_original_outdated "$1" || return 1
     if has_packaged_content "$1"; then
         if [ "$phase" = want ]; then same "$1 is no longer described, and has the content of package $file_package"; fi
@@ -40,8 +40,13 @@ has_packaged_content() {
     [ -f "$1" ] && is_word "$packaged_checksum" "$(md5sum <"$1") $(sha256sum <"$1")"
 }
 
-# read_dpkg_file PATH: returns whether an installed package provides the file. Sets $file_package, $packaged_checksum,
+# read_packaged_file PATH: returns whether an installed package has the file. Sets $file_package, $packaged_checksum,
 # $is_packaged_configuration, $packaged_time (of the installation), and $packaged_command, which reinstalls it.
+read_packaged_file() {
+    if is_managed_by_dpkg; then read_dpkg_file "$1"; else read_rpm_file "$1"; fi
+}
+
+# read_dpkg_file PATH: does that on Debian.
 read_dpkg_file() {
     # The package's version of a diverted file is elsewhere.
     if grep -q -s -x -F -e "$1" -e "${1#/usr}" /var/lib/dpkg/diversions; then return 1; fi
@@ -70,6 +75,7 @@ find_dpkg_checksum() {
         $1 == "Package:" { name = $2 }
         /^ \// && $0 == " " ENVIRON["path"] " " $NF { print name, $NF, "configuration" }
     ' "$(existing /var/lib/dpkg/status)"
+    # grep prints ".../PACKAGE.md5sums:MD5  PATH", without the first slash of PATH.
     grep -s -H -F -e "  ${1#/}" -e "  ${1#/usr/}" /var/lib/dpkg/info/*.md5sums | path=$1 awk '
         { listed = "/" substr($0, index($0, "  ") + 2) }
         listed != ENVIRON["path"] && (listed !~ /^\/(s?bin|lib)/ || "/usr" listed != ENVIRON["path"]) { next }

@@ -72,11 +72,12 @@ reload_after_files() {
     if [ "$phase" != want ]; then return 0; fi
     finish_boot_files
     for changed_name in $(list_changed_services | grep -e '^daemon-reload'); do
-        set -- "${changed_name#daemon-reload}"
-        if postpone_reload "${1#+}"; then continue; fi
-        set -- "${1#+}" "systemctl daemon-reload${1:+; systemctl try-restart ${1#+}}"
-        differs --fault "unit.outdated|unit=systemd|command=$2" "systemd has not loaded its changed configuration; to fix: $2" \
-            systemd "run $2" '' load_unit_files "$changed_name" "$1"
+        unit_to_restart=${changed_name#daemon-reload}
+        unit_to_restart=${unit_to_restart#+}
+        if postpone_reload "$unit_to_restart"; then continue; fi
+        systemd_commands="systemctl daemon-reload${unit_to_restart:+; systemctl try-restart $unit_to_restart}"
+        differs --fault "unit.outdated|unit=systemd|command=$systemd_commands" "systemd has not loaded its changed configuration; to fix: $systemd_commands" \
+            systemd "run $systemd_commands" '' load_unit_files "$changed_name" "$unit_to_restart"
     done
     reload_changed_services
 }

@@ -1,4 +1,6 @@
 # --- The condition "apt": APT accepts its sources and its pins. One invalid entry stops every installation and update
+# The guard compares the verdicts before and after a step. They are lines "works|SUBJECT" or "broken|SUBJECT|CAUSE".
+# "consult" runs a program, which in a preview sees the files that the run would write.
 
 # list_apt_inputs: prints the paths that APT's answer depends on.
 list_apt_inputs() {

@@ -1,4 +1,6 @@
 # --- The condition "boot": whether the drivers of the NICs and of the root file system can be loaded
+# A verdict is a line "works|SUBJECT", or "broken" or "unsure" with "|SUBJECT|CAUSE". RULES are the output of
+# "modprobe -c": lines "KIND MODULE ...", such as "blacklist igb" or "install igb /bin/false".
 
 # shellcheck disable=SC2016 # awk text
 awk_text_options='

@@ -1,6 +1,9 @@
 # --- Reading the boot entries: those that the boot loader has now, and those that its next update would write. Each is
 # a line "PLACE NAME STATE FILES PARAMETERS...". PLACE is /boot, the UUID of an EFI system partition (ESP), or "next".
-# grub_entries.awk explains the other fields; STATE can also be "fails", with the error in place of the parameters
+#   NAME   "default" for the entry that starts by itself; otherwise the name of its kernel or file
+#   STATE  "linux"; "waits" without a time limit; "locked" by a password; "none" or "other" if it starts nothing or
+#          something else; "fails" if update-grub does, with the error in place of the parameters
+#   FILES  the kernel and its initramfs, separated by commas, or "-"
 
 # shellcheck disable=SC2016 # awk text
 awk_grub_entries='
@@ -218,6 +221,7 @@ list_next_entries() {
             ;;
         grub)
             grub_output=$(try_update_grub)
+            # Any other status means that the trial has given no answer.
             case $? in
                 0) printf '%s\n' "$grub_output" | read_grub_entries /boot ;;
                 1) print_failed_grub_entry "$grub_output" ;;

@@ -1,4 +1,7 @@
 # --- The condition "boot": each boot entry starts the installed system, and each driver in use can be loaded
+# An entry is a line "PLACE NAME STATE FILES PARAMETERS...". PLACE is /boot, the UUID of an EFI system partition (ESP),
+# or "next" for what the boot loader's next update would write. NAME is "default" for the entry that starts by itself.
+# STATE is "linux", or else names the entry's fault. A verdict is "works", "unsure" or "broken".
 
 # shellcheck disable=SC2016 # awk text
 awk_entry_faults='

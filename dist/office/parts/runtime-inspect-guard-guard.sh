@@ -1,5 +1,7 @@
 # --- The guard of the conditions: it judges them before a host step's first change, before a command can load the
-# step's files, and at the end of the step.
+# step's files, and at the end of the step. A condition, such as "the node boots", gives $verdicts on its subjects, such
+# as the boot entries. If one gets worse, the step's files are put back from the journal, $state_dir/journal. That has
+# the earlier files below saved/, the list "files" of changed paths, and the list "trees" of paths saved as a whole.
 #   $guarded_step         the step whose journal is open
 #   $has_unjudged_files   set if the step has written a file since the conditions were judged
 #   $latest_change        the change in progress; guard_path empties it, because a file can be put back
@@ -128,9 +130,14 @@ have_journal_trees_changed() {
         [ "$(cat "$state_dir/journal/checksum")" != "$(print_inputs_checksum restorable)" ]
 }
 
-# list_files_below <PATHS: prints the files and links at and below these paths.
+# list_files_below <PATHS: prints the files and links at and below these paths. Fails if the list is incomplete.
 list_files_below() {
-    while read -r tree; do find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null; done
+    listing_status=0
+    while read -r tree; do
+        if ! is_there "$tree"; then continue; fi
+        find "$tree" -xdev '(' -type f -o -type l ')' ! -name "*$line_break*" 2>/dev/null || listing_status=1
+    done
+    return "$listing_status"
 }
 
 # is_in_journal_tree PATH: returns whether the file is at or below one of the journal's trees.

@@ -1,4 +1,6 @@
 # --- A predicted fault is disproved if sshd has accepted the login of this run in spite of it
+# The guard predicts from sshd's configuration whether logins work, and gives each fault a text, its "cause". A
+# disproved cause must not fail a run. The "inputs" are the files that the prediction depends on.
 
 # find_disproved_causes: sets $disproved_causes, once and before any change, to the faults that are predicted for the
 # login of this run, although it was accepted under the same configuration.
@@ -20,6 +22,7 @@ print_disproved_causes_path() {
 # list_causes_against_login: prints the predicted faults of the running login, if it is known which account it has used,
 # and no input has changed since. A configuration that sshd itself rejects cannot be the one that it runs with.
 list_causes_against_login() {
+    # The record is "ssh USER METHOD [FINGERPRINT [CA-FINGERPRINT]]". Several mean that the account is not known.
     running_login=$(print_login | grep -e '^ssh ')
     case $running_login in '' | *"$line_break"*) return 0 ;; esac
     if has_input_changed_since "$(print_login_time)"; then return 0; fi

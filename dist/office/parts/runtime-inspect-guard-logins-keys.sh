@@ -1,4 +1,6 @@
 # --- Whether sshd would find and accept the key of a login. Each fault is a line "broken|unsure CAUSE"
+# SSHD-SETTINGS is the output of "sshd -T". KEYS are records "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]".
+# A source of keys is a record "KIND PATH", or "unseen SETTING" for a command or a CA, whose keys cannot be listed.
 
 # list_key_faults USER FINGERPRINT SSHD-SETTINGS: prints a fault if no file that sshd trusts has the key, or any key if
 # FINGERPRINT is empty.

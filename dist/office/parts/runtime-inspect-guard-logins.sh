@@ -1,6 +1,8 @@
 # --- The condition "logins" predicts that the administrator can log in again, and so can the other nodes, with the
 # tunnel that migration needs. It serves plans and runs by hand. sshd and the account database answer; only the real
-# logins test PAM's rules
+# logins test PAM's rules.
+# A fault is a line "broken CAUSE" or "unsure CAUSE". The faults of one login give its verdict, "VERDICT|SUBJECT|CAUSE":
+# broken, unsure, works, or "seen" if the login has worked in spite of them. SSHD-SETTINGS is the output of "sshd -T".
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
 list_logins_inputs() {
@@ -122,6 +124,7 @@ list_client_faults() {
 # trusted key, and sshd must accept the offered one. The caller sets $sshd_error to the error of "sshd -t".
 list_login_faults() {
     judged_user=$1 judged_client=$2 judged_settings=$3 judged_method=$4
+    judged_trusted_key=${5:-} judged_offered_key=${6:-}
     if [ -n "$sshd_error" ]; then
         case $sshd_error in
             # Only a running sshd has its directory in /run.
@@ -139,8 +142,8 @@ list_login_faults() {
         { print "broken " $0 }'
     list_account_faults "$judged_user" "$judged_method" "$judged_settings" | sed 's/^/broken /'
     if [ "$judged_method" = pubkey ]; then
-        list_key_faults "$judged_user" "${5:-}" "$judged_settings"
-        list_rejected_key_faults "$judged_user" "${6:-}" "$judged_settings"
+        list_key_faults "$judged_user" "$judged_trusted_key" "$judged_settings"
+        list_rejected_key_faults "$judged_user" "$judged_offered_key" "$judged_settings"
     fi
     printf '%s\n' "$judged_settings" | list_session_blockers | sed 's/^/unsure /'
 }

@@ -1,4 +1,5 @@
 # --- The condition "nic_names": at the next boot, each NIC that is in use has the name that its configuration needs
+# A verdict is a line "VERDICT|SUBJECT|CAUSE": works, broken or unsure. A TRACE is the debug output of "udevadm test".
 
 # list_nic_names_inputs: prints the directories of udev's rules and link files, and the sources of the command line.
 list_nic_names_inputs() {

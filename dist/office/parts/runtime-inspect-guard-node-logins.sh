@@ -1,5 +1,7 @@
 # --- The logins between nodes. Each is a word "NODE,to|from,NETWORK". NODE is a peer, or this node itself. NETWORK is
-# "main" or a migration network. $failed_logins are not tried again, because sites run fail2ban
+# "main" or a migration network. $failed_logins are not tried again, because sites run fail2ban.
+# The guard finds the logins that work before a step, and tries them again after it. $changes counts the run's changes,
+# and $logins_tried_at is that count when $working_logins last worked.
 
 # find_working_logins: tries the logins with up to two peers, and then with this node itself. It stops at the first node
 # with which any login works, and sets $working_logins to those that do.

@@ -1,5 +1,6 @@
 # --- The preview: before anything is changed, the conditions are judged with the files that the steps would write.
 # A candidate is a line "PATH|BASE64" for a new content, or "PATH|-" for a removal. The last line for a path counts.
+# A condition, such as "the node boots", gives $verdicts on its subjects, such as the boot entries.
 
 # The status of with_preview if no preview can be made.
 no_preview=125
@@ -17,7 +18,7 @@ remember_restored_candidate() {
 
 # is_previewed PATH: returns whether candidates are being collected, and a condition depends on PATH.
 is_previewed() {
-    if [ "$phase" != need ] || [ "$call" = verify ] || ! is_host_step "$step"; then return 1; fi
+    if ! is_testing_changes || ! is_host_step "$step"; then return 1; fi
     condition_inputs=${condition_inputs:-$(list_condition_inputs)}
     for input in $condition_inputs; do
         case $1 in "$input" | "$input"/*) return 0 ;; esac

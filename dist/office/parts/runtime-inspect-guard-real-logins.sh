@@ -1,5 +1,7 @@
 # --- Real logins. After a host step has changed something, the workstation logs in again, and the nodes log in to each
-# other. This finds what the condition "logins" cannot predict, such as PAM's rules and packet filters
+# other. This finds what the condition "logins" cannot predict, such as PAM's rules and packet filters.
+# The step's journal lists the logins between nodes that worked before its first change. A site's step may have changed
+# files before they could be tried, and they are then assumed. $lost_login is "logins|SUBJECT: ERROR", or empty.
 
 # guard_real_logins: ends the run, and puts the step's files back, if a login that worked before the step fails now.
 guard_real_logins() {
@@ -22,7 +24,7 @@ guard_real_logins() {
     sudo_blockers=''
     if [ -n "$workstation_error" ]; then sudo_blockers=$(list_files_blocking_sudo "$changed_access_files"); fi
     kept_access_files=$(printf '%s\n' "$changed_access_files" | grep -v -x -F -e "$sudo_blockers")
-    revert_guarded_step "$lost_login" "$kept_access_files"
+    revert_guarded_step "$lost_login" "$kept_access_files" "$sudo_blockers"
 }
 
 # list_changed_access_files: prints the step's changed files that hold accounts, groups, sudo rules or keys. A failed

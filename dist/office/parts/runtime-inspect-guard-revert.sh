@@ -1,6 +1,10 @@
 # --- What the guard does when a step has broken something: it puts the step's files back, tests again, and stops
+# A lost subject is a line "CONDITION|SUBJECT: CAUSE" for a boot entry, NIC, login or APT setting that has stopped
+# working. The journal has the files and verdicts from before the step. $lasting_changes and $latest_change name the
+# changes that are not files, and cannot be put back. $workstation_error is set if the workstation's login has failed.
 
-# revert_guarded_step LOST-SUBJECTS [KEPT-FILES]: puts back the step's other files, reports the result, and exits.
+# revert_guarded_step LOST-SUBJECTS [KEPT-FILES [SUDO-FILES]]: puts back the step's files except the kept ones, reports
+# the result, and exits. The report names the SUDO-FILES, which have locked this login out of sudo.
 revert_guarded_step() {
     broken_subjects=$1 files_to_keep=${2:-}
     trap '' HUP INT TERM
@@ -18,7 +22,7 @@ revert_guarded_step() {
         port_advice=$line_break$(print_port_advice "$new_ports")
     fi
 
-    put_back_summary=$(print_put_back_summary "$files_to_keep")
+    put_back_summary=$(print_put_back_summary "$files_to_keep" "${3:-}")
     find_lost_subjects "$state_dir/journal"
     if [ -n "$lost_subjects" ]; then
         failed --fault 'condition.lost' 'this step broke something that worked, and putting its files back has not repaired it' found "$(print_without_names "$lost_subjects")" \
@@ -75,11 +79,11 @@ is_workstation_still_locked_out() {
     [ -n "$workstation_error" ]
 }
 
-# print_put_back_summary KEPT-FILES: prints which files were put back, and which changes of the step remain.
+# print_put_back_summary KEPT-FILES SUDO-FILES: prints which files were put back, and which changes of the step remain.
 print_put_back_summary() {
     put_back_list=$(printf '%s\n' "$reverted_paths" | print_as_list)
     remaining_list=$(printf '%s\n' "$1" "${lasting_changes:-}" "${latest_change:-}" | print_as_list)
-    sudo_file_list=$(printf '%s\n' "${sudo_blockers:-}" | print_as_list)
+    sudo_file_list=$(printf '%s\n' "$2" | print_as_list)
     if [ -n "$put_back_list" ]; then
         say "Put back: $put_back_list"
     else
@@ -107,8 +111,7 @@ print_package_repair() {
 # report_earlier_damage: fails the step that is ending while something that it broke in an earlier run is still broken.
 # Otherwise the next apply would take the damage for an old fault, and pvegen would carry it to the next node.
 report_earlier_damage() {
-    [ "$call" = apply ] || return 0
-    [ "$phase" = want ] || return 0
+    is_applying || return 0
     [ -z "${is_reverting:-}" ] || return 0
     # $subtest is still the name of the step that is ending.
     damage_record=$state_dir/damage/$subtest

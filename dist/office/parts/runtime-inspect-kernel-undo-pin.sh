@@ -5,13 +5,13 @@ kernel_pin_entry=/etc/kernel/proxmox-boot-pin
 # undo_kernel_pin: restores the pin that the node had before one was described.
 undo_kernel_pin() {
     if [ "$phase" != want ] || ! has_entry "$kernel_pin_entry"; then return 0; fi
-    set -- "$(find_restorable_pin)"
+    restored_pin=$(find_restorable_pin)
     # A killed run may have changed the pin, but not yet the boot entries.
-    if [ "$1" != "$(get_pinned_kernel)" ] || is_outdated boot-entries; then
+    if [ "$restored_pin" != "$(get_pinned_kernel)" ] || is_outdated boot-entries; then
         may_update_boot_files boot-entries || return 0
         pin_how='remove, so that the newest kernel starts at the next boot'
-        if [ -n "$1" ]; then pin_how="restore the earlier pin $1"; fi
-        differs --fault 'pin.undescribed' 'the kernel is still pinned, although that is no longer described' 'kernel pin' "$pin_how" '' set_kernel_pin "$1" || return 0
+        if [ -n "$restored_pin" ]; then pin_how="restore the earlier pin $restored_pin"; fi
+        differs --fault 'pin.undescribed' 'the kernel is still pinned, although that is no longer described' 'kernel pin' "$pin_how" '' set_kernel_pin "$restored_pin" || return 0
         if is_changing; then await_kernel "$(list_default_kernels | head -n 1)"; fi
     fi
     forget_entry "$kernel_pin_entry"
@@ -20,19 +20,14 @@ undo_kernel_pin() {
 # find_restorable_pin: prints the earlier pin, unless that kernel could no longer boot, or an administrator has unpinned
 # the node since.
 find_restorable_pin() {
-    set -- "$(read_entry "$kernel_pin_entry")"
-    if [ -z "$(get_pinned_kernel)" ] || ! is_kernel_installed "$1"; then return 0; fi
-    if [ -z "$(list_missing_pool_features "$1")" ]; then printf '%s\n' "$1"; fi
+    earlier_pin=$(read_entry "$kernel_pin_entry")
+    if [ -z "$(get_pinned_kernel)" ] || ! is_kernel_installed "$earlier_pin"; then return 0; fi
+    if [ -z "$(list_missing_pool_features "$earlier_pin")" ]; then printf '%s\n' "$earlier_pin"; fi
 }
 
 # list_default_kernels: prints the release that each default boot entry starts, if it is known.
 list_default_kernels() {
     list_present_entries | sed -n 's|^[^ ]* default [^ ]* [^ ,]*/vmlinuz-\([^ ,]*\).*|\1|p'
-}
-
-# await_kernel RELEASE: lets report_pending_reboot name this kernel, unless it is running.
-await_kernel() {
-    if [ "$1" != "$(uname -r)" ]; then awaited_kernel=$1; fi
 }
 
 # describe_set_kernel_pin RELEASE: describes the commands, for a plan.

@@ -1,5 +1,6 @@
 # --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has
 # put into /etc/kernel/cmdline, each with the words that were replaced.
+# A selector is a name, which stands for all words of that name, or one whole word. The kernel pin has an entry too.
 
 # shellcheck disable=SC2016 # awk text
 awk_cmdline='
@@ -15,6 +16,8 @@ awk_cmdline='
 #   text        the new file
 #   changes     "-NAME" for each parameter that leaves, and "+PARAMETERS" if those differ; nothing if the file is right
 #   replaced    a line "SELECTOR WORD..." for each selector, with the words that the file has for it
+#
+# Present[SELECTOR] has the file'\''s words, and Former[SELECTOR] those to put back. Each word follows a space.
 
 BEGIN { read_environment() }
 NR == 1 { sort_words($0) }
@@ -94,16 +97,6 @@ want_no_grub_block() {
     want_no_block /etc/sysconfig/grub2 kernel
 }
 
-# get_boot_tool: prints the program that copies kernels to the EFI system partitions, if the node uses it. It had
-# another name before Proxmox VE 6.4.
-get_boot_tool() {
-    if [ -f /etc/kernel/proxmox-boot-uuids ]; then
-        echo proxmox-boot-tool
-    elif [ -f /etc/kernel/pve-efiboot-uuids ]; then
-        echo pve-efiboot-tool
-    fi
-}
-
 # want_kernel_cmdline SELECTORS PARAMETERS: ensures that systemd-boot gets these parameters, and none that an earlier
 # description had. The output shows no other word of the file, which may be a secret.
 want_kernel_cmdline() {
@@ -120,203 +113,23 @@ want_kernel_cmdline() {
         same /etc/kernel/cmdline
     fi
     # shellcheck disable=SC2086 # split into words
-    undo_entries true $1 "$kernel_pin_entry"
+    undo_entries true $1 "$kernel_pin_entry" # only forgets them: the merge has put their words back
 }
 
-# merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: see the awk program.
+# merge_kernel_cmdline text|changes|replaced SELECTORS PARAMETERS: prints the new file, its diff, or the replaced words.
 merge_kernel_cmdline() {
     gone=$gone_selectors selectors=$2 parameters=$3 awk -v Query="$1" "$awk_cmdline" "$(existing /etc/kernel/cmdline)"
-}
-
-# want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
-# was killed.
-want_current_boot_files() {
-    outdated_files=''
-    if is_outdated initramfs; then outdated_files=initramfs; fi
-    if is_outdated boot-entries || ! has_boot_entries "$1"; then outdated_files="$outdated_files boot-entries"; fi
-    if [ -z "$outdated_files" ] || ! may_update_boot_files "$outdated_files"; then return 0; fi
-    if is_word initramfs "$outdated_files"; then
-        # shellcheck disable=SC2046 # split into words
-        differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
-    fi
-    if is_word boot-entries "$outdated_files"; then want_new_boot_entries "$1"; fi
-}
-
-# may_update_boot_files 'initramfs|boot-entries...': returns whether the update leaves the default entry as good as it
-# is, and reports it if not. The cause is then older than this step. Sets $present_entries and $next_entries.
-may_update_boot_files() {
-    present_entries='' next_entries=''
-    # proxmox-boot-tool writes the entries after each new initramfs too.
-    if [ "$call" = verify ] || [ "$1$(get_boot_tool)" = initramfs ]; then return 0; fi
-    guard_conditions
-    present_entries=$(list_present_entries)
-    if [ -z "$present_entries" ]; then return 0; fi
-    next_entries=$(with_described_files list_next_entries)
-    set -- "$(with_described_files print_update_loss)"
-    if [ -z "$1" ]; then return 0; fi
-    if [ "$call" != rollback ]; then stop "updating the boot files would break the default boot entry: $1" 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'; fi
-    failed --fault "boot.update_harmful|cause=$1" "updating the boot files would break the default boot entry: $1" help 'The node'\''s own settings in /etc/default/grub, /etc/default/grub.d or /etc/kernel/cmdline cause this, and the next kernel update would break the entry too. Correct them, and run the script again.'
-    return 1
-}
-
-# with_described_files FUNCTION: runs the function with the files that this run has written, or would write.
-with_described_files() {
-    if is_changing; then "$1"; else with_preview "${candidates:-}" "$1"; fi
-}
-
-# print_update_loss: prints the cause if $next_entries are worse than $present_entries.
-print_update_loss() {
-    print_default_loss "$present_entries" "$next_entries"
-}
-
-# want_new_boot_entries PARAMETERS: updates the entries, and shows the default one's command line before and after.
-want_new_boot_entries() {
-    line_before=$(printf '%s\n' "$present_entries" | print_default_parameters)
-    line_after=$(printf '%s\n' "$next_entries" | print_default_parameters)
-    entries_how='update; the parameters take effect after a reboot'
-    if [ -n "$line_before" ] && [ "$line_before" = "$line_after" ]; then entries_how='update; the kernel command line stays the same'; fi
-    line_before=$(hide_parameters "$line_before" "$1") line_after=$(hide_parameters "$line_after" "$1")
-    entries_change=''
-    if [ -n "$line_before" ]; then entries_change="command line before: $line_before"; fi
-    if [ -n "$line_after" ]; then entries_change=$entries_change$line_break"command line after:  $line_after"; fi
-    # shellcheck disable=SC2046 # split into words
-    differs --fault 'kernel.old_entries' 'the boot entries do not have the described kernel parameters' 'boot entries' "$entries_how" "${entries_change#"$line_break"}" \
-        update_boot_files boot-entries $(get_entries_command)
-}
-
-# hide_parameters COMMAND-LINE PARAMETERS: prints the command line. It shows only the words that are known to be
-# harmless, or that have the name of one of the described PARAMETERS.
-hide_parameters() {
-    printf '%s\n' "$1" | described=" $2 " awk "$awk_kernel_parameters"'
-        BEGIN { described = ENVIRON["described"]; gsub(/=[^ ]*/, "", described); gsub(/-/, "_", described) }
-        {
-            gsub(/"[^"]*("|$)|\047[^\047]*(\047|$)/, "(hidden)")
-            for (i = 1; i <= NF; i++) {
-                name = $i
-                sub(/=.*/, "", name)
-                gsub(/-/, "_", name)
-                if (is_harmless_parameter(name) || index(described, " " name " ")) continue
-                if ($i ~ /^(root=(\/dev\/|ZFS=|(PART)?(UUID|LABEL)=).*|boot=[a-z]+|r[ow]|quiet|splash)$/) continue
-                $i = $i ~ /^[a-z][a-z_.-]*=[^=]/ ? name "=(hidden)" : "(hidden)"
-            }
-            print
-        }'
-}
-
-# finish_boot_files: updates the boot files whose sources are described by [[file]], and reports a pending reboot.
-finish_boot_files() {
-    set -- "$(list_changed_services | grep -x -e initramfs -e boot-entries)"
-    if [ -n "$1" ]; then want_current_boot_files ''; fi
-    if [ -n "$1" ] && [ "$1 $(get_boot_loader)" != 'boot-entries systemd-boot' ]; then
-        note "also: "'the changed module or boot loader settings take effect at the next boot'
-    fi
-    if [ "$step" = files ] && ! is_kernel_step_ahead; then report_pending_reboot; fi
-}
-
-# is_kernel_step_ahead: returns whether this run has yet to come to the step "kernel", which knows more reasons for a
-# reboot.
-is_kernel_step_ahead() {
-    if [ "$call" = rollback ] || is_word "$step" "${absent_steps:-}"; then return 1; fi
-    set -- " $step_names "
-    is_word kernel "${1#*" $step "}" && comes_to kernel
-}
-
-# runs_foreign_code STEP: returns whether the step can change the boot files without the runtime's knowledge.
-runs_foreign_code() {
-    case $1 in install | site-*) return 0 ;; esac
-    return 1
-}
-
-# begin_foreign_code: records the boot files before the first change of such a step.
-begin_foreign_code() {
-    if runs_foreign_code "$step"; then earlier_boot_files=$(print_boot_checksums); fi
-}
-
-# finish_foreign_code: reports a pending reboot at the end of such a step.
-finish_foreign_code() {
-    if ! runs_foreign_code "$subtest" || [ "$phase" != want ]; then return 0; fi
-    if [ -n "${earlier_boot_files:-}" ] && [ -z "${is_reverting:-}" ]; then note_boot_changes "$earlier_boot_files"; fi
-    earlier_boot_files=''
-    # A node may not boot after a step that has failed.
-    if is_changing && [ "$points_bad" != 0 ]; then return 0; fi
-    if ! is_kernel_step_ahead; then report_pending_reboot; fi
-}
-
-# print_boot_checksums: prints "ENTRY INITRAMFS", the checksums of the default entry and of the images' timestamps.
-print_boot_checksums() {
-    echo "$(print_entry_checksum) $(find /boot/ -maxdepth 1 -type f -name 'initr*' -printf '%p %T@\n' | sort | cksum)"
-} 2>/dev/null
-
-# print_entry_checksum: prints a checksum of the default boot entry's parameters, in which their order does not count.
-print_entry_checksum() {
-    list_present_entries | print_default_parameters | tr ' ' '\n' | sort -u | cksum | cut -d ' ' -f 1
-}
-
-# expect_grub_in_use PATH: tests that the node's boot loader reads this file of /etc/default/grub.d.
-expect_grub_in_use() {
-    if [ "$phase" != want ] || [ "$(get_boot_loader)" != systemd-boot ]; then return 0; fi
-    actual=''
-    leave_to_people --fault "boot.grub_in_use|path=$1" "$1 has no effect, because the node boots with systemd-boot" \
-        "the boot loader reads $1" 'remove it from this node'\''s description' 'Put kernel parameters into parameters of [kernel], which works with each boot loader. Limit the [[file]] to the nodes that boot with GRUB.' false
 }
 
 # finish_kernel_step PARAMETERS: updates the boot files, and reports a pending reboot.
 finish_kernel_step() {
     if [ "$phase" != want ]; then return 0; fi
     want_current_boot_files "$1"
+    # A file without our parameters leaves the store, but only after the boot entries have been updated.
     if ! is_changing || ! is_outdated boot-entries; then
         if [ -z "$(list_gone_entries "$kernel_pin_entry")" ]; then release_path /etc/kernel/cmdline; fi
         if ! grep -q -s -e '^pvegen_parameters=' /etc/sysconfig/grub2; then release_path /etc/sysconfig/grub2; fi
     fi
     report_pending_reboot
-}
-
-# is_outdated initramfs|boot-entries: returns whether these boot files have yet to be updated.
-is_outdated() {
-    [ -e "$state_dir/pending/$1" ] || { ! is_changing && is_word "$1" "$touched"; }
-}
-
-# has_boot_entries PARAMETERS: returns false if a default boot entry lacks one of the parameters.
-has_boot_entries() {
-    if [ -z "$1" ]; then return 0; fi
-    has_grub_entry "$1" && [ -z "$(list_present_entries | while read -r _ entry_name entry_state _ entry_parameters; do
-        if [ "$entry_name $entry_state" = 'default linux' ]; then list_missing_words "$1" "$entry_parameters"; fi
-    done)" ]
-}
-
-# has_grub_entry PARAMETERS: returns false if the node boots by /boot/grub/grub.cfg, and no entry there has them all.
-has_grub_entry() {
-    if [ -z "$1" ] || [ -n "$(get_boot_tool)" ]; then return 0; fi
-    grep -s -E -e '^[[:space:]]*linux(16|efi)?[[:space:]]' /boot/grub/grub.cfg | sed 's/$/ /' | grep -q -F -e " $1 "
-}
-
-# get_entries_command: prints the command that writes the boot entries.
-get_entries_command() {
-    set -- "$(get_boot_tool)"
-    if [ -n "$1" ]; then printf '%s refresh\n' "$1"; else echo update-grub; fi
-}
-
-# get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook
-# proxmox-boot-sync then copies them to the EFI system partitions.
-get_initramfs_command() {
-    if command -v make-initrd >/dev/null; then echo make_all_initrds; else echo 'update-initramfs -u -k all'; fi
-}
-
-# describe_update_boot_files NAME COMMAND...: describes the update of the initramfs or the boot entries, for a plan.
-describe_update_boot_files() {
-    describe_run "$@"
-}
-
-# report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
-report_pending_reboot() {
-    reboot_reasons=$(list_reboot_reasons | paste -s -d ' ' -)
-    if [ -n "${awaited_kernel:-}" ]; then reboot_reasons=$awaited_kernel${reboot_reasons:+ $reboot_reasons}; fi
-    if [ -z "$reboot_reasons" ] || [ "$reboot_reasons" = "${reported_reasons:-}" ]; then return 0; fi
-    reported_reasons=$reboot_reasons
-    case $call in
-        verify) failed --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" help 'Reboot the node. pvegen update reboots one node at a time, and migrates its guests.' ;;
-        rollback) point ok "a reboot is pending for $reboot_reasons" ;;
-        *) report_task --fault "kernel.reboot|found=$reboot_reasons" "a reboot is pending for $reboot_reasons" 'TODO by hand: reboot the node, or use pvegen update' ;;
-    esac
 }
 

@@ -1,4 +1,6 @@
 # --- The effective settings of sshd
+# SETTINGS are the output of "sshd -T": lines "keyword value", with the keyword in lower case. A "blocker" is a line
+# that names a setting or an account state which prevents a login.
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in
@@ -12,7 +14,7 @@ print_sshd_settings() {
 # administrator does so where the login of this run did. Other nodes use port 22.
 print_sshd_endpoint() {
     case "${other_nodes:-} =0.0.0.0 " in
-        *"=$1 "*) ;;
+        *"=$1 "*) ;; # another node, or an unknown client
         *)
             print_login_connection | awk -v client="$1" '$1 == client { print "laddr=" $3 ",lport=" $4 }' |
                 grep . && return 0
@@ -30,16 +32,23 @@ list_login_blockers() {
 
 # select_login_blockers USER ADDRESS pubkey|password <SETTINGS: does the same for settings that have already been read.
 select_login_blockers() {
-    awk -v user="$1" -v from="$2" -v by="$3" -v groups=" $(id -Gn "$1") " '
-        $0 == by "authentication no" { print }
-        /^permitrootlogin / && user == "root" && $2 != "yes" && (by != "pubkey" || $2 !~ /-password$/) { print }
-        BEGIN { method = by == "pubkey" ? "publickey" : by == "password" ? by : "keyboard-interactive[^ ,]*" }
-        /^authenticationmethods / && $0 !~ (" (any|" method ")( |$)") { print }
-        /^authorizedkeysfile / && by == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
-        /^allow(users|groups) / || by == "password" && /^listenaddress / { names[$1] = names[$1] " " $2 }
-        /^(allow|deny)(users|groups) / && means_user($2) { if (/^deny/) print; else allows_user[$1] }
-        /^listenaddress .*:22$/ { allows_user[$1] }
-        END { for (list in names) if (!(list in allows_user)) print list names[list] }
+    awk -v user="$1" -v client="$2" -v method="$3" -v groups=" $(id -Gn "$1") " '
+        BEGIN {
+            method_pattern = "keyboard-interactive[^ ,]*"
+            if (method == "pubkey") method_pattern = "publickey"
+            if (method == "password") method_pattern = "password"
+        }
+        $0 == method "authentication no" { print }
+        /^permitrootlogin / && user == "root" && $2 != "yes" && (method != "pubkey" || $2 !~ /-password$/) { print }
+        /^authenticationmethods / && $0 !~ (" (any|" method_pattern ")( |$)") { print }
+        /^authorizedkeysfile / && method == "pubkey" && !/[.]ssh\/authorized_keys( |$)|\/etc\/pve\// { print }
+        /^deny(users|groups) / && means_user($2) { print }
+
+        # These lists have a line for each entry, and block the login unless one entry allows it.
+        /^allow(users|groups) / || method == "password" && /^listenaddress / { entries[$1] = entries[$1] " " $2 }
+        /^allow(users|groups) / && means_user($2) { allows_login[$1] = 1 }
+        /^listenaddress .*:22$/ { allows_login[$1] = 1 }
+        END { for (list in entries) if (!(list in allows_login)) print list entries[list] }
 
         # means_user(USER[@HOST,...]): returns whether the entry matches the user. A host name or an IPv6 network is
         # assumed to allow the login (OpenSSH, match_user in match.c).
@@ -49,22 +58,25 @@ select_login_blockers() {
             if (user !~ "^" pattern(part[1]) "$") return 0
             for (i = split(part[2], host, ","); i > 0; i--) {
                 is_excepted = sub(/^!/, "", host[i])
-                is_it = is_within(from, host[i]) || from ~ "^" pattern(host[i]) "$"
-                if (!is_it && (host[i] ~ /[a-zA-Z:]/ || from == "0.0.0.0"))
-                    is_it = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
-                if (is_it && is_excepted) return 0
-                if (is_it) is_meant = 1
+                is_match = is_within(client, host[i]) || client ~ "^" pattern(host[i]) "$"
+                is_undecidable = host[i] ~ /[a-zA-Z:]/ || client == "0.0.0.0"
+                if (!is_match && is_undecidable) is_match = is_excepted ? $1 ~ /^deny/ : $1 ~ /^allow/
+                if (is_match && is_excepted) return 0
+                if (is_match) is_meant = 1
             }
             return part[2] == "" || is_meant
         }
-        function is_within(address, network,    one, other, i, size) {
-            if (split(address, one, ".") != 4 || split(network, other, /[.\/]/) != 5) return 0
+        # is_within(A.B.C.D, A.B.C.D/PREFIX): compares each octet without its host bits, which the division drops.
+        function is_within(address, network,    octet, network_part, prefix, i, size) {
+            if (split(address, octet, ".") != 4 || split(network, network_part, /[.\/]/) != 5) return 0
+            prefix = network_part[5]
             for (i = 1; i <= 4; i++) {
-                for (size = 1; other[5] < 8 * i && size < 256; other[5]++) size *= 2
-                if (int(one[i] / size) != int(other[i] / size)) return 0
+                for (size = 1; prefix < 8 * i && size < 256; prefix++) size *= 2
+                if (int(octet[i] / size) != int(network_part[i] / size)) return 0
             }
             return 1
         }
+        # pattern(TEXT): turns the wildcards of sshd into a regular expression.
         function pattern(text) {
             gsub(/[^A-Za-z0-9_@*?-]/, "[.]", text)
             gsub(/[?]/, "[^ ]", text)
@@ -77,9 +89,10 @@ select_login_blockers() {
 # uses port 22, root's RSA key and the RSA host key (PVE/SSHInfo.pm; PVE/Cluster/Setup.pm: ssh_create_node_known_hosts).
 list_session_blockers() {
     # "getent hosts" would wait for an unreachable DNS server even if /etc/hosts has the name.
-    own_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
-    reached=$(print_login_connection | awk '{ print $3 }')
-    awk -v own="$own_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+    node_name_address=$(getent ahosts "$node" | awk '{ print $1; exit }')
+    reached=$(print_login_connection | awk '{ print $3 }') # the address at which the login of this run has arrived
+    awk -v own="$node_name_address" -v reached="$reached" -v node="$node" -v is_cluster="${other_nodes:+1}" '
+        # The type of a key precedes its data. A single node does not need its own key.
         part == "keys" && /^[^#]/ && (is_cluster || $NF != "root@" node) {
             for (i = 2; i <= NF; i++) if ($i ~ /^AAAA/) key_types[$(i - 1)]
         }
@@ -112,9 +125,9 @@ list_session_blockers() {
 # expired password (check_shadow_expiry in pam_unix), without it a locked one, and a missing shell (allowed_user in
 # OpenSSH's auth.c).
 list_account_blockers() {
-    set -- "$1" "$2" "$(get_account_field passwd "$1" 7)"
-    if [ ! -f "${3:-/bin/sh}" ] || [ ! -x "${3:-/bin/sh}" ]; then
-        printf '%s\n' "the shell $3 does not exist"
+    login_shell_path=$(get_account_field passwd "$1" 7)
+    if [ ! -f "${login_shell_path:-/bin/sh}" ] || [ ! -x "${login_shell_path:-/bin/sh}" ]; then
+        printf '%s\n' "the shell $login_shell_path does not exist"
     fi
     case $2 in
         *'usepam no'*) case $(get_account_field shadow "$1" 2) in '!'*) printf '%s\n' 'the password is locked, and sshd runs without PAM' ;; esac ;;
@@ -125,7 +138,9 @@ list_account_blockers() {
 # is_password_expired USER: returns whether the password is too old, or is marked to be changed at the next login.
 is_password_expired() {
     getent shadow "$1" | awk -F : -v today="$(($(date +%s) / 86400))" '
-        $3 == "0" || $3 != "" && $5 ~ /^[0-9]+$/ && today - $3 > $5 + 0 { is_aged = 1 }
+        { changed_on = $3; maximum_age = $5 }
+        changed_on == "0" { is_aged = 1 }
+        changed_on != "" && maximum_age ~ /^[0-9]+$/ && today - changed_on > maximum_age + 0 { is_aged = 1 }
         END { exit !is_aged }'
 }
 
@@ -133,7 +148,7 @@ is_password_expired() {
 # allow them from some addresses.
 note_login_blockers() {
     if [ "$phase" != want ] || ! id "$1" >/dev/null 2>&1; then return 0; fi
-    set -- "$1" "$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)"
-    if [ -n "$2" ]; then note "also: ""sshd may reject the keys of $1, because of: $2"; fi
+    key_blockers=$(list_login_blockers "$1" 0.0.0.0 pubkey | paste -s -d ';' -)
+    if [ -n "$key_blockers" ]; then note "also: ""sshd may reject the keys of $1, because of: $key_blockers"; fi
 }
 

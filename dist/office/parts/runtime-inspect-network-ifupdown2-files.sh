@@ -1,4 +1,7 @@
 # --- ifupdown only: the desired state of its files, and the effects of a network change
+# "new_network whole" prints the file with the description merged in, or "unclear: LINE" for each line that it cannot
+# edit safely. A STATE is a list of "ip" commands; $network_lacks has the described ones that are not in effect.
+# $switch/old and $switch/new hold the files before and after a change. $is_classic is set without ifupdown2.
 
 # need_no_pending_interfaces: requires that the web interface has no pending network changes.
 need_no_pending_interfaces() {
@@ -6,10 +9,11 @@ need_no_pending_interfaces() {
         'there are no pending network changes in /etc/network/interfaces.new' 'They replace the configuration at the next boot. To see them: diff /etc/network/interfaces /etc/network/interfaces.new. If pve-network-interface-pinning has written them, reboot, and describe the new NIC names. Otherwise discard them: rm /etc/network/interfaces.new; or apply them: mv /etc/network/interfaces.new /etc/network/interfaces && ifreload -a' test ! -e /etc/network/interfaces.new
 }
 
-# check_pending_interfaces: requires that only if switch_network has found something to change, and otherwise warns.
+# check_pending_interfaces: warns of pending network changes in the web interface, and refuses to change the network
+# while there are any.
 check_pending_interfaces() {
     if [ "$phase" = need ]; then
-        if [ "$call" != verify ] && [ -n "$network_differs$network_lacks" ]; then need_no_pending_interfaces; fi
+        if [ "$call" != verify ] && does_network_differ; then need_no_pending_interfaces; fi
     elif [ -e /etc/network/interfaces.new ]; then
         note_warning 'there are pending network changes in /etc/network/interfaces.new''. ''They replace the configuration at the next boot. To see them: diff /etc/network/interfaces /etc/network/interfaces.new. If pve-network-interface-pinning has written them, reboot, and describe the new NIC names. Otherwise discard them: rm /etc/network/interfaces.new; or apply them: mv /etc/network/interfaces.new /etc/network/interfaces && ifreload -a'
     fi
@@ -27,17 +31,19 @@ need_several_vlan_aware_bridges() {
 # default: it is added only with a new interface, or with a new option just above it.
 want_interfaces() {
     # check changes nothing, so the result from its precondition phase is still valid.
-    if [ "$call-$phase" != check-want ]; then
+    if ! is_checking; then
         described_lines=$(cat)
-        if [ "$call" = check ]; then known_sources=$(sourced_files); fi
+        if [ "$call" = check ]; then remember_sourced_files; fi
+        # The x preserves trailing newlines. want_content reports a content without it as a failure.
         interfaces=$(new_network whole && printf x) || interfaces=''
     fi
-    [ "$phase" = want ] || elsewhere=$(stanzas_elsewhere)
+    if [ "$phase" != want ]; then elsewhere=$(stanzas_elsewhere); fi
     if [ -n "$elsewhere" ]; then
         # Included files are never edited. That is fine if they already agree with the description.
         interfaces=$(cat /etc/network/interfaces && printf x)
-        [ "$(new_network whole everywhere)" = "$(network_text)" ] ||
-            [ "$phase" != need ] || need_failed --fault "net.elsewhere|lines=$elsewhere" "another file configures the same interface: $elsewhere" 'Move that stanza to /etc/network/interfaces, then run the script again. If cloud-init wrote it, first disable its network configuration: printf '\''network:\n  config: disabled\n'\'' >/etc/cloud/cloud.cfg.d/99-network.cfg'
+        if [ "$(new_network whole everywhere)" != "$(network_text)" ] && [ "$phase" = need ]; then
+            need_failed --fault "net.elsewhere|lines=$elsewhere" "another file configures the same interface: $elsewhere" 'Move that stanza to /etc/network/interfaces, then run the script again. If cloud-init wrote it, first disable its network configuration: printf '\''network:\n  config: disabled\n'\'' >/etc/cloud/cloud.cfg.d/99-network.cfg'
+        fi
     fi
     case $interfaces in
         unclear:*)
@@ -46,7 +52,7 @@ want_interfaces() {
             [ "$phase" = want ] || need_failed --fault "net.unclear|lines=$unclear_lines" "these lines of /etc/network/interfaces cannot be changed safely: $unclear_lines" 'Edit those lines, then run the script again: list ports by name instead of by pattern, put each command on its own line, and remove a stray backslash. In a hook, replace variables with their values; if it cannot keep its place among the other hooks, comment it out until after apply. An option that pvegen does not know cannot follow the address to another interface: comment it out, and add it to the right stanza after apply. Open vSwitch interfaces are not managed: leave them out of the description, or convert them to Linux bridges first.'
             return 0
             ;;
-        *' inet keep'*)
+        *' inet keep'*) # address = "keep" is described for an interface that has none
             [ "$phase" != need ] || need_failed --fault 'net.keep_none|path=/etc/network/interfaces' '/etc/network/interfaces has no address to keep, on either the bridge or its port' 'Set the address in the description instead of "keep".'
             ;;
     esac

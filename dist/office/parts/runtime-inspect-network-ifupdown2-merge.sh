@@ -1,4 +1,6 @@
 # --- ifupdown only: merging the description into /etc/network/interfaces
+# The merge reads $described_lines, the stanzas; $network_lacks, the "ip" commands that the running network lacks;
+# $own_now, the present address of the node's name; and $servers_lack, set if a described DNS server is not in effect.
 
 # new_network whole|moves|addresses|leases [everywhere]: prints the new file, or one aspect of the change (see
 # network/interfaces/merge.awk below). "everywhere" treats the included files as part of the file, as network_text does.
@@ -36,10 +38,10 @@ prefix_lines() {
 print_script_mtus() {
     mtu_commands=$(grep -r -h -s -E '^[^#]* mtu ' /etc/network/if-*.d /etc/rc.local)
     [ -n "$mtu_commands" ] || return 0
-    grep -s -H -v -x 1500 /sys/class/net/*/mtu | while IFS=/: read -r _ _ _ _ device _ size; do
-        case $device in *[!A-Za-z0-9_.-]*) continue ;; *) ;; esac
-        if printf '%s\n' "$mtu_commands" 2>/dev/null | grep -q -w -E "^[^#]*($device|IFACE).* mtu $size"; then
-            printf 'script-mtu %s %s\n' "$device" "$size"
+    grep -s -H -v -x 1500 /sys/class/net/*/mtu | while IFS=/: read -r _ _ _ _ mtu_device _ size; do
+        case $mtu_device in *[!A-Za-z0-9_.-]*) continue ;; *) ;; esac
+        if printf '%s\n' "$mtu_commands" 2>/dev/null | grep -q -w -E "^[^#]*($mtu_device|IFACE).* mtu $size"; then
+            printf 'script-mtu %s %s\n' "$mtu_device" "$size"
         fi
     done
 }

@@ -1,4 +1,6 @@
 # --- ifupdown only: reading /etc/network/interfaces
+# A "hook" is a command in a stanza, such as post-up. A NIC's "heir" is the interface that takes over its addresses.
+# DIR is a directory with a copy of the file below it. A state line is the "ip" command for one part of a network.
 
 # query_interfaces QUERY [FILE...]: prints the answer to a query (see interfaces/queries.awk below). Without files,
 # it reads /etc/network/interfaces and the files that it includes.
@@ -17,6 +19,7 @@ query_interfaces() {
 run_interfaces_program() {
     interfaces_program=$1 interfaces_setting=$2
     shift 2
+    # Each file is taken off the front of "$@", and appended again if it exists.
     for interfaces_file in "$@"; do
         shift
         if [ -f "$interfaces_file" ] || [ "$interfaces_file" = - ]; then set -- "$@" "$interfaces_file"; fi
@@ -34,6 +37,11 @@ sourced_files() {
         [ -n "$source_patterns" ] || return 0
         printf '%s\n' "$source_patterns"
     done
+}
+
+# remember_sourced_files: saves later queries that search, in a run that changes no file.
+remember_sourced_files() {
+    known_sources=$(sourced_files)
 }
 
 # network_text: prints /etc/network/interfaces and the files that it includes, with continuation lines joined.

@@ -1,4 +1,7 @@
 # --- Refusing a network change that would break something
+# A NIC's "heir" is the interface that takes over its addresses, usually its new bridge. "new_network moves" prints
+# these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
+# described network as "ip" commands, and $network_lacks those that are not in effect.
 
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
@@ -45,33 +48,36 @@ need_unused_nic() {
     [ -z "$shadowed" ] || need_failed --fault "net.same_network|nic=$1|found=${shadowed#, }" "after the address of $1 has moved, the node would send its traffic through another interface: ${shadowed#, }" "Both addresses are in the same subnet. Remove the other address or change its prefix to /32, then run the script again. To apply the network anyway: sh $again apply --overwrite"
 }
 
-# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced.
+# need_unused_address OLD NEW: requires that nothing relies on an address that is replaced. The two are equal if only
+# the prefix length changes.
 need_unused_address() {
+    old_ip=$1 new_ip=$2
     # The script itself updates routing rules, the files of the described interfaces and pveproxy's ALLOW_FROM.
     our_names=$(printf '%s' "$network_interfaces" | tr ' ' '|')
-    broken=$({ print_broken_references "$1" "$2" && print_unreachable_routes "$1"; } |
+    broken=$({ print_broken_references "$old_ip" "$new_ip" && print_unreachable_routes "$old_ip"; } |
         grep -v -E -e '^(in force: (from|to) |a command of )' \
             -e "^/etc/net/ifaces/($our_names)/ipv" -e '^/etc/default/pveproxy: ALLOW_FROM=')
+
+    # The cluster relies on the member's address, unless change.sh has prepared it and set PVEGEN_NEW_ADDRESS.
     announced_address=$(get_member_address "$node")
-    # change.sh sets the variable once it has prepared the cluster.
-    if [ "$1" = "${announced_address:-$own_now}" ] && [ "$2" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
-        if [ "$1" != "$2" ] && [ -n "$other_nodes" ]; then
-            need_member_address "$1" "$2"
+    if [ "$old_ip" = "${announced_address:-$own_now}" ] && [ "$new_ip" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
+        if [ "$old_ip" != "$new_ip" ] && [ -n "$other_nodes" ]; then
+            need_member_address "$old_ip" "$new_ip"
             return 0
         fi
         broken="this node uses that address in cluster $member_cluster"
     fi
-    if [ -n "$broken" ] && [ "$1" = "$2" ]; then
-        old_cidr=$(ip -o address show to "$1" | awk -v old="$1" '{ old = $4 } END { print old }')
+    if [ -n "$broken" ] && [ "$old_ip" = "$new_ip" ]; then
+        old_cidr=$(ip -o address show to "$old_ip" | awk -v old="$old_ip" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \
             "$broken -- These could stop working. Describe the address as $old_cidr, or change or remove each one; then run the script again. To ignore them: sh $again apply --overwrite"
         return 0
     fi
-    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$1|new=$2" "the address $1 would be replaced by $2, but other parts of the system need the old address" \
+    [ -z "$broken" ] || need_failed --fault "net.old_address|old=$old_ip|new=$new_ip" "the address $old_ip would be replaced by $new_ip, but other parts of the system need the old address" \
         "$broken -- These would stop working. Change or remove each one (a server can listen on all addresses), or keep the old address as an additional one (addresses); then run the script again. To ignore them: sh $again apply --overwrite"
-    if [ -z "$broken" ]; then note_possible_users "$1" "$2"; fi
-    keeper=$(ip -o address show to "$1" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
-    if [ -n "$keeper" ]; then note "also: ""$1 stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+    if [ -z "$broken" ]; then note_possible_users "$old_ip" "$new_ip"; fi
+    keeper=$(ip -o address show to "$old_ip" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
+    if [ -n "$keeper" ]; then note "also: ""$old_ip stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -158,6 +164,7 @@ need_separate_networks() {
 
 # need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
 need_carrier() {
+    # Only a changed network file or a new port can move the address to other NICs.
     case $network_differs$network_lacks in *network* | *' master '*) ;; *) return 0 ;; esac
     uplink=$(ip -o route show default | sed -n 's/.* dev \([^ ]*\).*/\1/p; q')
     if [ -z "$network_nics" ] || [ -z "$uplink" ] || ! has_carrier "$uplink"; then return 0; fi

@@ -1,4 +1,6 @@
 # --- Firewall and routing rules, which network hooks add and may wipe out
+# The directory $switch has the network files before and after a change, in old/ and new/. Its file "filters" has the
+# firewall rules from before the change, and "before" the running network.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_firewall_rules='

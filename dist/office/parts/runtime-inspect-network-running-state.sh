@@ -485,7 +485,7 @@ are_route_sources_ready() {
 
 # is_network_as_described: returns whether the described network is running. Sets $actual to the missing commands.
 is_network_as_described() {
-    actual=$(list_missing_network_state)
+    actual=$(list_missing_network_state) || return 1
     [ -z "$actual" ]
 }
 
@@ -500,8 +500,9 @@ END
 # interfaces has an older route. Of two such routes, the kernel uses the older one.
 print_shadowed_routes() {
     ip -4 route show proto kernel | awk -v these=" $1 " -v ours=" $network_interfaces $1 " '
-        !seen[$1]++ && index(these, " " $3 " ") { is_shadowed[$1] = 1 }
-        ($1 in is_shadowed) && !index(ours, " " $3 " ") && !/ metric / {
+        { subnet = $1; device = $3 }
+        !seen[subnet]++ && index(these, " " device " ") { is_shadowed[subnet] = 1 }
+        (subnet in is_shadowed) && !index(ours, " " device " ") && !/ metric / {
             sub(/ linkdown/, "")
             print $0, "proto kernel"
         }'
@@ -518,6 +519,11 @@ expect_gateway() {
     elif [ "$call" = check ] || ! answers "$@"; then
         note_warning "The present gateway $1 does not respond. apply continues without it, but verify fails until it responds. Check the cable, the switch port and the VLAN. If the gateway does not exist yet, such as a router guest, remove it from the description until it does: the node keeps its default route."
     fi
+}
+
+# omit_silent_gateways <LINES: copies the lines "ADDRESS INTERFACE", except those of $silent_gateways.
+omit_silent_gateways() {
+    awk -v silent="${silent_gateways:-} " '!index(silent, " " $1 " ")'
 }
 
 # is_silent_gateway ADDRESS: returns whether a default route leads to this address now, and it does not respond.

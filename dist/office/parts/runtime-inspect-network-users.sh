@@ -1,4 +1,7 @@
 # --- Finding the users of an interface or address that another one replaces
+# OLD and NEW are two addresses, or a NIC and its "heir", the interface that takes over its addresses. A reference is a
+# line "PLACE: LINE". PLACE is a path, or a label: "in force" for a rule in the kernel, "to come" for one that the new
+# network adds, "in use" for an interface or socket. A "hook" is a command that runs when an interface starts.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_references='
@@ -235,27 +238,33 @@ print_unreachable_routes() {
 # note_possible_users OLD NEW: warns about uses that the script cannot judge: files of other programs that name the old
 # one, and addresses and routes on it that no network file configures.
 note_possible_users() {
-    possible=$({
-        # netplan has no effect, because need_no_rival refuses both of its back ends.
-        if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
-        grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
-            --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
-            --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
-            /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
-            /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
-        # In /etc/hosts, the script moves only the node's own names to the new address.
-        awk -v old="$1" -v own="^$node([.]|\$)" '
-            $1 == old {
-                for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
-            }
-        ' "$(existing /etc/hosts)"
-    } | while read -r named; do grep -L -w -F -e "$2" "$named"; done | paste -s -d ' ' -)
+    # A file that also names the new one is taken to be prepared for the change.
+    possible=$(list_files_naming "$1" | while read -r naming_path; do
+        grep -L -w -F -e "$2" "$naming_path"
+    done | paste -s -d ' ' -)
     if [ -n "$possible" ]; then note "also: ""$2 replaces $1. Check whether these files need the same change: $possible"; fi
     possible=$({
         network_text | sed 's/^/files /'
         print_running_state | sed 's/^/running /'
     } | awk -v Name="$1" "$awk_common$awk_state_lines$awk_mentions$awk_unconfigured")
     if [ -n "$possible" ]; then note "also: ""these settings are moved from $1 to $2 only until the next boot, because they are not in a network configuration file; update whatever sets them at boot: $possible"; fi
+}
+
+# list_files_naming NIC|ADDRESS: prints the files in /etc that name it outside comments, and that no step updates.
+list_files_naming() {
+    if [ -e /etc/cloud/cloud-init.disabled ]; then unused_cloud=yes; else unused_cloud=''; fi
+    # netplan has no effect, because need_no_rival refuses both of its back ends.
+    grep -r -l -s -I -E -e "^[^#;]*\<$1\>" --exclude-dir=pve --exclude-dir=net --exclude-dir=network \
+        --exclude-dir=netplan ${unused_cloud:+--exclude-dir=cloud} \
+        --exclude-dir=udev --exclude-dir=.git --exclude=hosts --exclude=issue /etc \
+        /etc/pve/*.cfg /etc/pve/ceph.conf /etc/pve/sdn/*.cfg /etc/pve/firewall/cluster.fw \
+        /etc/net/ifaces/*/*~ /etc/net/ifaces/*.[!0-9]*
+    # In /etc/hosts, the script moves only the node's own names to the new address.
+    awk -v old="$1" -v own="^$node([.]|\$)" '
+        $1 == old {
+            for (i = 2; i <= NF && $i !~ /^#/; i++) if (tolower($i) !~ tolower(own)) { print FILENAME; exit }
+        }
+    ' "$(existing /etc/hosts)"
 }
 
 # print_references OLD NEW: prints "PLACE: LINE" for each line that names either of them, in the running system and in

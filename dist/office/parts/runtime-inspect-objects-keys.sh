@@ -1,9 +1,15 @@
 # --- The record of described keys, which lets a later script unset the options that it no longer describes
 
-# record_applied_keys: replaces the recorded keys of the objects that the step has applied. $applied_keys has a line
-# "OBJECT" for each of them, and "OBJECT OPTION" for each key.
+# add_applied_keys OBJECT KEYS FUNCTION: notes an applied object, and a line "OBJECT OPTION" for each of its keys.
+# FUNCTION adds the checksums of their values. It is an argument, because the runtime must not name one of a chapter.
+add_applied_keys() {
+    applied_keys=${applied_keys:-}$1$line_break$2
+    if [ -n "$2" ]; then checksum_printer=$3; fi
+}
+
+# record_applied_keys: replaces the recorded keys of the objects that the step has applied.
 record_applied_keys() {
-    if [ "$phase $call" != 'want apply' ]; then return 0; fi
+    if ! is_applying; then return 0; fi
     objects_of_run=${objects_of_run:-}" ${described#"${built_in_objects:-}"}"
     set -- "${applied_keys:-}"
     applied_keys=''

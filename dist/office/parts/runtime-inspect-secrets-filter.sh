@@ -1,5 +1,9 @@
 # --- The filter that keeps secrets on the node. All output passes it, and a line of a node's file is shown only if it
 # is known to be harmless
+#
+# SIGNS are the first characters ("-", "+", " ") of those lines of a diff that come from a description, and so hold no
+# secret. An "edited" file also has lines of others. $state_dir/written/PATH is the content that we wrote last, and
+# $state_dir/paths has a line "STEP SERVICE SHA-256 PATH" for each content.
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_secrets='
@@ -419,8 +423,8 @@ print_described_copy() {
 may_need_filter() {
     case $1 in *[[:cntrl:]]*) is_short_plain_text "$1" || return 0 ;; esac
     case $1 in
-        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;;
-        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;;
+        *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
+        *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
         *) return 1 ;;
     esac
     has_secret_name "$1"
@@ -471,7 +475,8 @@ is_generated_path() {
 # when a hook moves to the bridge.
 is_merged_file() {
     case $1:${2:-}:${3:-} in
-        /etc/hosts:*:edited | /etc/network/interfaces:*:edited | /etc/net/ifaces/*::*) ;;
+        /etc/hosts:*:edited | /etc/network/interfaces:*:edited) ;;
+        /etc/net/ifaces/*::*) ;; # without a mode
         *) return 1 ;;
     esac
 }

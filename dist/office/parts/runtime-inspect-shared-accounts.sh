@@ -1,7 +1,10 @@
 # list_regular_accounts: prints "NAME UID HOME SHELL" for the local accounts that are not system accounts. As for
-# useradd, their UID is between UID_MIN and UID_MAX (get_ranges in shadow's find_new_uid.c).
+# useradd, their UID is between UID_MIN and UID_MAX (get_ranges in shadow's find_new_uid.c). Fails if that is unknown.
 list_regular_accounts() {
-    { sed -n 's/^[[:space:]]*\(UID_M[INAX]*\)[[:space:]]*\([1-9][0-9]*\).*/\1:\2/p' /etc/login.defs; cat /etc/passwd; } |
+    uid_limits=$(sed -n 's/^[[:space:]]*\(UID_M[INAX]*\)[[:space:]]*\([1-9][0-9]*\).*/\1:\2/p' /etc/login.defs) ||
+        [ ! -e /etc/login.defs ] || return 1
+    passwd_lines=$(cat /etc/passwd) || return 1
+    printf '%s\n' "$uid_limits" "$passwd_lines" |
         awk -F : '
             BEGIN { limit["UID_MIN"] = 1000; limit["UID_MAX"] = 60000 }
             NF == 2 { limit[$1] = $2 + 0 }

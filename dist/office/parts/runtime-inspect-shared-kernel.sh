@@ -20,7 +20,8 @@ get_described_parameters() {
 list_missing_words() {
     words=$1 text=$2 awk 'BEGIN {
         for (i = split(ENVIRON["text"], word); i; i--) has[word[i]]
-        for (count = split(ENVIRON["words"], word); ++i <= count;) if (!(word[i] in has)) print word[i]
+        count = split(ENVIRON["words"], word)
+        for (i = 1; i <= count; i++) if (!(word[i] in has)) print word[i]
     }'
 }
 
@@ -67,6 +68,7 @@ list_reboot_reasons() {
                 ;;
         esac
     done </run/pvegen/kernel | awk -F = '
+        # A line is a reason, NAME[=VALUE], or a note, "=entry=CHECKSUM" or "=initramfs=".
         $1 != "" && !seen[$1]++ { print $1; is_named = 1 }
         $1 == "" && $2 == "initramfs" { is_rebuilt = 1 }
         $1 == "" && $2 == "entry" { last = $3; if (first == "") first = $3 }

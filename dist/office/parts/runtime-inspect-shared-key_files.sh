@@ -10,6 +10,7 @@ list_sshd_connections() {
     ask_sshd -ddd -C user=root,host=0.0.0.0,addr=0.0.0.0,laddr=0.0.0.0,lport=22 2>&1 | awk -F "'" '
         BEGIN { print_connection(0) }
         $1 == "debug3: checking match for " {
+            # $2 is "CRITERION VALUE,VALUE... CRITERION ...". No list has more values than the line has commas, plus 1.
             split("", lists)
             gsub(/["=]/, " ", $2)
             for (i = split(tolower($2), word, " "); i > 1; i--) lists[word[i - 1]] = word[i]
@@ -140,8 +141,9 @@ list_key_sources() {
 is_read_for_others() {
     for key_reader in $({ echo '- - -' && list_regular_accounts && awk -F : '$3 == 0 { print $1, $3, $6 }' /etc/passwd; } |
         awk -v name="$1" -v kind="$2" -v own="$(getent passwd "$1" | cut -d : -f 3,6)" '
-            BEGIN { split(own, field, ":") }
-            $1 != name && (kind == "fixed" || $2 == field[1] || $3 == field[2]) { print $1 }'); do
+            BEGIN { split(own, field, ":"); own_uid = field[1]; own_home = field[2] }
+            { user = $1; uid = $2; home = $3 }
+            user != name && (kind == "fixed" || uid == own_uid || home == own_home) { print user }'); do
         if print_user_sshd_settings "$key_reader" | expand_key_settings "$key_reader" |
             grep -q -x -F -e "$2 $3"; then return 0; fi
     done
@@ -162,14 +164,14 @@ list_matching_key_files() {
 
 # classify_root_key_file own|shared PATH: prints the record of list_key_sources for one of root's files.
 classify_root_key_file() {
-    set -- "$1" "$(readlink -m "$2")" "$2"
-    case $2 in
-        /etc/pve/priv/authorized_keys) set -- cluster "$2" ;;
-        /etc/pve/*) set -- shared "$2" ;;
+    root_file_kind=$1 root_file_target=$(readlink -m "$2")
+    case $root_file_target in
+        /etc/pve/priv/authorized_keys) root_file_kind=cluster ;;
+        /etc/pve/*) root_file_kind=shared ;;
         /root/*) ;;
-        *) if [ -L "$3" ]; then set -- shared "$2"; fi ;;
+        *) if [ -L "$2" ]; then root_file_kind=shared; fi ;;
     esac
-    printf '%s %s\n' "$1" "$2"
+    printf '%s %s\n' "$root_file_kind" "$root_file_target"
 }
 
 # print_key_file NAME PATH: prints the file if sshd can read it, which it does with the user's permissions. Fails if

@@ -1,4 +1,7 @@
-# --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change
+# --- Undoing [[service]]. An entry is "UNIT FILE ACTIVE": the unit's state before our first change.
+# FILE is a state such as enabled, disabled or masked, and ACTIVE is active or inactive. require_unit_state reads the
+# present ones into $unit_file and $unit_active. The own part lists the units that are described as running in
+# $running_services, and those of them without a described unit file in $services_without_file.
 
 # undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
 undo_units() {
@@ -12,8 +15,10 @@ undo_unit() {
         if is_word "$1" "${undone_units:-}"; then return 0; fi
         undone_units="${undone_units:-} $1"
     fi
+
+    earlier_file_state=${2% *} earlier_activity=${2#* }
     require_unit_state "$1"
-    case ${2% *}/$unit_file in
+    case $earlier_file_state/$unit_file in
         masked/masked) undo_verbs='' ;;
         masked/*) undo_verbs=' disable mask' ;;
         enabled/masked) undo_verbs=' unmask enable' ;;
@@ -23,10 +28,10 @@ undo_unit() {
         disabled/enabled) undo_verbs=' disable' ;;
         *) undo_verbs='' ;;
     esac
-    case ${2#* }/$unit_active in
+    case $earlier_activity/$unit_active in
         active/inactive | active/failed) if [ "$unit_load" != not-found ]; then undo_verbs="$undo_verbs start"; fi ;;
         # An enabled unit was meant to run, even if it had failed.
-        inactive/activ*) if [ "${2% *}" != enabled ]; then undo_verbs=" stop$undo_verbs"; fi ;;
+        inactive/activ*) if [ "$earlier_file_state" != enabled ]; then undo_verbs=" stop$undo_verbs"; fi ;;
     esac
     if [ -z "$undo_verbs" ]; then return 0; fi
     case $undo_verbs in *stop* | *disable*) needed_unit=$(find_needed_unit "$1") ;; *) needed_unit='' ;; esac
@@ -46,18 +51,24 @@ undo_units_of_file() {
     # A package's file of that name remains.
     if [ -e "/lib/systemd/system/${1##*/}" ] && [ -e "/etc/systemd/system/${1##*/}" ]; then return 0; fi
     unit_entries=$(step=units && list_gone_entries) || stop_for_records
-    for defined_unit in $(printf '%s\n' "$unit_entries" | tr ' ' /); do
-        if ! is_file_of_unit "$1" "${defined_unit%%/*}"; then continue; fi
-        if [ "$call" != rollback ] && is_word "${defined_unit%%/*}" "${running_services:-}"; then continue; fi
-        undo_unit "${defined_unit%%/*}" "$(printf '%s' "${defined_unit#*/}" | tr / ' ')"
+    for unit_entry in $(printf '%s\n' "$unit_entries" | tr ' ' /); do # one word for each entry
+        defined_unit=${unit_entry%%/*}
+        if ! is_file_of_unit "$1" "$defined_unit"; then continue; fi
+        if [ "$call" != rollback ] && is_word "$defined_unit" "${running_services:-}"; then continue; fi
+        undo_unit "$defined_unit" "$(printf '%s' "${unit_entry#*/}" | tr / ' ')"
     done
 }
 
 # is_file_of_unit PATH UNIT: returns whether PATH has the name of the unit's file, or of its template.
 is_file_of_unit() {
     case $1 in */systemd/system/"$2" | */systemd/system/"$2.service") return 0 ;; esac
-    case $2 in *@*.*) set -- "$1" "${2%%@*}" "${2##*.}" ;; *@*) set -- "$1" "${2%%@*}" service ;; *) return 1 ;; esac
-    case $1 in */systemd/system/"$2@.$3" | */systemd/system/"$2@.service") ;; *) return 1 ;; esac
+    case $2 in
+        *@*.*) template_type=${2##*.} ;;
+        *@*) template_type=service ;;
+        *) return 1 ;;
+    esac
+    unit_template=/systemd/system/${2%%@*}@
+    case $1 in *"$unit_template.$template_type" | *"$unit_template.service") ;; *) return 1 ;; esac
 }
 
 # need_unused_unit_file PATH: requires that removing PATH leaves a unit file for each service that is described as

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b9190174d2a552f188c3e8768deb7a76b84b7d5101fa555795aeb3fa878b67bc'
+digest='245d9ba9a482eb06885c05fdbe11ad6c96418a3318eb980415cd24aae005796b'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

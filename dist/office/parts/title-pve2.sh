@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ed1d959de048429fd4d5694bae3501fee9ee975ea5e68aad07b523baa20e7ab1'
+digest='a92d9afa7941d4a32551cae25562761d6e9ecb5b1422ba08e62d2b8e81db1d5a'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='6a82b07d4a829d04a953e544eb285929c292a51f09e6f21a687a8eb6156fa999'
+digest='7e75651621829fa6105b1b5ac2898a154878bc8e8b26dd7d3b82c57f467f6ef8'
 # Sets up node pve3 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

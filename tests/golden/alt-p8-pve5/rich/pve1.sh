@@ -100,8 +100,9 @@ END
 step_bridge() {
     need_etcnet # requires that etcnet is installed
     need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
-    need_no_etcnet_profile # requires that no profile overrides the described files
-    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
+    need_no_etcnet_profile # requires that no etcnet profile overrides the described files
+    # need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS
+    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_commands brctl # requires that these commands are installed
@@ -407,6 +408,7 @@ ip address add 10.10.10.1/24 dev vmbr10'
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
+    # /etc/hosts may also give the nodes these described addresses.
     further_addresses='pve1=10.20.0.111'
     want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.20.0.11 pve1.example.org pve1
@@ -417,7 +419,8 @@ END
 
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
-    # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
+    # Writes the repository of each kind of package to its file, and disables the other entries of that kind.
+    # Only the node can find those entries, in /etc/apt/sources.list and /etc/apt/sources.list.d.
     # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the
     # other extension (.list or .sources) is deleted too.
     want_source system /etc/apt/sources.list.d/pvegen-system.list 'extra' <<'END'
@@ -434,9 +437,10 @@ step_repositories() {
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
     # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
-    # or /etc/apt/sources.list.d/pvegen-components.sources.
+    # or /etc/apt/sources.list.d/pvegen-components.sources. The arguments are the suite, the security suite, the
+    # components and the backports suite; '' means none.
     want_components p8 '' 'extra' ''
-    need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
+    need_usable_repositories # requires that APT accepts all sources after the changes, and can read the new ones
 }
 
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
@@ -459,7 +463,7 @@ step_ssh() {
 AcceptEnv LC_PVE_TICKET
 END
     settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
-    on_change ''
+    on_change '' # the client's configuration needs no reload
     want_block /etc/openssh/ssh_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/ssh_config <<'END'
 SendEnv LC_PVE_TICKET
@@ -471,8 +475,8 @@ END
 # top of sshd_config.
 step_root_login() {
     need_valid_sshd_config
-    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
-    # manual task
+    # keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise
+    # reports a manual task
     keeps_own_root_login without-password || return 0
     on_change sshd
     # Sets PermitRootLogin in /etc/openssh/sshd_config.
@@ -542,8 +546,8 @@ step_manager() {
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
-    report_orphaned_guests # reports each such guest, with the command that gives it to a node
-    check_undescribed_backups # checks the backups in a script without the step "backup"
+    report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
+    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
@@ -551,7 +555,8 @@ step_manager() {
 step_kernel() {
     # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
     undo_kernel_pin
-    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them. The first argument
+    # lists the modules that get options or are blacklisted.
     begin_kernel_step 'nouveau vfio_pci' \
         /etc/modprobe.d/zz-pvegen.conf \
         /etc/modules-load.d/pvegen.conf
@@ -567,7 +572,7 @@ step_kernel() {
 blacklist nouveau
 options vfio_pci ids=10de:1b81
 END
-    on_change ''
+    on_change '' # no boot file is rebuilt
     want_file /etc/modules-load.d/pvegen.conf 644 <<'END'
 # Written by pvegen. To change it, edit the cluster's description.
 vfio_pci
@@ -590,11 +595,11 @@ END
     # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
     # "update-grub" or "proxmox-boot-tool refresh", and for modules "make-initrd".
     finish_kernel_step 'intel_iommu=on console=ttyS0'
-    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
-    # that nothing overrides one
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have these
+    # parameters, and that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
-    expect_module_options # tests each option in our file of /etc/modprobe.d
-    # expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot
+    expect_module_options # tests that each option in /etc/modprobe.d/zz-pvegen.conf is in effect
+    # expect_modules_loadable MODULE...: tests that no modprobe rule or kernel parameter blocks these modules at boot
     expect_modules_loadable vfio_pci
     # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot, and that it is
     # not loaded, unless it is waiting for a reboot
@@ -604,7 +609,8 @@ END
 # Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
 # next boot.
 step_sysctl() {
-    begin_sysctl_step etcnet # reads the settings of the node's other files into $other_sysctls
+    # Reads the node's other sysctl files, to find conflicts. The argument names a network manager that has such files.
+    begin_sysctl_step etcnet
     # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \
         vm.swappiness
@@ -620,7 +626,7 @@ END
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
 # forward requests to each other.
 step_web() {
-    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
+    # Requires that your SSH client's address keeps its access, with this policy and these allowed and denied networks.
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END'
@@ -646,10 +652,12 @@ step_datacenter() {
 # Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
 # failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
-    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
+    expect_healthy_disks '' ''
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
-    expect_time_source chronyd client # reports a clock that runs free, or is far off
+    expect_time_source chronyd client # reports a clock that has no source, or is far off
 }
 
 # A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can

@@ -58,9 +58,11 @@ END
 # Nodes whose clocks differ reject each other's certificates and tickets. Exactly one time service must set the clock.
 step_time() {
     need_clock 1564617600 # requires a system time after 2019-08-01
-    want_no_time_serving chronyd /etc/chrony.conf # ends an earlier serving, with "systemctl restart"
+    # If an earlier script made this node a time server, removes those settings and runs "systemctl restart".
+    want_no_time_serving chronyd /etc/chrony.conf
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # The empty first argument means that none is masked.
     want_time_service '' chronyd ntpd systemd-timesyncd </dev/null
 }
 
@@ -70,8 +72,9 @@ step_time() {
 step_bridge() {
     need_etcnet # requires that etcnet is installed
     need_unix_line_endings # requires that the files of the described interfaces have no Windows line endings
-    need_no_etcnet_profile # requires that no profile overrides the described files
-    need_interface eth0 'vmbr0' # requires a wired NIC that only our bridges and bonds use
+    need_no_etcnet_profile # requires that no etcnet profile overrides the described files
+    # need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS
+    need_interface eth0 'vmbr0'
     need_commands brctl # requires that these commands are installed
     # So that a new bridge keeps the MAC address of its port, it gets a link file for udev:
     #   /etc/systemd/network/90-vmbr0.link
@@ -164,7 +167,7 @@ step_ssh() {
 AcceptEnv LC_PVE_TICKET
 END
     settle sshd systemctl reload-or-restart sshd # runs the command if the unit's files have changed
-    on_change ''
+    on_change '' # the client's configuration needs no reload
     want_block /etc/openssh/ssh_config environment first \
         grep -q -E -e 'LC_(PVE_|[*])' /etc/openssh/ssh_config <<'END'
 SendEnv LC_PVE_TICKET
@@ -232,8 +235,8 @@ step_manager() {
     expect_own_certificate 10.0.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
-    report_orphaned_guests # reports each such guest, with the command that gives it to a node
-    check_undescribed_backups # checks the backups in a script without the step "backup"
+    report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
+    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
 # Sets cluster-wide options in /etc/pve/datacenter.cfg. Options that were never described are left unchanged.
@@ -246,10 +249,12 @@ step_datacenter() {
 # Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
 # failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
-    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
+    expect_healthy_disks '' ''
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
-    expect_time_source chronyd undescribed # reports a clock that runs free, or is far off
+    expect_time_source chronyd undescribed # reports a clock that has no source, or is far off
 }
 
 # Only apply --plan removes what has left the description, and only after all additions. It deletes no guest, volume,

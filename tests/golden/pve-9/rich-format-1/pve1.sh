@@ -72,6 +72,7 @@ step_time() {
     want_link /etc/localtime /usr/share/zoneinfo/Europe/Moscow
     # Chooses the first of these time services that is running, or else enabled, or else installed. Runs
     # "systemctl enable" and "systemctl start" for it, and "systemctl disable" and "systemctl stop" for the others.
+    # The empty first argument means that none is masked.
     # Each line "UNIT FILE TEXT" is added to FILE if UNIT is chosen. A change runs "systemctl restart UNIT".
     want_time_service '' chrony ntpsec ntp openntpd systemd-timesyncd <<'END'
 chrony /etc/chrony/chrony.conf server ntp1.example.org iburst
@@ -90,12 +91,13 @@ END
 # Guests are connected to this bridge. The node's address is on the bridge; the NIC is its port and has no address.
 # systemd restores the old network unless the new one passes the node's connectivity test.
 step_bridge() {
-    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10' # requires a wired NIC that only our bridges and bonds use
+    # need_interface NAME UPPERS: requires a wired NIC that is a port of no bridge or bond except UPPERS
+    need_interface eno3 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno1 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     need_interface eno2 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
     # prepare_resolvconf_for ADDRESS...: makes the network change pass these DNS servers to resolvconf, if it lacks one
     prepare_resolvconf_for 10.20.0.1 2001:db8:20::1
-    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change correct the interface's order in resolvconf
+    # prepare_resolvconf_order INTERFACE SERVERS: makes the network change put these DNS servers first in resolvconf
     prepare_resolvconf_order vmbr0 '10.20.0.1 2001:db8:20::1'
     # need_free NAME UPPERS: requires that NAME is a port of no bridge or bond except UPPERS
     need_free bond0 'bond0 vmbr0 vmbr50 vmbr1 vmbr10'
@@ -108,7 +110,9 @@ step_bridge() {
     #   which interrupts their traffic; "ifreload -a" brings up the new network.
     # Until its test ends, the change is kept in /etc/pvegen-switch and /etc/systemd/system/pvegen-switch*.
     switch_network
-    check_pending_interfaces # requires that only if switch_network has found something to change, and otherwise warns
+    # check_pending_interfaces: warns of pending network changes in the web interface, and refuses to change the network
+    # while there are any
+    check_pending_interfaces
     need_leases_alone # requires that no interface gets a described address beside a DHCP lease
     need_ipv6_on # requires that IPv6 is enabled on each interface that gets an IPv6 address
     # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in
@@ -119,6 +123,7 @@ step_bridge() {
     expect_bond_ports # fails verify if a bond port has no link
     expect_carriers eno3 eno1 eno2 # fails verify for each of these NICs that has no carrier
     # Without resolvconf, these DNS servers are written to /etc/resolv.conf, unless it already begins with them.
+    # The search domains follow. If they are empty, the file keeps its own, or else gets the last argument.
     want_resolv_conf_without_resolvconf '10.20.0.1 2001:db8:20::1' 'example.org example.net' example.org
     expect_gateway 10.20.0.1 # tests that the gateway responds
     expect_gateway 2001:db8:20::1
@@ -136,7 +141,7 @@ step_bridge() {
     want_units required boot networking
 }
 
-# Settings for applying the network.
+# Settings for applying the network. An empty path of ifup or of its add-ons stands for the default.
 network_ifup='ifup' network_addons='/usr/share/ifupdown2/addons'
 network_bridges='vmbr0 vmbr50 vmbr1 vmbr10'
 network_interfaces='vmbr10 vmbr1 vmbr50 vmbr0 bond0.40 bond0.50 bond0 eno2 eno1 eno3'
@@ -268,6 +273,7 @@ END
 
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
+    # /etc/hosts may also give the nodes these described addresses.
     further_addresses='pve1=10.20.0.111'
     want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.20.0.11 pve1.example.org pve1
@@ -278,7 +284,8 @@ END
 
 # Configures the APT repositories. Other entries for the same packages are disabled, not removed.
 step_packages() {
-    # Only the node can find the other entries that are disabled, in /etc/apt/sources.list and /etc/apt/sources.list.d.
+    # Writes the repository of each kind of package to its file, and disables the other entries of that kind.
+    # Only the node can find those entries, in /etc/apt/sources.list and /etc/apt/sources.list.d.
     # If one of them is equivalent, it stays, and the file below is deleted instead. A file of the same name with the
     # other extension (.list or .sources) is deleted too.
     want_source proxmox /etc/apt/sources.list.d/pvegen-proxmox.sources <<'END'
@@ -319,9 +326,10 @@ step_repositories() {
         /etc/apt/sources.list.d/pvegen-components.list \
         /etc/apt/sources.list.d/pvegen-components.sources
     # Adds the missing components and backports of the base system, in /etc/apt/sources.list.d/pvegen-components.list
-    # or /etc/apt/sources.list.d/pvegen-components.sources.
+    # or /etc/apt/sources.list.d/pvegen-components.sources. The arguments are the suite, the security suite, the
+    # components and the backports suite; '' means none.
     want_components trixie 'trixie-security' 'extra' ''
-    need_usable_repositories # requires that APT accepts the future sources, and can download the lists of this step's
+    need_usable_repositories # requires that APT accepts all sources after the changes, and can read the new ones
 }
 
 # Installs and removes packages with APT, unless that would remove or upgrade Proxmox VE. A rollback leaves the
@@ -343,8 +351,8 @@ step_ssh() {
 # top of sshd_config.
 step_root_login() {
     need_valid_sshd_config # requires that "sshd -t" accepts the present configuration
-    # keeps_own_root_login POLICY: returns whether the policy allows the login of this run, and otherwise reports a
-    # manual task
+    # keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise
+    # reports a manual task
     keeps_own_root_login prohibit-password || return 0
     on_change ssh
     # Sets PermitRootLogin in /etc/ssh/sshd_config.
@@ -383,7 +391,7 @@ step_create() {
     expect_quorum # waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen
     want_links '0=10.20.0.11 2=10.30.0.11' # checks that corosync.conf has these links for this node
     expect_links # reports each corosync link that is down
-    expect_token_coefficient 200 # checks that corosync.conf has this value
+    expect_token_coefficient 200 # checks that corosync.conf has this token_coefficient
 }
 
 # Makes sure that the web interface and its services run with a valid certificate, and that guests start at boot.
@@ -400,8 +408,8 @@ step_manager() {
     expect_own_certificate 10.20.0.11 # tests that pveproxy has loaded this node's certificate
     expect_logins # makes verify log in to every online node, as Proxmox VE does
     if ! is_word storage "$step_names"; then report_other_storages; fi # verify lists inactive storages
-    report_orphaned_guests # reports each such guest, with the command that gives it to a node
-    check_undescribed_backups # checks the backups in a script without the step "backup"
+    report_orphaned_guests # reports each guest whose folder in /etc/pve/nodes belongs to no node
+    check_undescribed_backups # reports failed backup jobs, unless the step "backup" does
 }
 
 # The parameters are merged into the node's own. The script never reboots and never unloads a module: it reports a
@@ -409,7 +417,8 @@ step_manager() {
 step_kernel() {
     # Restores the earlier kernel pin with proxmox-boot-tool, if an earlier description had one.
     undo_kernel_pin
-    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them.
+    # Deletes the files of an earlier [kernel] that are not listed here. Only the node knows them. The first argument
+    # lists the modules that get options or are blacklisted.
     begin_kernel_step 'nouveau vfio_pci' \
         /etc/default/grub.d/zz-pvegen.cfg \
         /etc/modprobe.d/zz-pvegen.conf \
@@ -438,7 +447,7 @@ END
 blacklist nouveau
 options vfio_pci ids=10de:1b81
 END
-    on_change ''
+    on_change '' # no boot file is rebuilt
     want_file /etc/modules-load.d/pvegen.conf 644 <<'END'
 # Written by pvegen. To change it, edit the cluster's description.
 vfio_pci
@@ -453,11 +462,11 @@ END
     # After a change, rewrites the boot files in /boot, which only the node can find, and reports a pending reboot. Runs
     # "update-grub" or "proxmox-boot-tool refresh", and for modules "update-initramfs -u -k all".
     finish_kernel_step 'intel_iommu=on console=ttyS0'
-    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have them, and
-    # that nothing overrides one
+    # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have these
+    # parameters, and that nothing overrides one
     expect_kernel_parameters 'intel_iommu=on console=ttyS0' 'intel_iommu console=ttyS0'
-    expect_module_options # tests each option in our file of /etc/modprobe.d
-    # expect_modules_loadable MODULE...: tests that no rule of modprobe and no parameter keeps them from loading at boot
+    expect_module_options # tests that each option in /etc/modprobe.d/zz-pvegen.conf is in effect
+    # expect_modules_loadable MODULE...: tests that no modprobe rule or kernel parameter blocks these modules at boot
     expect_modules_loadable vfio_pci
     # expect_module_unloaded MODULE: tests that nothing loads a blacklisted module by its name at boot, and that it is
     # not loaded, unless it is waiting for a reboot
@@ -467,7 +476,8 @@ END
 # Each value is set in the running kernel first, so that one which the kernel rejects never reaches the file for the
 # next boot.
 step_sysctl() {
-    begin_sysctl_step '' # reads the settings of the node's other files into $other_sysctls
+    # Reads the node's other sysctl files, to find conflicts. The argument names a network manager that has such files.
+    begin_sysctl_step ''
     # Restores the keys of earlier scripts that are not listed here.
     undo_entries undo_sysctl_value \
         vm.swappiness
@@ -483,7 +493,7 @@ END
 # Only the described addresses may use the web interface and the API. The nodes are always included, because they
 # forward requests to each other.
 step_web() {
-    # need_let_in POLICY ALLOW DENY: requires that the administrator's SSH client address keeps its access
+    # Requires that your SSH client's address keeps its access, with this policy and these allowed and denied networks.
     need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END' # ensures that the file has these lines between our two markers
@@ -504,10 +514,12 @@ END
 # Tests the redundancy, mounts and free space of all used disks, that HA can recover its guests, that no guest has
 # failed to start at boot, and that the clock is synchronized. It changes nothing.
 step_health() {
-    expect_healthy_disks '' '' # tests everything that list_used_disks finds
+    # Tests the health and free space of the disks below the system and the storages. The arguments list this node's
+    # described pools, and the mount points of pools that only other nodes have; '' means none.
+    expect_healthy_disks '' ''
     expect_working_ha # tests the state of HA, and the disks of this node's HA guests
     report_failed_guests # reports each guest with the option onboot whose start has failed, and that is still off
-    expect_time_source chrony client # reports a clock that runs free, or is far off
+    expect_time_source chrony client # reports a clock that has no source, or is far off
 }
 
 # A systemd timer (03:30) writes an encrypted copy of /etc/pve to the storage spare, from which dead_cluster.sh can
