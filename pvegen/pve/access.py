@@ -1,6 +1,8 @@
 """Facts about realms, users and permissions in /etc/pve/domains.cfg and /etc/pve/user.cfg.
 
 Source: PVE::AccessControl ($privgroups, check_path) and PVE::Auth::* in all stable branches of pve-access-control.
+
+A version such as "6.2" is one of Proxmox VE. A name in parentheses is the place in its source that has the rule.
 """
 
 from __future__ import annotations
@@ -55,6 +57,7 @@ _REALMS: dict[str, Realm] = {
         takes={"username_claim": "7.0", "autocreate": "7.0", "scopes": "7.2", "groups_claim": "8.4"},
     ),
 }
+# The same types, completed by the optional keys that options.toml declares.
 REALMS = {
     name: kind._replace(takes=kind.takes | list_keys_of_type("realm", name) | list_keys_of_type("sync", name))
     for name, kind in _REALMS.items()

@@ -1,4 +1,8 @@
-"""Answers what has become of an option of Proxmox VE's API that is not a key of the same name."""
+"""Looks up the options of Proxmox VE's API that a description names differently, or does not support.
+
+For example, the option `privs` of a role is the key `privileges`. A property string is an option with several parts,
+such as "migration: type=secure,network=10.0.0.0/24". Each part has its own key, such as `migration_type`.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,12 @@ from pvegen.support.cache import parse_toml_cached
 
 
 class ApiOption(NamedTuple):
-    """An option that a description has under other `keys`, that is a secret, or that it lacks for a `reason`."""
+    """How a description treats an option. Only one field is set.
+
+    - `keys`: the keys to write in its place.
+    - `is_secret`: whether the option is a secret, which no description may contain.
+    - `reason`: why the option is not supported.
+    """
 
     keys: tuple[str, ...] = ()
     is_secret: bool = False

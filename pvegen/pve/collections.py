@@ -1,4 +1,8 @@
-"""Loads collections.toml, which describes the cluster-wide objects that Proxmox VE stores in section config files."""
+"""Loads collections.toml, which describes the cluster-wide objects that Proxmox VE stores in section config files.
+
+A collection is one kind of object, such as "ha.rule". A parameter `table` is one described object, such as one
+[[ha.rule]]. A section config file has a header "TYPE: ID" for each object, followed by the object's options.
+"""
 
 from __future__ import annotations
 
@@ -148,6 +152,7 @@ def _parse_fields(table: dict[str, Any]) -> dict[str, Any]:
 
 
 def _parse_key(words: list[str], collection_since: str) -> Key:
+    """Parse a key's definition: [KIND, EXAMPLE, DOC], optionally followed by "required", SINCE and UNTIL."""
     kind, example, doc, *details = words
     versions = [word for word in details if word != "required"]
     return Key(
@@ -200,6 +205,7 @@ def _list_webhook_secrets(table: Any) -> list[str]:
     for text in encoded:
         with suppress(ValueError):
             texts.append(b64decode(text).decode(errors="replace"))
+    # Finds the name "token" in "{{ secrets.token }}" and in "{{ url-encode secrets.token }}".
     pattern = r"\{\{~?\s*(?:(?:url-encode|escape|json)\s+)?secrets\.([\w.-]+?)\s*~?\}\}"
     return sorted({name for text in texts for name in re.findall(pattern, text)})
 

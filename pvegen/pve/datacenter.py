@@ -16,8 +16,8 @@ from pvegen.pve.versions import get_min_version_to_check_on_node, parse_version
 class Option(NamedTuple):
     """The datacenter.cfg option that a [datacenter] setting maps to.
 
-    It holds the option name, the property within the option, and the version that introduced it. Proxmox VE always
-    replaces all properties of an option together.
+    For example, `migration_type` is the `part` "type" of the option with the `name` "migration". Proxmox VE always
+    replaces all parts of an option together. `since` is the version that introduced the setting.
     """
 
     name: str

@@ -37,6 +37,7 @@ RESERVED_NAMES = {
 # Names in /dev/disk/by-id that contain a worldwide ID, or a model and a serial number (60-persistent-storage.rules of
 # udev, and the rules of sg3-utils and multipath-tools). The 2, 3 or 8 of a SCSI ID is the type of its designator.
 _WORLDWIDE_NAME = re.compile(r"(?:wwn-(?:0x|eui\.)|nvme-eui\.|(?:scsi|dm-uuid-mpath|dm-name)-[23])([0-9a-f]{16,})")
+# The pattern above matches "wwn-0x5000c500a1b2c3d4", and the one below "ata-ST4000NM0035_ZC1AB3EF".
 _SERIAL_NAME = re.compile(r"wwn-.+|nvme-uuid\..+|scsi-8.+|(?:ata-|nvme-|scsi-[1S]).+_.+")
 # Hypervisors number the disks of each VM in the same way.
 _VIRTUAL_MODEL = re.compile(r"QEMU|VMware|Virtual", re.IGNORECASE)
@@ -45,7 +46,12 @@ POOL_KINDS = ("zfs", "lvmthin", "directory")
 
 
 class DiskIdentity(NamedTuple):
-    """The disk that a name leads to, and its partition or "". `is_unique` says that no other disk has this identity."""
+    """The physical disk that a device name refers to.
+
+    - `disk`: its worldwide ID, or else its name in /dev/disk/by-id.
+    - `partition`: the number of the partition, or "" for the whole disk.
+    - `is_unique`: whether `disk` is globally unique, so that no other node can have a different disk of that name.
+    """
 
     disk: str
     partition: str

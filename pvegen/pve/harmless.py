@@ -1,4 +1,8 @@
-"""Loads harmless.toml, which declares the options whose values may leave a node."""
+"""Loads harmless.toml, which declares the options whose values may leave a node.
+
+A value is "harmless" if it cannot hold a credential, so that a node may print it. Some options are harmless only if the
+value matches a regular expression, its "form". For example, the form "url" excludes a user name and password.
+"""
 
 from __future__ import annotations
 

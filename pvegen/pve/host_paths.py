@@ -11,6 +11,7 @@ from typing import NamedTuple
 from pvegen.support.cache import parse_toml_cached
 from pvegen.support.table_files import list_table_files
 
+# Finds "ssh.service" in /etc/systemd/system/ssh.service and in /etc/systemd/system/ssh.service.d/override.conf.
 _UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/([^/]+?)(?:\.d)?(?:/.*)?")
 
 

@@ -1,4 +1,8 @@
-"""Loads options.toml, and converts the values of its options to the form in Proxmox VE's files."""
+"""Loads options.toml, and converts the values of its options to the form in Proxmox VE's files.
+
+An option is a setting of Proxmox VE, and a key is its counterpart in a description. A property string is an option with
+several parts, each of which has its own key: `bwlimit_clone = 51200` is "bwlimit clone=51200" in storage.cfg.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,15 @@ FILES = {
 class Option(NamedTuple):
     """One key of a description: the option `name` of Proxmox VE, or one `part` of it.
 
-    options.toml explains the fields. `needs` holds keys here, not parts.
+    - `kind`, `example`, `doc`: the type of the value, and the texts for the reference.
+    - `since`: the first Proxmox VE version that has it.
+    - `harmless`: "any", or the pattern in harmless.toml that a value must match before a node may print it.
+    - `types`, `fixed`: the types of storage or realm that have it, and those for which it cannot be changed later.
+    - `only`: for a value, the types that support it.
+    - `off_if_unset`: whether a missing option means false.
+    - `keeps_volumes`: whether all volumes of a storage stay reachable when it changes.
+    - `unnamed`: the part that Proxmox VE stores without its name.
+    - `needs`: the keys that must be described along with this one.
     """
 
     name: str

@@ -1,4 +1,8 @@
-"""Loads removal.toml, which defines how each kind of cluster-wide object is named in plans and how it is removed."""
+"""Loads removal.toml, which defines how each kind of cluster-wide object is named in plans and how it is removed.
+
+A plan is the list of changes that the user confirms before an apply. If [exclusive] lists a table, a plan removes all
+undescribed objects of that table. A "holder" is the user, token or "@GROUP" that has a permission.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,15 @@ from pvegen.support.cache import parse_toml_cached
 
 
 class RemovalKind(NamedTuple):
-    """One kind of removable object. removal.toml explains the fields."""
+    """One kind of removable object, such as "token".
+
+    - `table`: the table of a description that has such objects.
+    - `prefix`, `form`: an object's name is the prefix and an ID of this form, such as "token/" and "USER@REALM!NAME".
+    - `file`: the configuration file, relative to /etc/pve.
+    - `command`: the command that removes an object, with placeholders. `nested` replaces it for an ID that has a "/".
+    - `also`: a text that says what Proxmox VE deletes together with the object.
+    - `built_in`: the IDs that are never removed.
+    """
 
     name: str
     table: str
@@ -30,7 +42,7 @@ class RemovalKind(NamedTuple):
 
 
 ACCESS_KINDS = ("user", "token", "member", "acl")
-"""The kinds of objects that give access to the cluster. They are reported for as long as they outlive their entry."""
+"""The kinds of objects that give access. One that is no longer described is reported until it is gone."""
 
 HOST_KINDS = {
     "account": RemovalKind("account", "account", "account/", "/etc/passwd", command="", form="NAME"),

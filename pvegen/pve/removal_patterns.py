@@ -1,4 +1,8 @@
-"""The patterns of `except` in `[exclusive]`: object names from plans, in which only `*` is special."""
+"""The patterns of `except` in `[exclusive]`: object names from plans, in which only `*` is special.
+
+A pattern such as "user/*@pve" protects the matching objects from removal. A "host kind" is a Linux account or one of
+root's SSH keys, such as "account/anna". The node's shell matches those names, which restricts their patterns.
+"""
 
 from __future__ import annotations
 

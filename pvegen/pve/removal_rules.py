@@ -7,6 +7,9 @@
     locates PREFIX OPTION                an option with a path that may lie on a storage
 
 A prefix is the start of an object's name in plans, such as "user/".
+
+For example, "refers job/ storage storage/" says that the option `storage` of a backup job names a storage. The node
+does not remove a storage that is in use in this way.
 """
 
 from __future__ import annotations
@@ -25,7 +28,8 @@ REFERENCES = (
     ("backup", "pool", "pool"),
     ("backup", "notification-target", "notifications.sendmail"),
     ("storage", "base", "storage"),
-    # Only a described membership keeps a storage. Proxmox VE ends any other one, and its option is "storage".
+    # A storage counts as used by a pool only if the description lists it in `storages`. Proxmox VE's own option is
+    # "storage", and loses the entry when the storage is removed.
     ("pool", "storages", "storage"),
     ("sdn.zone", "bridge", "sdn.vnet"),
 )

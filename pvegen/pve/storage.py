@@ -180,6 +180,7 @@ _TYPES: dict[str, StorageType] = {
     ),
 }
 DOWNLOADS_SINCE = "7.0"
+# The same types, completed by the keys that options.toml declares, and by `download` if they can hold ISO images.
 TYPES = {
     name: kind._replace(
         takes=kind.takes | list_keys_of_type("storage", name) | ({"download": kind.since} if "iso" in kind.can else {}),
@@ -318,7 +319,10 @@ def format_backup_retention(table: Any, target: Any) -> list[str]:
 
 
 def list_unstorable_retention(described: Mapping[str, Any], stored: Mapping[str, Any]) -> Sequence[str]:
-    """Return the retention keys that are 0 while no retention is stored. By themselves, they would keep all backups."""
+    """Return the `described` retention keys that are 0, if the cluster has `stored` no retention at all.
+
+    Applying only such keys would not leave the retention unset: it would keep all backups.
+    """
     return [] if stored.keys() & KEEP else [name for name in KEEP if described.get(name) == 0]
 
 

@@ -1,4 +1,7 @@
-"""Compares Proxmox VE versions with the range of versions that a target covers."""
+"""Compares Proxmox VE versions with the range of versions that a target covers.
+
+A target is the system that the nodes run, such as "pve-9". Its "series" are its major versions of Proxmox VE.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ _NEWEST = 99
 # Before libpve-common-perl 8.2.0, __read_etc_network_interfaces in PVE/INotify.pm recognizes only bridges that match
 # OLD_BRIDGE.
 ANY_BRIDGE_SINCE = "8.2"
-OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")
+OLD_BRIDGE = re.compile(r"vmbr(0|[1-9]\d{0,2}|[1-3]\d{3}|40([0-8]\d|9[0-4]))")  # vmbr0 to vmbr4094
 
 
 def parse_version(text: str) -> Version:

@@ -1,4 +1,8 @@
-"""The tables of a description, each in one package. The network and the membership are not among them."""
+"""The tables of a description, each in one package. The network and the membership are not among them.
+
+Each package has a class `Keys`, which declares its TOML keys. `Keys.OUTLINE` says what deleting them does (keys.py). A
+host table, such as [[file]], configures a node's operating system. A step is one part of a node's script.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""The behaviour of a table: its checks, planners, risks and import. It is loaded when a description uses the table."""
+"""The behaviour of a table: its checks, planners, risks and import. It is loaded when a description uses the table.
+
+A table is a part of the cluster description, such as [[storage]], and has its own package. `View` is the description
+with all derived values, and `NodeView` is one node of it.
+
+`pvegen import` writes a description of an existing cluster. It reads "facts": the lines that a shell script, the probe,
+prints on each node.
+"""
 
 from __future__ import annotations
 
@@ -45,10 +52,11 @@ class Planner(NamedTuple):
 class Probe(NamedTuple):
     """The import of a table.
 
-    - `name`: the shell file defines print_NAME, whose facts appear in `Facts.lines` under their first word.
-    - `import_table`: adds to the description's data, and returns comments by path.
+    - `name`: such as "ceph". The shell file must then define the function print_ceph. Its output line "ceph pool
+      guests" appears as "pool guests" in the list `Facts.lines["ceph"]`.
+    - `import_table`: adds the table to the new description's data, and returns the TOML comments for each key path.
     - `shell_file`: a file in the table's package, or None if the main part of the probe prints the table's facts.
-    - `is_optional`: whether the facts leave a node only with `--host NAME`, in which a "_" is written as "-".
+    - `is_optional`: whether the probe prints the facts only on request, such as `--host root-keys` for "root_keys".
     """
 
     name: str
@@ -68,13 +76,21 @@ class Secrets(NamedTuple):
 class Declaration(NamedTuple):
     """The functions of a table. Its checks and planners run only if a description uses it.
 
-    - `assess_risk`: returns the steps of an edit with their risks, or None if those of the steps' metadata apply.
-    - `list_dropped`: returns the objects that only the old description has, if its `deletions` cannot find them.
-    - `list_objects`: returns the names of the cluster-wide objects that `pve/removal.toml` does not define.
-    - `import_records`: adds what node scripts have recorded on the nodes to an imported description.
-    - `list_records`: returns the keys of the records that a node's script keeps, by their kind. By default, these are
-      the identifiers of the entries, for each undo step.
-    - `pull_rules`: how `pvegen pull` treats its cluster-wide objects.
+    For comparing an old and a new description:
+
+    - `assess_risk`: returns the script steps that one edit changes, each with its risk. None selects the default risks.
+    - `list_dropped`: returns the objects that only the old description has, such as deleted firewall rules.
+    - `list_objects`: returns the names of the described cluster-wide objects, such as "firewall/alias/office". Neither
+      function is needed for the kinds of objects that pve/removal.toml defines.
+
+    For `pvegen import`, where a "record" is a node's note of a setting that a script has applied, and can later undo:
+
+    - `import_records`: adds the recorded settings, such as services, to the new description's data.
+    - `list_records`: returns the records that a description still covers, by kind, such as {"module": {"vfio_pci"}}.
+      The import warns that a script would undo the others. By default, each kind is the name of one of the table's undo
+      steps, and has the IDs of the table's entries.
+
+    `pull_rules` tell `pvegen pull` how to copy changes of the table's objects from the cluster into the description.
     """
 
     checks: tuple[Callable[[CheckContext], None], ...] = ()

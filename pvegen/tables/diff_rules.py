@@ -1,4 +1,9 @@
-"""The part of a table's declaration that only `pvegen diff` needs, apart from its risks."""
+"""The hooks with which a table, such as [[acl]], adjusts the report of `pvegen diff`.
+
+That command compares an old and a new cluster description. It lists each edit with the script steps that the edit
+changes, and their risks. An "entry" is one TOML table of an array, such as one [[acl]]. By default, old and new entries
+are paired by their name, or by their position if they have none. access/diff.py sets most of these hooks.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +21,10 @@ if TYPE_CHECKING:  # a build without tables does not load this
 
 
 class Grant(NamedTuple):
-    """A role on a path. `holder` is a user, a token or "@GROUP". A user may have it through `group`."""
+    """One permission, such as the role "PVEAuditor" for the holder "anna@pve" on the path "/vms".
+
+    `holder` is a user, a token or "@GROUP". If a user has the role as a member of a group, `group` names that group.
+    """
 
     holder: str
     role: str
@@ -25,14 +33,20 @@ class Grant(NamedTuple):
 
 
 class PermissionChange(NamedTuple):
-    """A grant that only one of two descriptions has."""
+    """A grant that only one of two descriptions has.
+
+    `fate` says whether the holder "gets" the role, "loses" it, or "keeps" it because no script revokes it.
+    """
 
     fate: PermissionFate
     grant: Grant
 
 
 class KeyUse(NamedTuple):
-    """A place in a description, such as "ssh.root_keys", that gives access to the SSH key with this label."""
+    """One place in a description that lists an SSH key, such as "ssh.root_keys" or "account[anna]".
+
+    `label` is the key's comment, such as "anna@laptop", or else the last characters of the key.
+    """
 
     fingerprint: str
     label: str
@@ -40,27 +54,42 @@ class KeyUse(NamedTuple):
 
 
 class EntryPart(NamedTuple):
-    """One of the objects that an entry groups, as an entry of its own. `position` is that of the written entry."""
+    """A piece of an entry that is compared separately. For example, an [[acl]] for two users has a part for each.
+
+    `position` is the index of the original entry in its array. `entry` is a new table with only this piece.
+    """
 
     position: int
     entry: Table
 
 
 Parts = dict[str, EntryPart]
-"""The parts of an array's entries, by their identity."""
+"""The parts of all entries of an array, by a name that pairs old and new parts, such as "/vms anna@pve"."""
 
 
 class DiffRules(NamedTuple):
-    """A table's deviations from the general comparison. The mappings are by the class of an entry.
+    """The hooks of one table. All are optional.
 
-    - `name_entry`: names an entry that has no identity, by its content. Their order matters, unless they are split.
-    - `split_entries`: returns the parts of the old and of the new entries, if an entry may group several objects.
-    - `format_lines`: returns the lines to show for an added entry, or for one of its keys, besides any file content.
-    - `refine_risk`: maps a step's usual risk to a more specific one, after removals have been assessed.
-    - `only_drops`: returns whether an edit that drops objects changes nothing else, or None for the general rule.
-    - `find_permission_changes`: takes the old and the new description, and the fate of each dropped object by name.
-    - `list_key_uses`: takes a description and the name of a node, and returns the SSH keys that get access to it.
-    - `data_risks`: the risks that affect stored data. A change runbook repeats them.
+    Pairing old and new entries. Both fields map the class of an entry, such as `Acl`, to a function:
+
+    - `name_entry`: makes a name for an entry that has none, such as "IN ACCEPT -p tcp -dport 80" for a firewall rule.
+      Inserting a rule then does not make all later rules appear changed.
+    - `split_entries`: splits the old and the new entries into parts, which are compared in place of the entries.
+
+    Assessing one edit. These run in this order, after the table's `Declaration.assess_risk`:
+
+    - `only_drops`: is called for an edit that deletes objects, and returns whether the edit does nothing else.
+      Shortening the list `firewall.management` is an example. If it returns None, the answer is yes only for an edit
+      that deletes a whole entry.
+    - `refine_risk`: returns replacements for the risks found so far, such as {Risk.CLUSTER_WIDE: Risk.ACCESS}.
+
+    Adding details to the report:
+
+    - `format_lines`: gets a key path and the value or entry there, and returns lines to show, such as `link = "motd"`.
+    - `find_permission_changes`: returns who gets or loses which role. Its arguments are the old description, the new
+      one, and what happens to each deleted object, such as {"user/anna@pve": Fate.REMOVED}.
+    - `list_key_uses`: gets a description and the name of a node, and returns the SSH keys with access to that node.
+    - `data_risks`: the risks that affect stored data. The runbook, which lists a change's manual steps, repeats them.
     """
 
     name_entry: Mapping[type[Table], Callable[[Any], str]] = {}

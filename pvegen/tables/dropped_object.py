@@ -19,12 +19,14 @@ MEMBER = "member"
 class DroppedObject(NamedTuple):
     """An object that only the old description has.
 
-    - `kind`: a name from removal.toml, a constant above, "firewall.TABLE", "option", or the key of a host table.
-    - `name`: its name in plans.
-    - `command`: removes it; empty if only the node knows the command.
+    - `kind`: a name from pve/removal.toml such as "user", a constant above, "firewall.TABLE", "option", or the key of a
+      table that configures the operating system, such as "file".
+    - `id`, `name`: its ID, such as "anna@pve", and its name in plans, such as "user/anna@pve".
+    - `fate`: what happens to it on the nodes, such as being removed or staying.
+    - `command`: the command that removes it; empty if only the node knows the command.
     - `exclusive_tables`: the value of `tables` in [exclusive] with which a plan would remove it; empty if none would.
-    - `nodes`: the nodes that lose a host entry.
-    - `needs_format_3`: whether it stays only because the description has an older format.
+    - `nodes`: for a setting of the operating system, the nodes that lose it.
+    - `needs_format_3`: whether it stays only because the description has `format = 1` or `format = 2`.
     - `undoing_line`: the line of a description that undoes an option; "" if no value does, and None if that is unknown.
     """
 

@@ -1,4 +1,4 @@
-"""What a risk rule knows about one change of a description."""
+"""One difference between an old and a new description, as the functions that assess its risk get it."""
 
 from __future__ import annotations
 
@@ -33,9 +33,9 @@ class Edit(NamedTuple):
     """One changed key or table.
 
     - `kind`: "changed" for a key, and "added" or "removed" for a table.
-    - `path`: its location in the old description.
-    - `was`, `now`: the values of a key or the name of a table, or None if absent.
-    - `steps`: the steps that this edit alone changes, each with the usual risk of that step.
+    - `path`: its location in the old description, such as ("backup", 0, "keep_last") in the first [[backup]].
+    - `was`, `now`: the old and the new value of a key, or the name of a table. None means that it is absent.
+    - `steps`: the steps of the node scripts that this edit alone changes, each with the default risk of that step.
     - `all_steps`: the steps that all edits together change.
     """
 
@@ -58,5 +58,5 @@ class Edit(NamedTuple):
         return keys
 
     def set_risk(self, risk: Risk, applies: Callable[[ChangedStep], bool] = lambda _: True) -> list[ChangedStep]:
-        """Returns the changed steps, of which the selected ones have this risk."""
+        """Returns a copy of `steps` in which each step has this risk if `applies` is true for it."""
         return [step._replace(risk=risk) if applies(step) else step for step in self.steps]

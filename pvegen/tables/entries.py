@@ -17,9 +17,10 @@ from pvegen.tables.keys import Deletion
 
 
 def list_node_entries(deletion: Deletion, description: Description, node: Node) -> list[tuple[str, str]]:
-    """Returns the identity of each entry of the deletion's key, and its name in reports.
+    """Returns (ID, name in reports) for each entry that a node gets from the dotted key `deletion.key`.
 
-    A key of [[node]] with a single value is one entry. Its identity is the key with hyphens, and it needs no name.
+    For "file", a pair is ("/etc/motd", "/etc/motd"). A key of [[node]] with a single value is one entry without a name:
+    "node.ballooning_target" gives ("ballooning-target", "").
     """
     if deletion.key.startswith("node."):
         key = deletion.key.removeprefix("node.")
@@ -41,7 +42,10 @@ def list_node_entries(deletion: Deletion, description: Description, node: Node) 
 
 
 def list_node_items(path: str, description: Description, node: Node) -> list[str]:
-    """Returns a key's items or its string, with those of the node's key of the same name. A boolean has none."""
+    """Returns the items of a key such as `packages.install`, followed by those of `node.packages.install`.
+
+    A string counts as one item, and a boolean as none.
+    """
     items: list[str] = []
     for value in (_look_up(description, path), _look_up(node, path)):
         if isinstance(value, str):

@@ -1,4 +1,8 @@
-"""What happens on the nodes to something that is deleted from the description: its fate."""
+"""What happens on the nodes to something that is deleted from the description: its fate.
+
+A host table, such as [[file]], configures a node's operating system. A plan is the list of changes that the user
+confirms before an apply. "Format 3" is a description with the line `format = 3`, which selects the current rules.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from typing import Literal
 
 
 class Fate(StrEnum):
-    """The fate of one deleted object, host entry or key. The values are released: the JSON report has them."""
+    """The fate of one deleted object, host entry or key. The JSON report has these values, so they must not change."""
 
     # A cluster-wide object:
     REMOVED = "removed"  # by the next plan
@@ -18,7 +22,7 @@ class Fate(StrEnum):
     UNDONE = "undone"  # by the next apply
     NO_HOST_CODE = "no-host-code"  # the new scripts lack the code to undo it
     INSTALLED = "installed"  # a package stays installed
-    NOT_UNDONE = "not-undone"  # the effect of a site's step stays
+    NOT_UNDONE = "not-undone"  # the effect of a [[step]], the user's own shell code, stays
 
     # A key of an object that remains:
     KEEPS_VALUE = "keeps-value"

@@ -1,4 +1,7 @@
-"""What is always known about a table: its keys, and what their deletion does. `declaration.py` has its behaviour."""
+"""The classes with which a table, such as [[file]], declares its TOML keys and the effect of deleting them.
+
+These declarations are always loaded. The table's checks and script steps are loaded on demand; see declaration.py.
+"""
 
 from __future__ import annotations
 
@@ -21,12 +24,14 @@ Stage = Literal["apt", "packages", "joined", "host", "cluster", "last"]
 
 
 class Deletion(NamedTuple):
-    """What the deletion of a key does. It also holds for a node's key of the same name.
+    """What happens on the nodes when a key is deleted. It also holds for the key of the same name in [[node]].
 
-    - `key`: a dotted path. A longer path makes an exception from a shorter one. The entries of an array of tables are
-      identified by the key that their class names in `ID_KEY`, or else by `name`.
-    - `name_item`: for a list, returns an item's identity and its name in reports, if they are not the item itself.
-    - `example`: a description's lines with this key. One test applies, deletes and applies all that are "undone".
+    - `key`: a dotted path, such as "ssh.root_keys". A longer path makes an exception from a shorter one. The entries of
+      an array of tables are identified by the key that their class names in `ID_KEY`, or else by `name`.
+    - `fate`: the effect, such as "undone" or "stays". fates.py explains the values.
+    - `name_item`: maps an item of a list to its ID and its name in reports, such as a line of authorized_keys to the
+      SSH key and its comment. By default, the item itself is both.
+    - `example`: TOML text that sets the key. If the fate is "undone", a test applies this text and then deletes it.
     """
 
     key: str
@@ -36,19 +41,20 @@ class Deletion(NamedTuple):
 
 
 class UndoStep(NamedTuple):
-    """A step that has a shell function undo_NAME, with the stage of its planner."""
+    """A script step that can undo deleted entries, and its stage. The step "files" has a shell function undo_files."""
 
     stage: Stage
     name: str
 
 
 class Outline(NamedTuple):
-    """The facts about a table that are needed even if a description does not use it.
+    """The properties of a table that are needed even if a description does not use the table.
 
-    - `deletions`: covers each of its keys. There is no default, because a forgotten undo goes unnoticed.
+    - `deletions`: a `Deletion` for each of its keys. There is no default, because a forgotten undo goes unnoticed.
     - `undo_steps`: the steps that undo its deleted entries, in the order of the script.
-    - `further_keys`: its keys in other tables, such as "node.osd".
-    - `also_used_by`: keys of other tables that its checks or planners read even if its own keys are absent.
+    - `further_keys`: its keys in other tables, such as "node.osd" for [ceph].
+    - `also_used_by`: keys of other tables that make its checks and planners run too. For example, [[dataset]] lists
+      "storage", because a ZFS storage may need a dataset.
     """
 
     deletions: tuple[Deletion, ...]

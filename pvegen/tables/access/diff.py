@@ -1,4 +1,8 @@
-"""Compares permissions by path, holder and role, however the [[acl]] entries are grouped and ordered."""
+"""Compares permissions by path, holder and role, however the [[acl]] entries are grouped and ordered.
+
+A holder is a group, user or token. `pvegen diff` compares "parts": copies of an [[acl]] with only one holder each,
+named like "/vms anna@pve". `DiffRules` explains the hooks at the end of this file.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +83,10 @@ def _name_entry(acl: Acl) -> str:
 
 
 def _only_drops(edit: Edit) -> bool | None:
-    """Returns False for an [[acl]], because dropping it may also revoke roles. None selects the general rule."""
+    """Returns whether an edit does nothing but delete objects. Deleting an [[acl]] may also revoke roles.
+
+    For other tables, None selects the default answer, which is yes if the edit deletes a whole entry.
+    """
     return False if edit.path[0] == "acl" else None
 
 

@@ -1,4 +1,8 @@
-"""Finds who gets or loses which role on which path, directly or as a member of a group."""
+"""Finds who gets or loses which role on which path, directly or as a member of a group.
+
+A grant is one role of one holder on one path. A holder is a user, a token or "@GROUP". `dropped` says what happens to
+each object that only the old description has, such as {"user/anna@pve": Fate.REMOVED}.
+"""
 
 from __future__ import annotations
 
@@ -15,9 +19,9 @@ def list_holders(acl: Acl) -> list[str]:
 
 
 def find_permission_changes(old: Description, new: Description, dropped: dict[str, Fate]) -> list[PermissionChange]:
-    """Returns the grants that differ, the new ones first. `dropped` has the fate of each dropped object, by name.
+    """Returns the grants that differ, the new ones first.
 
-    A member is named only if the membership changes; the line of a group stands for its other members.
+    A user's grants through a group are listed only if the user joins or leaves the group.
     """
     before, after = _list_grants(old), _list_grants(new)
     gained = [grant for grant in after if grant not in before]
@@ -59,7 +63,8 @@ def _inherit_grants(grants: dict[Grant, None], memberships: list[tuple[str, str]
 def _is_revoked(grant: Grant, dropped: dict[str, Fate]) -> bool:
     """Returns whether a grant that only the old description has is taken away.
 
-    If neither it nor its holder is among the dropped objects, any apply does that.
+    It stays only if `dropped` says that the permission, the membership or the user is not removed. Every apply revokes
+    a grant that `dropped` does not mention.
     """
     if grant.group:
         if dropped.get(f"group/{grant.group}") == Fate.REMOVED:

@@ -41,7 +41,13 @@ def list_access_secrets(view: View, _: NodeView) -> Iterator[str]:
 
 
 def plan_access_control_step(view: View, target: Target) -> dict[str, Any]:
-    """Return the template values for the script step that sets up realms, roles, groups, users, tokens and ACLs."""
+    """Return the template values for the script step that sets up realms, roles, groups, users, tokens and ACLs.
+
+    - `needs`, `lost`: the features for which a node's Proxmox VE may be too old, and the privileges that it may no
+      longer have.
+    - `secrets`, `client_keys`: the realms with a bind password, and the OpenID realms, which can have a client key.
+    - `rights`: the permissions.
+    """
     description = view.description
     realm_subjects = plan_realm_subjects(description, target)
     return {
@@ -77,6 +83,7 @@ def _plan_role(role: Role) -> dict[str, Any]:
 
 
 def _plan_user(view: View, user: User, realm_subjects: Container[str]) -> dict[str, Any]:
+    """Return a user's values. With either flag, the script does not revert the changes of a realm's sync or login."""
     return {
         "name": escape_non_ascii(user.name),
         "has": _list_user_options(view, user),
@@ -135,7 +142,10 @@ def _list_pve_options(table: Any, *excluded: str) -> list[str]:
 
 
 def _list_user_options(view: View, user: User) -> list[str]:
-    """Return a user's options. If groups are exclusive, they only add memberships: a plan removes the others."""
+    """Return a user's options.
+
+    If [exclusive] lists "group", the options only add memberships. The step `exclusive` then removes the others.
+    """
     options = _list_pve_options(user, "needs_password")
     if "group" not in view.description.exclusive.tables:
         return options

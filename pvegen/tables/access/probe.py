@@ -1,4 +1,9 @@
-"""Imports realms, users, groups, tokens, roles, pools and ACLs from domains.cfg and user.cfg."""
+"""Imports realms, users, groups, tokens, roles, pools and ACLs from domains.cfg and user.cfg.
+
+`lines["realm"]`, `lines["job"]` and `lines["account"]` are a node's domains.cfg, jobs.cfg and user.cfg. `Notes` are
+comments for the new description, by key path. An `ImportedTable` has the TOML table, and in `left` the options that are
+left out, which become comments.
+"""
 
 from __future__ import annotations
 
@@ -197,8 +202,8 @@ def _drop_settings_of_realms(
 ) -> Notes:
     """Remove the keys that a user's realm sets, because a script would revert the realm's changes.
 
-    `groups` has the groups of each user. The key lists all of them, so it would also end a later membership in a group
-    that the realm fills.
+    The parameter `groups` has the groups of each user. The key `groups` is removed if a realm assigns groups to the
+    user, because a script takes the user out of every group that the key does not list.
     """
     filled = {group for names in groups.values() for group in names if is_filled_by_realm(group, realms)}
     notes: Notes = {}

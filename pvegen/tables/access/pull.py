@@ -1,7 +1,11 @@
 """How `pvegen pull` treats realms, users and permissions.
 
-`PullRules` documents the methods. Objects are named as in plans, such as "user/anna@pve". Pull never adds a "foreign"
-object, which a realm or another tool maintains, and adds a "doubtful" one only on request.
+Pull copies changes that were made in the cluster into the description. `PullRules` documents the methods. Objects have
+names such as "user/anna@pve". Pull never adds a "foreign" object, which a realm or another tool maintains, and adds a
+"doubtful" one only on request.
+
+`facts.lines` has a node's configuration files: user.cfg under "account", domains.cfg under "realm", and jobs.cfg under
+"job". A "dialog" is a form of the web interface. `except` in [exclusive] names the objects that are left to others.
 """
 
 from __future__ import annotations
@@ -31,7 +35,8 @@ from pvegen.targets import Target
 _DAY = 86400
 _ROOT = "root@pam"
 _SYNC_KEYS = (*pve_access.SYNC, *load_options()["sync"])
-# The record names a membership or a role by its entry, one of these separators, and the list item.
+# The cluster records each applied membership and role as the entry's name, one of these separators, and the list item:
+# "user/anna@pve/group/ops" or "acl//vms:anna@pve:PVEAuditor".
 _PART_SEPARATORS = {"user": {"groups": "/group/"}, "acl": {"roles": ":", NOT_PROPAGATED: ":"}}
 
 
@@ -51,7 +56,7 @@ class AccessRules(PullRules):
     }
 
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
-        # Without realms, the import leaves out nobody.
+        # Passing no realms makes the import include the users of LDAP and Active Directory too.
         tables, _ = probe.import_user_config(facts.lines["account"], {}, with_all_users=True)
         probe.mark_users_without_password(tables, facts.lines["no-password"])
         users = tables.setdefault("user", [])
@@ -87,6 +92,7 @@ class AccessRules(PullRules):
         return () if edited.get("sync_time") or now.get("sync_time") else _SYNC_KEYS
 
     def drop_deleted_parts(self, entry: Entry, described: Values, recorded: Container[str]) -> Values:
+        """Omit the sync job, groups and roles that scripts have applied (`recorded`), but are no longer `described`."""
         values = dict(entry.values)
         if entry.table == "realm" and "sync_time" not in described and _name_sync_job(values["name"]) in recorded:
             return {key: value for key, value in values.items() if key not in _SYNC_KEYS}
@@ -125,6 +131,7 @@ def _mark_excepted_tokens(tokens: Iterable[Values], description: Description, re
 
 
 def _mark_permissions_of_deleted_guests(facts: Facts, reading: Reading) -> None:
+    """Read the lines "OBJECT GUEST", each of which names an object that refers to a deleted guest."""
     for line in facts.lines["lost-guest"]:
         name, _, guest = line.partition(" ")
         if name.startswith("acl/"):
@@ -147,7 +154,11 @@ def _read_realms(facts: Facts, reading: Reading) -> None:
 
 
 def _leave_accounts_to_realms(facts: Facts, description: Description, reading: Reading) -> None:
-    """Mark the users, groups and properties that a sync or a login maintains. Such memberships count as described."""
+    """Mark the users, groups and properties that a realm's sync or login maintains.
+
+    A user's memberships in the realm's own groups (NAME-REALM) are replaced by the described ones, so they never
+    differ.
+    """
     sources = read_realm_sources(facts.lines["realm"], facts.lines["job"])
     autocreating = {realm["name"] for realm in reading.data["realm"] if realm.get("autocreate")}
     described_groups = {user.name: user.groups or () for user in description.user}

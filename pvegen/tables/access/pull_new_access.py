@@ -1,4 +1,9 @@
-"""Names the access that `pvegen pull` would add to the description."""
+"""Names the access that `pvegen pull` would add to the description.
+
+`old` and `new` are the description's objects before and after the pull, by names such as "user/anna@pve". An "acl"
+entry has all `roles` of one `holder` (a user, group or token) on one `path`. Its key NOT_PROPAGATED lists the roles
+that do not apply below that path.
+"""
 
 from __future__ import annotations
 

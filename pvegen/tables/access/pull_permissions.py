@@ -66,8 +66,8 @@ def split_permissions(tables: Iterable[Entry]) -> Iterable[Entry]:
 def regroup_permissions(tables: Sequence[Values], wanted: Mapping[str, Values]) -> list[list[Values]]:
     """Return, for each table, the tables that replace it, and last a list of the new tables.
 
-    `wanted` has the new values of the changed entries. A holder leaves its table only if its roles differ from the
-    others'.
+    `wanted` maps the name of each changed entry to its new values, or to {} to delete the entry. For example, if a
+    table gives a role to anna and ben, and only ben gets a second role, the table is replaced by one for each of them.
     """
     drafts = [_start_draft(table) for table in tables]
     new_tables = _edit_drafts(drafts, wanted)
@@ -126,7 +126,7 @@ def _identify_grant(table: Values) -> _Grant:
 
 
 def _split_draft(draft: _Draft) -> list[Values]:
-    """Return one table for each set of roles. That with the unchanged roles comes first."""
+    """Return one table for each set of roles. The table whose roles are unchanged comes first."""
     holders_by_roles: dict[tuple[str, ...], list[str]] = {tuple(draft.table["roles"]): []}
     for holder, roles in draft.roles_by_holder.items():
         holders_by_roles.setdefault(tuple(roles), []).append(holder)

@@ -12,6 +12,7 @@ from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.describe.model.node_scope import declare_nodes_key
 
+# One option before a key in authorized_keys, such as no-pty or from="10.0.0.0/24".
 # In a value, only a quote can be escaped (opt_dequote in OpenSSH).
 KEY_OPTION = r'[A-Za-z0-9-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?'
 _KEY_OPTIONS = f"{KEY_OPTION}(?:,{KEY_OPTION})*"
@@ -23,6 +24,7 @@ def _find_invalid_key_characters(line: str) -> list[Fault]:
     return find_invalid_characters(re.sub(r"[\"'$`\\]", "_", options) + separator + key)
 
 
+# The type, the key in Base64 and an optional comment, such as "ssh-ed25519 AAAAC3Nz... anna@laptop".
 PUBLIC_KEY_PATTERN = (
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)|sk-(?:ssh-ed25519|ecdsa-sha2-nistp256)@openssh\.com)"
     r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?"

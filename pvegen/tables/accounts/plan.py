@@ -42,7 +42,10 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
 
 
 def _list_login_keys(description: Description, accounts: list[Account]) -> list[str]:
-    """Return "OWNER=FINGERPRINT" for each described key, or nothing if the description itself forces a command."""
+    """Return "OWNER=FINGERPRINT" for each described key, or nothing if the description itself forces a command.
+
+    With this list, `verify` detects a node that forces a command on all of these keys, as cloud images do.
+    """
     keys = [("root", key) for key in description.ssh.root_keys]
     keys += [(account.name, key) for account in accounts for key in account.keys]
     if any(has_forced_command(key) for _, key in keys):
@@ -87,7 +90,7 @@ def _list_groups(account: Account, *, sudo_needs_wheel: bool) -> list[str]:
 
 
 def _list_store_entries(account: dict[str, Any]) -> list[str]:
-    """Return the entries that the store may have for a described account (see `undo_accounts`)."""
+    """Return the entries that the store may have for a described account, such as "anna" and "anna/group/adm"."""
     parts = [
         # The shell and the comment are recorded under their options of usermod.
         "-s",

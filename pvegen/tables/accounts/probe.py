@@ -1,4 +1,17 @@
-"""Imports the nodes' regular Linux accounts."""
+"""Imports the nodes' regular Linux accounts.
+
+The probe, a shell script, prints lines ("facts") such as "linux-account anna shell /bin/bash" on each node. The third
+word is the kind:
+
+- "uid", "shell", "group": that setting.
+- "sudo", "password", "expires": the account has pvegen's sudo rule, a password, or a future expiry date.
+- "sudoers": another sudoers file that names the account.
+- "key", "shared": an SSH key in the account's own file, or in a shared one. The value starts with the fingerprint.
+- "unseen": a source of keys that the probe cannot read.
+- "expired": "with-access" if the expired account still has access such as keys or sudo, and otherwise "closed".
+
+A node also keeps a record of each setting that a script has applied, so that a later script can undo the setting.
+"""
 
 from __future__ import annotations
 
@@ -102,7 +115,7 @@ def import_records(nodes: Sequence[Facts], data: dict[str, Any]) -> None:
 
 
 def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
-    """Returns the keys of the records that the node's script keeps, by their kind."""
+    """Returns the names of the records that the description covers, by kind. A script would undo any other record."""
     accounts = list_node_accounts(view.description, node.name)
     return {
         "accounts": {

@@ -1,10 +1,10 @@
-"""Imports ACME accounts and each node's ACME domains from the "acme" lines of the facts. Plugins are a collection.
+"""Imports ACME accounts and each node's ACME domains. DNS plugins are imported by tables/collections/probe.py.
 
-After "acme", a line has one of these forms:
+The input is the "facts": the lines that probe.sh prints on each node. After "acme", a line has one of these forms:
 
 - "account NAME [KEY VALUE]": an account, or one of its settings.
 - "ca NAME LINE": a line of the CA certificate that the node trusts for an account.
-- "config LINE": an ACME line of the node's configuration.
+- "config LINE": an ACME line of the node's configuration, such as "acmedomain0: web.example.org,plugin=zone".
 - "name DOMAIN": a name in the node's present certificate.
 """
 
@@ -63,7 +63,7 @@ def _select_lines(facts: Facts, topic: str) -> list[str]:
 def read_accounts(nodes: Sequence[Facts]) -> list[tuple[Table, list[str]]]:
     """Reads the accounts. A CA is imported only if all nodes have the same.
 
-    Returns each account's table, and the keys that it lacks because their values are not harmless.
+    Returns each account's table, and the keys that are left out because their values may contain a credential.
     """
     accounts = []
     for name in dict.fromkeys(line.split()[0] for line in _select_lines(nodes[0], "account")):

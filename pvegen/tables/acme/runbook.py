@@ -1,4 +1,4 @@
-"""The runbooks' data for [acme]."""
+"""The template values for [acme] in the runbooks: the generated instructions for setting up or changing a cluster."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ def _list_ports(view: View) -> list[Port]:
 
 
 def _list_change_commands(old: View, new: View) -> Iterator[tuple[str, str, str]]:
-    """Yields (kind, node, command) for the time after the scripts. The kind selects a text in the template."""
+    """Yields (kind, node, command) for each command that the user must run after applying the new description.
+
+    The kind selects an explanation in the runbook's template.
+    """
     first_node = new.nodes[0].name
     old_plugins = {(plugin.id, plugin.api) for plugin in old.description.acme.plugin}
     new_plugins = [plugin.id for plugin in new.description.acme.plugin if (plugin.id, plugin.api) not in old_plugins]

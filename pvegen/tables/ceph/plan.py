@@ -41,6 +41,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
     pools = _list_pool_settings(ceph)
     return {
         "maker": maker,
+        # Such a node's script may run before Ceph has a monitor, and then asks for a second apply.
         "precedes_maker": run_order.index(node.name) < run_order.index(maker),
         "network": str(ceph.network),
         "cluster_network": str(ceph.cluster_network or ""),
@@ -53,7 +54,7 @@ def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]
         "size": str(ceph.size or ""),
         "min_size": str(ceph.min_size or ""),
         "pools": list(ceph.pools) if node.name == maker else [],
-        # Every Ceph node has these, because it may have to complete them.
+        # Unlike `pools`, the following values go to every Ceph node, because any of them may have to finish the setup.
         "pool_settings": [pool for pool in pools if "k" not in pool],
         "erasure_pools": [pool for pool in pools if "k" in pool],
         "settings": _list_settings(ceph),
@@ -101,7 +102,7 @@ def is_on_own_ceph(storage: Storage) -> bool:
 
 
 def _plan_osd_settings(osd: Osd) -> dict[str, Any]:
-    """Return an OSD's described settings, "" for those that are not, their options, and its further devices."""
+    """Return the values of one [[node.osd]]. An undescribed setting is "". `options` are for `pveceph osd create`."""
     options = ["--crush-device-class", osd.crush_device_class] if osd.crush_device_class else []
     return {
         "crush_device_class": osd.crush_device_class or "",

@@ -1,6 +1,12 @@
 """Imports a node's OSDs into `ceph_disks` and `[[node.osd]]`, with comments on what a new OSD would lack.
 
 An OSD has a data volume, whose role is "block", and may have "db" and "wal" volumes. Each is in an LVM volume group.
+
+The parameter `ceph` has the lines ("facts") that probe.sh has printed on the node, by topic:
+
+- "volume": the fields of `_Volume`, such as "block 3 /dev/disk/by-id/ata-X ceph-UUID 0 ssd 931".
+- "osd-host", "osd-class": the number of an OSD, and the node that last ran it or its present device class.
+- "partition": the data partition of an OSD that the old tool ceph-disk has created.
 """
 
 from __future__ import annotations
@@ -28,7 +34,7 @@ class _Volume(NamedTuple):
 
 
 def import_osds(facts: Facts, ceph: dict[str, list[str]]) -> tuple[dict[str, Any], list[str]]:
-    """Returns the node's keys for its OSDs, and comments. CEPH has its Ceph facts by their first word."""
+    """Returns the keys `ceph_disks` and `osd` for the node's table, and comments for the description."""
     volumes = [_Volume(*words) for words in map(str.split, ceph.get("volume", ())) if len(words) in (6, 7)]
     hosts = _index_by_osd(ceph.get("osd-host", []))
     classes = _index_by_osd(ceph.get("osd-class", []))

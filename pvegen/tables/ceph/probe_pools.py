@@ -2,6 +2,17 @@
 
 One erasure-coded [[ceph.pool]] describes two pools, its "parts": NAME-data and NAME-metadata. Its profile has `k` and
 `m`, the numbers of data and coding chunks.
+
+The "facts" are lines that probe.sh prints on a node. After the word "ceph", they have these forms:
+
+    pool POOL                                            a replicated pool for guest disks
+    erasure-pool POOL
+    erasure-coding POOL K M PLUGIN overwrites
+    pool-settings POOL SIZE MIN_SIZE AUTOSCALE RULE_ID
+    pool-options POOL OPTION...                          the names of the further options that are set
+    pool-tuning POOL OPTION=VALUE...
+    rule RULE_ID NAME STEP...
+    fs NAME METADATA_POOL DATA_POOL...
 """
 
 from __future__ import annotations
@@ -21,6 +32,7 @@ CephFacts = dict[str, list[str]]
 DEFAULT_SIZES = {"size": CEPH_COPIES, "min_size": CEPH_MIN_COPIES}
 _POOL_SETTINGS = re.compile(r"(?P<size>[0-9]{1,2}) (?P<min_size>[0-9]{1,2}) (?P<mode>\S+) (?P<rule_id>\S+)")
 # The steps of a rule that puts each copy or chunk on another host, with its device class.
+# An example is "take default~ssd chooseleaf_firstn 0 host emit".
 _STANDARD_RULE = re.compile(
     r"(?:set_\S+ [0-9]+ )*take default(?:~(?P<device_class>\S+))? chooseleaf_(?:firstn|indep) 0 host emit"
 )
@@ -208,7 +220,10 @@ def _join_erasure_pools(profile: dict[str, Any], data: dict[str, Any], metadata:
 
 
 def _take_pool_tuning(words: list[str], options: list[str]) -> dict[str, Any]:
-    """Return the keys for those of a pool's chosen `options` that have a value in `words`, and remove them there."""
+    """Convert `words` such as "pg_num_min=16" to keys of [[ceph.pool]], if the list `options` has their name.
+
+    Each converted name is removed from `options`.
+    """
     taken: dict[str, Any] = {}
     for word in words:
         name, _, value = word.partition("=")

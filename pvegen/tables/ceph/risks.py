@@ -2,6 +2,9 @@
 
 `was` and `now` are the template values of a node's old and new step (see plan.py), and are empty if it has none.
 "maker" is the node that applies changes of pools. Only the settings of an erasure-coded pool have "k".
+
+An edit is one changed key or table, with a path such as ("ceph", "pool", 0, "size") or ("node", 1, "ceph_disks"). Its
+own `edit.was` and `edit.now` are the old and the new value at that path.
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ _TOML_TYPES = {bool: "boolean", int: "integer", float: "float", str: "string"}
 
 
 class Setting(NamedTuple):
-    """The section that an option is for, apart from `global`, and its values."""
+    """One option: the `section` in which it is allowed besides `global`, and the type of its value."""
 
     section: str
     kind: Kind

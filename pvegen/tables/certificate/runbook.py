@@ -1,4 +1,7 @@
-"""The runbooks' data for custom certificates."""
+"""The template values for custom certificates in the runbooks, the generated instructions for manual steps.
+
+`_build_values` is for setting up a cluster, and `_build_change_values` for going from an old description to a new one.
+"""
 
 from __future__ import annotations
 

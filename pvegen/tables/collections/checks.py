@@ -1,4 +1,8 @@
-"""Checks the objects declared in collections.toml, such as HA rules, notification targets and SDN zones."""
+"""Checks the objects declared in collections.toml, such as HA rules, notification targets and SDN zones.
+
+A collection is one kind of object, such as "sdn.zone". A `table` is one described object, and `here` is its position,
+such as ("sdn", "zone", 0). `since` and `until` are the Proxmox VE versions that introduced and removed a feature.
+"""
 
 from __future__ import annotations
 

@@ -14,6 +14,7 @@ from pvegen.tables.collections.checks_notification_limits import check_notificat
 
 # Severity and FieldMatcher in proxmox-notify.
 _SEVERITIES = ("info", "notice", "warning", "error", "unknown")
+# A condition of `match-field`, such as "exact:type=vzdump,replication".
 _FIELD = re.compile(r"(?P<method>exact|regex):(?P<field>[A-Za-z0-9_][A-Za-z0-9._-]*)=(?P<values>.*)")
 
 

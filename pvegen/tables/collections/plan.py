@@ -32,7 +32,7 @@ from pvegen.targets import Target
 
 # The shell functions for objects that refer to guests. They take the arguments of `want_after`.
 _GUEST_FUNCTIONS = {"ha.resource": "want_ha_resource", "ha.rule": "want_ha_rule", "replication": "want_replication"}
-# A missing prerequisite of these kinds refuses no run: those functions leave out whatever needs it.
+# A missing guest or HA resource does not stop the script. The functions above skip whatever depends on it.
 _GUEST_PREREQUISITES = ("guest/", "ha/resources.cfg/")
 
 
@@ -153,7 +153,11 @@ def _format_api_commands(collection: Collection, table: Any, view: View) -> tupl
 
 
 def _list_option_words(collection: Collection, table: Any, target: Target) -> list[str]:
-    """Return an object's options as `want_thing` takes them: [FIXED-OPTION... --] [whole PATH-KEY...] OPTION..."""
+    """Return an object's options as `want_thing` takes them: [FIXED-OPTION... --] [whole PATH-KEY...] OPTION...
+
+    An option is KEY=VALUE. A fixed one cannot be changed after the object is created. The word "whole" makes an update
+    pass all existing options again, except the PATH-KEYs, which are already in the API path.
+    """
     # Keys that are part of the API path are not passed as options.
     path_keys = [key for key in collection.keys if f"{{{key}}}" in collection.path]
     option_keys = [key for key in _list_specified_option_names(collection, table) if key not in path_keys]

@@ -1,4 +1,8 @@
-"""Imports the cluster objects that `pvegen/pve/collections.toml` defines, such as HA rules and SDN zones."""
+"""Imports the cluster objects that `pvegen/pve/collections.toml` defines, such as HA rules and SDN zones.
+
+A collection is one kind of object, such as "sdn.zone". The input ("facts") has the lines of a node's configuration
+files, each after the file's name, such as "sdn/zones.cfg vlan: lan". HIDDEN replaces a value that may be secret.
+"""
 
 from __future__ import annotations
 

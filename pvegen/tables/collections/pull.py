@@ -1,4 +1,7 @@
-"""How `pvegen pull` treats the objects of `pvegen/pve/collections.toml`."""
+"""How `pvegen pull` treats the objects of `pvegen/pve/collections.toml`.
+
+Pull copies changes that were made in the cluster into the description. `PullRules` documents the attributes.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ class CollectionRules(PullRules):
     DEFAULTS: ClassVar[Values] = {"ha.resource.state": None}
 
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
+        """Add the objects in a node's configuration files to `reading`, with names such as "sdn/zones.cfg/lan"."""
         import_section_config_objects(facts.lines["object"], reading.data)
 
         lines_by_file = group_lines_by_file(facts.lines["object"])
@@ -42,6 +46,7 @@ class CollectionRules(PullRules):
         reading.data["replication"] = [job for job in reading.data.get("replication", ()) if job["id"] not in removed]
 
     def normalize(self, key: str, value: Any) -> Any:
+        """Return a value in the form in which it is compared. None makes it equal to a missing key."""
         if key == "state" and value in _GUEST_STATES:
             return None
         if key in ("map", "dhcp-range"):

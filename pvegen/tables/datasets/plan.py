@@ -41,6 +41,7 @@ def _list_storage_datasets(view: View, node: NodeView) -> list[str]:
 
 
 def _plan_dataset(name: str, dataset: Dataset | None) -> dict[str, Any]:
+    """Returns a dataset's values. An "implied" one has no [[dataset]], and is only created if it is missing."""
     properties = []
     for key in PROPERTIES:
         value = getattr(dataset, key) if dataset else None

@@ -1,4 +1,4 @@
-"""Imports the ZFS datasets of the nodes from the "dataset" lines of their facts."""
+"""Imports the ZFS datasets from the lines that probe.sh prints on each node, such as "dataset tank/media atime off"."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from pvegen.tables.datasets.model import PROPERTIES, SIZE_UNITS
 
 
 def import_table(context: ImportContext) -> Notes:
-    """Adds a [[dataset]] for each variant of the nodes' datasets. The table `disks` comments on the others."""
+    """Adds a [[dataset]] for each dataset, or several if its properties differ between the nodes.
+
+    tables/disks/probe.py writes the comments on datasets that cannot be described.
+    """
     add_node_entries("dataset", {facts.node: _read_datasets(facts) for facts in context.nodes}, context.data)
     return {}
 

@@ -1,6 +1,12 @@
 """Imports a node's ZFS pools, thin pools, directories and ZFS ARC limit from the "disk" lines of its facts.
 
-`lines` are those facts, split into words. The first word is the topic.
+The facts are the lines that the probe, a shell script, has printed on the node. `lines` has them as lists of words,
+without "disk". The first word is the topic. Most topics are explained where they are read; the others are:
+
+- "arc BYTES": the ARC limit.
+- "lvmthin-host GROUP POOL HOST": the host that created a thin pool, which may be another node.
+- "zfs-extra POOL vdev|property|dataset NAME": a part of a pool that no key can describe.
+- "zfs-option NAME": an option of the kernel module.
 """
 
 from __future__ import annotations

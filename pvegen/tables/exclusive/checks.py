@@ -1,8 +1,7 @@
-"""Checks [exclusive]: its patterns, and the references that only contradict the description if a table is exclusive.
+"""Checks [exclusive], which makes scripts remove the undescribed objects of the tables that it lists.
 
-`CheckContext.report_undescribed_object` covers all other references.
-
-A plan removes the undescribed objects of an exclusive table, unless a pattern in `except` matches their name.
+A pattern in `except`, such as "user/*@pve", protects the matching objects. The description must not refer to an object
+that would be removed. `CheckContext.report_undescribed_object` checks most references, and this module the rest.
 """
 
 from __future__ import annotations

@@ -1,16 +1,23 @@
-"""Template values for the `exclusive` step, which finds deleted and undescribed objects, and removes them with a plan.
+"""Template values for the `exclusive` step, which removes cluster-wide objects that the description does not have.
 
-The values are the rules that `snippets/exclusive/model.awk` reads. The node makes all decisions, because only it
-knows the cluster's objects. An object is "deleted" if an applied description had it, which counts from format 3 on
-(`view.undoes_deletions`). Other undescribed objects are removed only if [exclusive] lists their table.
+An object is removed in two cases, once the user has confirmed the plan, which is the list of changes:
+
+1. It is "exclusive": [exclusive] lists its table.
+2. It is "deleted": an applied description had it. This needs the line `format = 3` (`view.undoes_deletions`).
+
+Only the node knows the cluster's objects, so it makes all decisions. Most values are lines, called rules, for its
+program snippets/exclusive/model.awk:
 
 - `maker`: the node that removes the objects.
 - `kinds`: the name prefixes of the exclusive objects, such as "user" for "user/anna@pve".
 - `sources`: the parts of the cluster's configuration that the node reads. In format 3, it reads all of them.
 - `definitions`: "exclusive KIND". Before format 3, also the rules for recognizing and removing such objects.
 - `exceptions`: "except PATTERN", for the objects that stay.
-- `described`: "described NAME", "wanted NAME OPTION VALUE" and "used NAME USER". A wanted value is the one that an
-  option has after the earlier steps, so that a plan can tell what will still be in use.
+- `described`: the rules that show which objects are still needed, such as:
+
+    described job/nightly               the description has this object
+    wanted job/nightly storage backup   after the earlier steps, the job's option `storage` has the value "backup"
+    used storage/backup [copies]        the table [copies] uses this object
 """
 
 from __future__ import annotations
@@ -68,7 +75,10 @@ def plan_exclusive_step(view: View) -> dict[str, Any]:
 
 
 def plan_basic_rules(view: View) -> dict[str, Any]:
-    """Return the part of those values that counts for the checksum of a build, which must stay as released."""
+    """Return the template values without the additions of `plan_exclusive_step`.
+
+    The checksum of a build includes this result, so it must stay the same as in earlier releases.
+    """
     description = view.description
     tables = description.exclusive.object_tables
     if not tables and not view.undoes_deletions:
@@ -132,7 +142,10 @@ def _has_described_sdn(description: Description) -> bool:
 
 
 def _list_needed_kinds(tables: tuple[str, ...]) -> list[RemovalKind]:
-    """Return the kinds of these tables, those that share their prefix, and their parts, in the order of removal."""
+    """Return the kinds of objects that the node must know for these tables, in the order of removal.
+
+    They include all kinds with the same name prefix, the tokens of users, and the permissions on pools.
+    """
     kinds = rules.list_kinds()
     prefixes = {kind.prefix for kind in kinds if kind.table in tables}
     if "user" in tables:

@@ -3,6 +3,9 @@
 The first plan after an import must remove nothing. A plan removes the undescribed objects of exclusive tables, and
 the undescribed "recorded" objects: those that an applied script has described. An exception is a pattern in `except`
 that protects objects by name, such as "user/anna@pve" or "member/GROUP:USER".
+
+`Facts` has the configuration that was collected from one node. `data` is the TOML data of the new description, and
+`view` is that description after validation.
 """
 
 from __future__ import annotations
@@ -60,6 +63,7 @@ def _add_exclusive_table(context: ImportContext) -> list[str]:
     notes = [import_message("exclusive_tables")]
     collected = {name for node in context.nodes for name in node.lines[HOST_TABLE]}
     host_tables = [table for name, table in _HOST_TABLES.items() if name in collected]
+    # Facts from an older probe lack the records of applied settings, and their logins are not made exclusive.
     if all(node.has_records for node in context.nodes):
         tables += host_tables
         exceptions.update(map(make_host_pattern, _list_undescribed_logins(context.nodes, data, view, host_tables)))
@@ -176,8 +180,8 @@ def _list_undescribed_logins(
 def _describe_local_groups(facts: Facts, data: dict[str, Any], realms: Mapping[str, RealmSource]) -> None:
     """Give `groups` to the users who lack it because a realm adds them to other groups.
 
-    With exclusive groups, the key leaves the realm's groups alone, and a user without it would leave the others. It is
-    not given to a user whose logins replace all groups.
+    If groups are exclusive, a user without that key would be taken out of all local groups, and the key does not affect
+    the realm's groups. A user is skipped if each OpenID login replaces all of the user's groups.
     """
     local_groups = {group["name"] for group in data.get("group", ()) if not is_filled_by_realm(group["name"], realms)}
     memberships = [(group, members) for group, members in _list_groups(facts) if group in local_groups]

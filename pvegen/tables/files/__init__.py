@@ -8,6 +8,7 @@ from pvegen.describe.model.declarations import declare_table_array
 from pvegen.tables.files.model import File, declare_values_key
 from pvegen.tables.keys import Deletion, Outline, TableKeys, UndoStep
 
+# A test applies these entries, deletes them, and checks that the next apply undoes them.
 _EXAMPLE = r"""
 [[file]]
 path = "/etc/apt/apt.conf.d/90retries"
@@ -36,6 +37,7 @@ class Keys(TableKeys):
     file: tuple[File, ...] = declare_table_array(File, "Files and directories on the nodes.")
     values: Any = declare_values_key("Values that `{{ name }}` stands for in a `[[file]]` with `template = true`.")
 
+    # The script steps "apt-files" and "files" undo a deleted [[file]]. tables/keys.py explains the fields.
     OUTLINE = Outline(
         deletions=(Deletion("file", "undone", example=_EXAMPLE), Deletion("values", "stays")),
         undo_steps=(UndoStep("apt", "apt-files"), UndoStep("host", "files")),

@@ -17,9 +17,9 @@ from pvegen.tables.files.model import File
 from pvegen.tables.files.template import PLACEHOLDER, collect_values, fill_lines, get_placeholder_name
 
 _CRON_PATH = re.compile(r"/etc/crontab|/(etc/cron\.d|var/spool/cron)/.+")
-# The statements that PLACEHOLDER does not reject. "%{%Y}" is no Jinja.
+# A Jinja statement such as "{%if". One with a space, "{% if", is already an error. "%{%Y}" is not Jinja.
 _JINJA_STATEMENT = re.compile(rb"\{%(?!-?[ \t])[-+]?\s*(?:end)?(?:if|elif|else|for|set|raw|include|block|macro)\b")
-# The shell has "${#name}", and Zabbix has "{#NAME}".
+# The "{#" that starts a Jinja comment, but not the shell's "${#name}" or Zabbix's "{#NAME}".
 _JINJA_COMMENT_START = re.compile(rb"(?<!\$)\{#(?![\w.]*\})")
 
 
@@ -80,7 +80,7 @@ def _list_literal_texts(here: Path, file: File) -> Iterator[tuple[Path, str]]:
 
 
 def _check_unfilled_names(context: CheckContext, texts: Iterator[tuple[Path, str]], values: dict[str, str]) -> None:
-    """Check that these texts have none of our names in braces. Other braces may be meant for another program."""
+    """Warn about a known placeholder, such as "{{ node.name }}", in these texts. Others may be for another program."""
     for place, text in texts:
         for name in map(get_placeholder_name, PLACEHOLDER.finditer(text.encode())):
             if name in values:

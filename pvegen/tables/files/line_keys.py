@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+# The indentation and an optional "#", ";" or "//", such as the "# " of "# Port 22".
 _COMMENT_SIGN = re.compile(r"[ \t]*(?:(?:[#;]+|//)[ \t]*(?=.))?")
 # The first name in a regular expression such as "^#?\s*net\.ipv4\s*=".
 _NAME_IN_PATTERN = re.compile(r"(?:\\s|\[\[:\w+:\]\]|[^\w/])*((?:[\w/-]|\\\.|\.(?![*+]))*)")

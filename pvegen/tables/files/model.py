@@ -13,6 +13,7 @@ from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile, reject_pr
 
 # systemd writes some characters of a unit's name as \xHH (systemd-escape(1)).
 _ESCAPE = r"\\x[0-9a-f]{2}"
+# One component of a path, other than "." and "..".
 _NAME = rf"(?!\.\.?(?:/|$))(?:[A-Za-z0-9_@+=,:.-]|{_ESCAPE}){{1,100}}"
 # The control characters, apart from the tab.
 _CONTROL = r"[\x00-\x08\x0a-\x1f\x7f]"

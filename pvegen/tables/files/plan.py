@@ -1,4 +1,8 @@
-"""Plans the steps for [[file]]: "apt-files" before the packages are installed, and "files" for all other paths."""
+"""Plans the steps for [[file]]: "apt-files" before the packages are installed, and "files" for all other paths.
+
+Each step is a shell template with the values from this module. An entry is one [[file]]. A node keeps a record of each
+applied entry in its "store", so that a later script can undo the entries that were deleted from the description.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
         return []
 
     values = _plan_values("files", files, target, collect_values(view, node))
+    # With this flag, the script checks that the firewall leaves the SSH port open.
     values["has_firewall"] = bool(view.description.firewall.management)
     if any(file.path == "/etc/issue" for file in files):
         # The service pvebanner overwrites this file.
@@ -74,7 +79,7 @@ def _precedes_packages(file: File) -> bool:
 
 
 def _plan_values(snippet: str, files: list[File], target: Target, placeholders: dict[str, str]) -> dict[str, Any]:
-    """Return the values of either step. `kept` lists the node's records that are still described, and not undone."""
+    """Return the values of either step. The script undoes each record of that step that `kept` does not list."""
     planned = []
     identifiers: set[str] = set()
     for file in files:
@@ -101,13 +106,16 @@ def _list_validated_files(planned: list[dict[str, Any]], program: str) -> list[d
 
 
 def _list_record_keys(file: File) -> list[str]:
-    """Return the keys under which a node's store records the entry; see snippets/files/undo.host.sh."""
+    """Return the keys under which a node's store records the entry; see snippets/files/undo.host.sh.
+
+    "PATH|due" notes that the entry's command `run` has yet to succeed, and "PATH|run" that it has run.
+    """
     keys = [f"{file.path}|lines" if file.lines else file.path]
     return [*keys, f"{file.path}|due", f"{file.path}|run"] if file.run else keys
 
 
 def _name_functions(file: File, taken: set[str]) -> str:
-    """Return the last part of the names of an entry's shell functions. Earlier entries have `taken` some."""
+    """Return a suffix for an entry's shell functions that is not yet `taken`, such as "etc_motd" for /etc/motd."""
     identifier = re.sub("[^a-z0-9]+", "_", file.path[1:].lower())
     while identifier in taken:
         identifier += "_"
@@ -167,7 +175,11 @@ def _get_default_mode(file: File, target: Target) -> str:
 
 
 def _name_follow_up(file: File, target: Target) -> str:
-    """Return the unit to reload after a change, or an action that the shell function reload_after_files explains."""
+    """Return what the shell function reload_after_files does after the file has changed, or "" for nothing.
+
+    "UNIT" reloads that unit. "daemon-reload" reloads systemd, and "daemon-reload+UNIT" also restarts the unit.
+    "initramfs" and "boot-entries" rebuild those boot files.
+    """
     if file.directory:
         return ""
     if file.restart or get_configured_unit(file.path):

@@ -1,4 +1,8 @@
-"""The risks of changes to [[file]]."""
+"""The risks of changes to [[file]].
+
+An edit is one changed key or entry, with a path such as ("file", 0, "mode") or ("values",). `was` and `now` are its old
+and new value, and `steps` are the steps of the node scripts that it changes.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,7 @@ _LOGIN_PATHS = ("/etc/pam.", "/etc/security/", "/etc/nsswitch.conf")
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
-    """Returns the changed steps for an edit of an entry, or of the values for templates."""
+    """Returns the changed steps with their risks, or None if the default risks apply."""
     if edit.path[0] != "file":
         return [step._replace(risk=_assess_values(edit, step.node, step.risk)) for step in edit.steps]
     if _leaves_attribute_unchanged(edit):

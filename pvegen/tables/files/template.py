@@ -7,7 +7,7 @@ import re
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.tables.files.model import File
 
-# Any other "{{", or the start of a Jinja statement, matches without a name.
+# Matches "{{ node.name }}". Any other "{{", and Jinja's "{% ", match without a name, so that they can be reported.
 PLACEHOLDER = re.compile(rb"\{\{[ \t]*(?P<name>[A-Za-z0-9_.-]{1,60})[ \t]*\}\}|(?:\{\{|\{%-?[ \t])[ -~]{0,30}")
 
 

@@ -1,6 +1,7 @@
-"""Checks that no entry is too deep below a directory that the description gives to a user.
+"""Checks that no [[file]] is two or more levels below a directory that the description gives to a user.
 
-A node refuses such an entry (`need_replaceable`), but only once the directory exists, which is halfway through `apply`.
+For /home/anna/bin/tool, anna could replace `bin` with a link, and so redirect what root writes. A node refuses such an
+entry too, but only once the directory exists, which is halfway through `apply`.
 """
 
 from __future__ import annotations

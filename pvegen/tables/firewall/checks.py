@@ -273,7 +273,7 @@ def _check_logins_pass(context: CheckContext, number: int) -> None:
         (("node", number, "firewall"), description.node[number].firewall.rule),
         (("firewall",), description.firewall.rule),
     ]
-    # Before format 3, `allow` precedes the rules.
+    # In a description with `format` 1 or 2, where `undoes_deletions` is false, the ports of `allow` precede the rules.
     first_ports = () if context.view.undoes_deletions else description.firewall.allow or ()
     if any(port.protocol == "tcp" and port.first <= 22 <= port.last for port in first_ports):
         return

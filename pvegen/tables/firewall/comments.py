@@ -1,4 +1,8 @@
-"""Adds the comments in cluster.fw and host.fw to the tables that `pvegen import` or `pvegen pull` has read."""
+"""Adds the comments in cluster.fw and host.fw to the tables that `pvegen import` or `pvegen pull` has read.
+
+`facts` has the lines that the probe, a shell script, has printed on a node. `cluster` is the TOML data of [firewall],
+and `nodes` has that of each [node.firewall], by node name.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +16,7 @@ from pvegen.tables.firewall.parsing import Data, read_line
 # The facts about cluster.fw have this in place of a node's name.
 _CLUSTER = "-"
 # The node, the section's header, the line within it if any, and the comment (print_firewall_comments in the probe).
+# Examples are "pve1 [RULES] IN ACCEPT -p icmp # monitoring" and "- [IPSET office] # second floor".
 _FACT = re.compile(r"(\S+) (\[[^]]*\]) ?([^#]*?) ?# ?(.+)")
 
 

@@ -1,7 +1,11 @@
 """Finds the firewall's networks, ports, rules and objects that a new description no longer has.
 
-Each gets a fate. It stays, unless the description has format 3 or [exclusive] lists "firewall". Then the next plan
-removes it, unless `except` matches its name. `needs_format_3` marks those that stay only because of an older format.
+The `fate` of each says what happens to it in the cluster:
+
+- REMOVED: the next plan, the list of changes that the user confirms, removes it. That requires the line `format = 3` in
+  the description (`view.undoes_deletions`), or "firewall" among the tables of [exclusive].
+- EXCEPTED: it would be removed, but a pattern in `except` of [exclusive] protects it.
+- STAYS: it stays in effect. `needs_format_3` is true if only the description's older format is the reason.
 """
 
 from __future__ import annotations
@@ -57,10 +61,14 @@ def _list_dropped_management_networks(old: View, new: View) -> Iterator[DroppedO
 
 
 def _list_dropped_ports(old: View, new: View) -> Iterator[DroppedObject]:
-    """Yield the ports that stay open without the key `allow`. With it, and in format 3, any apply closes them."""
+    """Yield the ports that stay open although they have left `allow`.
+
+    There are none in format 3, or if the key `allow` is still set, because every apply then closes the other ports.
+    """
     if _undoes_deletions(new):
         return
     step_values = plan_firewall_step(new)
+    # The step writes rules only if the management IP set has members.
     manages_rules = bool(step_values["members"])
     lists_all_ports = step_values["are_all"]
     if manages_rules and lists_all_ports:

@@ -6,6 +6,8 @@ A rule that starts with "|" is disabled. snippets/firewall/model.awk reads the l
 - "@complete": the section lists all of its entries.
 - "@exclusive", "@undo": a plan removes all undescribed objects, or those that an applied description had.
 - "@except PATTERN": the matching objects stay.
+
+`scope` is "dc/" (datacenter) for Proxmox VE 8 and later, and otherwise "".
 """
 
 from __future__ import annotations

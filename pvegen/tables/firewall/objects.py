@@ -1,4 +1,8 @@
-"""Lists the firewall's objects by their names in plans."""
+"""Lists the firewall's objects by their names in plans.
+
+A plan is the list of changes that the user confirms. It has names such as "firewall/alias/office", or
+"firewall/rule/IN_ACCEPT_-p_icmp" for a rule.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,8 @@ class FirewallObject(NamedTuple):
 def list_firewall_objects(description: Description, owners: Description) -> Iterator[FirewallObject]:
     """Yield the firewall objects of a description, named as in snippets/firewall/merge.awk.
 
-    The rules of a group or node that `owners` lacks are not listed: they go, or stay, with it.
+    `owners` is the same description, or a newer one. The rules of a group or node that `owners` lacks are not listed,
+    because they are removed or kept together with that group or node.
     """
     firewall = description.firewall
     node_names = {node.name for node in owners.node}
@@ -64,7 +69,8 @@ def _list_rule_objects(prefix: str, rules: tuple[FirewallRule, ...]) -> Iterator
 def list_object_lines(view: View) -> Iterator[str]:
     """Yield the names of the described networks, ports, rules and objects, as a node records them.
 
-    "all PREFIX" stands for a list that is described completely; see pvegen/compose/described_objects.py.
+    With that record, a later script can tell which objects were deleted from the description. The line "all PREFIX"
+    says that the objects with this prefix are described completely; see pvegen/compose/described_objects.py.
     """
     description = view.description
     if description.firewall.enable is False:
@@ -77,6 +83,7 @@ def list_object_lines(view: View) -> Iterator[str]:
     yield FIREWALL
     for network in list_management_networks(view):
         yield f"firewall/ipset/management/{network}"
+    # With `format = 3` in the description (`undoes_deletions`), a missing `allow` means an empty list.
     if description.firewall.allow is not None or view.undoes_deletions:
         yield f"all {_OPEN_PORTS}/"
     for line in list_allowed_lines(description.firewall):

@@ -1,4 +1,4 @@
-"""Parses the lines of cluster.fw and host.fw, as the probe has printed them."""
+"""Parses the lines of Proxmox VE's firewall files, cluster.fw and host.fw, that were collected from a node."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from pvegen.tables.firewall.lines import RULE_OPTIONS
 Data = dict[str, Any]
 Sections = dict[str, list[str]]
 
+# A section's header, such as "[RULES]" or "[IPSET office]".
 _HEAD = re.compile(r"\[(\w+)(?:\s+([^\] ]+))?\]")
 _NETWORK = re.compile(r"[0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*/[0-9]+")
 _RULE_KEYS = {option.lstrip("-"): key for key, option in RULE_OPTIONS.items()} | {"proto": "proto"}
@@ -64,7 +65,11 @@ def parse_rule(line: str) -> Data:
 
 
 def read_line(header: str, line: str) -> tuple[str, Data]:
-    """Return the name of a section, and the rule or the name of the alias in one of its lines, which may be empty."""
+    """Return the name of a section, and the keys that identify one of its lines.
+
+    For example, "[ALIASES]" and "office 10.0.5.0/24" give ("aliases", {"name": "office"}). A rule gives all its keys,
+    and an empty line none.
+    """
     sections = parse_sections([header, line])
     if not sections:
         return "", {}
@@ -78,9 +83,9 @@ def read_line(header: str, line: str) -> tuple[str, Data]:
 
 
 def _merge_own_groups(line: str) -> str:
-    """Read the group that has the ports of `allow` since format 3 as a part of the group that had them before.
+    """Rename the security group "pvegen-allow" to "pvegen", in a header and in a rule that refers to the group.
 
-    That is, "pvegen-allow" becomes "pvegen" in a group's header and in a rule that refers to the group.
+    Scripts put the ports of the key `allow` into either group, depending on the description's `format`.
     """
     return re.sub(rf"(?i)^([\[|]?group\s+){ALLOW_GROUP}(?![-\w])", rf"\g<1>{OWN}", line)
 

@@ -2,6 +2,9 @@
 
 `OWN` is "pvegen": the name of the security group with those rules, and of the IP set of the nodes' addresses. A
 "line" has the syntax of cluster.fw. `scope` is "dc/" if the target writes that before the name of an IP set.
+
+`view.undoes_deletions` is true if the description has `format = 3`. The ports of ACME and of the key `allow` then have
+a second security group, which follows the described rules. In older formats, they are in `OWN`.
 """
 
 from __future__ import annotations
@@ -100,6 +103,7 @@ def plan_firewall_step(view: View, target: Target | None = None) -> dict[str, An
     described += list_removal_lines(view)
 
     return {
+        # The node that applies the step for the whole cluster.
         "maker": view.nodes[0].name,
         "members": list_management_networks(view),
         "rules": [rule.format_argument() for rule in rules],

@@ -3,6 +3,9 @@
 `cluster` and `hosts` have the lines of these files by section. Scripts add some entries by themselves, which are not
 imported: the nodes' addresses, and the rules for the cluster's traffic in the security group "pvegen" (`OWN`). That
 group also has the ports of the key `allow`. `skipped` collects a text for each entry that cannot be imported.
+
+`Facts` has the configuration that was collected from one node, and `data` is the TOML data of the new description.
+`validate(data)` returns its errors and its `view`, from which plan.py computes the entries that scripts add.
 """
 
 from __future__ import annotations
@@ -180,7 +183,10 @@ def _read_aliases(cluster: Sections) -> dict[str, str]:
 
 
 def _move_foreign_rules(cluster: Sections, own_rules: list[str]) -> None:
-    """Move the rules that no key gives from the group pvegen to the top of the rules. Format 3 would remove them."""
+    """Move the manually added rules of the group pvegen to the top of the cluster's rules, so that they are imported.
+
+    With `format = 3` in the description (`view.undoes_deletions`), scripts would remove them from that group.
+    """
     section = f"group {OWN}"
     if not _is_own_group_used(cluster):
         cluster.pop(section, None)
@@ -351,7 +357,10 @@ def _drop_dependent_rules(rule_lists: Sequence[_RuleList], own_rules: list[Data]
 
 
 def _may_override(earlier: Data, later: Data) -> bool:
-    """Return whether their order may matter. It covers all that find_precedence in effects.awk finds on a node."""
+    """Return whether the order of two rules may matter.
+
+    It must be true whenever the node's own test, find_precedence in effects.awk, finds that one overrides the other.
+    """
     types = {earlier["type"], later["type"]}
     are_enabled = earlier.get("enable", True) and later.get("enable", True)
     return bool(are_enabled and earlier["action"] != later["action"] and (len(types) == 1 or "group" in types))

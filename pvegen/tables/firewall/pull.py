@@ -1,6 +1,7 @@
 """How `pvegen pull` treats the firewall of the cluster and of its nodes.
 
-`PullRules` documents the attributes and methods. A rule has no name, so its line in cluster.fw identifies it.
+Pull copies changes that were made in the cluster into the description. `PullRules` documents the attributes and
+methods. A rule has no name, so it is named after its line in cluster.fw: "firewall/rule/IN_ACCEPT_-p_icmp".
 """
 
 from __future__ import annotations
@@ -31,13 +32,14 @@ class FirewallRules(PullRules):
 
     TABLES = (_FIREWALL, _NODE_FIREWALL, *_OBJECTS, *pull_new_access.RULES)
     ORDERED = pull_new_access.RULES
-    # No value means the same as the absence of these keys.
+    # The default of these keys is None: a missing key differs from every value that the key can have.
     DEFAULTS: ClassVar[Values] = dict.fromkeys(
         ["firewall.ebtables", "firewall.enable", *(f"{_NODE_FIREWALL}.{key}" for key in NodeFirewall.KEYS)]
     )
     ALWAYS_APPLIED = ("firewall.allow",)
 
     def read(self, facts: Facts, view: View, target: Target, reading: Reading) -> None:
+        """Add the tables for cluster.fw and each host.fw to `reading`. `facts` has the lines of these files."""
         table, unreadable_keys = read_cluster_firewall(facts, view)
         reading.data[_FIREWALL] = table
         reading.unknown_keys[_FIREWALL] = unreadable_keys
@@ -53,6 +55,7 @@ class FirewallRules(PullRules):
         reading.data["node"] = [{"name": name, _FIREWALL: node_table} for name, node_table in nodes.items()]
 
     def adapt_entries(self, entries: list[Entry], description: Description) -> Iterator[Entry]:
+        """Give each entry its name and the name of its parent, and omit duplicate rules and empty tables."""
         names: dict[Path, str] = {}
         by_name: dict[str, Entry] = {}
         for entry in entries:

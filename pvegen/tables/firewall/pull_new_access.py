@@ -1,4 +1,8 @@
-"""Names the firewall changes of `pvegen pull` that may let in more connections, each with its value."""
+"""Names the firewall changes of `pvegen pull` that may let in more connections, each with its value.
+
+`old` and `new` have the description's firewall tables before and after the pull, by names such as
+"firewall/alias/office". `Entry.values` has the TOML keys of one table.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,7 @@ _STRICT_VALUES: dict[str, tuple[Any, ...]] = {
 
 
 def list_new_access(old: Mapping[str, Entry], new: Mapping[str, Entry]) -> Iterator[str]:
-    """Yield a line for each difference between the entries of two firewalls, unless it is known to be no widening."""
+    """Yield a line for each difference between two firewalls, unless it is known to allow no further connection."""
     for name, entry in {**old, **new}.items():
         before = old[name].values if name in old else {}
         after = new[name].values if name in new else {}

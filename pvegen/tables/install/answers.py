@@ -64,6 +64,7 @@ def _build_answer_file_global_section(
     }
 
     # Powering off prevents a second installation from the same medium. The 8.3 installer lacks this option.
+    # `answer_keys` is the separator in the installer's keys. It is "_" only for the target that includes 8.3.
     has_reboot_mode = target.release["answer_keys"] == "-"
     if has_reboot_mode:
         section["reboot-mode"] = "power-off"

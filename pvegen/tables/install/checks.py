@@ -1,4 +1,8 @@
-"""Checks that the installer gets all the settings that it requires and none that it rejects."""
+"""Checks that the installer gets all the settings that it requires and none that it rejects.
+
+A target's `answers_from` and `pins_nics_from` are the first installer versions that support pvegen's answer files and
+fixed NIC names, or "" if none does. `node.main.keep` means that the description leaves the node's address as it is.
+"""
 
 from __future__ import annotations
 

@@ -1,9 +1,18 @@
-"""Template values for the `datacenter` and `backup` steps.
+"""Converts [datacenter] and [[backup]] to the values for two steps of a node's script, which are shell templates.
 
-- `maker`: the node that applies the step for the whole cluster.
-- `since`: the minimum Proxmox VE version that the script must check, if any.
-- `words`: the options. KEY=VALUE sets one, KEY+=PARTS keeps its other parts, and KEY?=VALUE is only for a new object.
-- `has_names`: whether the jobs are in jobs.cfg. Older versions have them in vzdump.cron, without IDs.
+Both steps get:
+
+- `maker`: the node that applies the step for the whole cluster. The other nodes only compare.
+- `since`: the minimum Proxmox VE version that the script must check, or "".
+
+Options are passed to the shell code as `words`, whose operator says how to apply them:
+
+    storage=backup           sets the option
+    migration+=type=secure   sets one part of an option that has several, and keeps its other parts
+    compress?=zstd           sets the option only when the job is created
+
+`view.undoes_deletions` is true if the description has the line `format = 3`. Deleting a key such as a job's `days` then
+resets that setting. With `format` 1 or 2, the cluster keeps the old value.
 """
 
 from __future__ import annotations
@@ -23,7 +32,8 @@ from pvegen.targets import Target
 
 
 def plan_job_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
-    """Yield the steps of the tables that the description has. The first node also unsets the keys of a deleted one."""
+    """Yield the steps `datacenter` and `backup`, if the node's script needs them."""
+    # The first node may need the step even without [datacenter], to unset the options that were deleted with it.
     if view.description.datacenter.list_explicit_keys() or (view.undoes_deletions and node is view.nodes[0]):
         yield Step("datacenter", "datacenter", plan_datacenter_step(view, target))
     if view.description.backup:
@@ -51,7 +61,8 @@ def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:
 def _format_datacenter_options(options: Datacenter, keys: list[str]) -> list[str]:
     """Return the datacenter.cfg options as arguments for the shell function `want_thing`, which applies them.
 
-    A property string includes only the properties that the description specifies.
+    Keys for parts of the same option are joined: `next_id_lower` and `next_id_upper` give
+    "next-id+=lower=1000,upper=2000".
     """
     assignments: dict[str, str] = {}
     parts: dict[str, list[str]] = {}
@@ -66,7 +77,11 @@ def _format_datacenter_options(options: Datacenter, keys: list[str]) -> list[str
 
 
 def plan_backup_jobs_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """Return the template values for the script step that sets up the backup jobs."""
+    """Return the template values for the script step that sets up the backup jobs.
+
+    - `has_names`: whether the jobs are in jobs.cfg. Older versions have them in vzdump.cron, without IDs.
+    - `storages`: the storages to which this node writes backups, and which the script therefore checks.
+    """
     jobs = view.description.backup
     has_names = not target_lacks_feature(target, pve_datacenter.NAMED_JOBS_SINCE)
     introduced = [
@@ -111,16 +126,23 @@ def _format_weekdays(job: Backup) -> str:
 
 
 def _format_schedule(job: Backup, view: View) -> str:
-    """Return the schedule option of a job in jobs.cfg. Before format 3, a time without days keeps the existing days."""
+    """Return the schedule option of a job in jobs.cfg, such as "schedule=mon,sat 21:00"."""
     if job.schedule is not None:
         return f"schedule={job.schedule}"
     if job.days is None and not view.undoes_deletions:
+        # This sets the time, and keeps the days of an existing job.
         return f"schedule+={job.time}"
     return "schedule=" + f"{_format_weekdays(job)} {job.time}".lstrip()
 
 
 def _plan_jobs_cfg_backup_job(job: Backup, view: View, target: Target) -> dict[str, Any]:
-    """Return the template values for a backup job in jobs.cfg."""
+    """Return the template values for a backup job in jobs.cfg.
+
+    - `names_guests`: the job lists guest IDs, so the script must leave out the guests that have been deleted.
+    - `may_ignore_mailto`: the script adds a note if the job's existing notification mode ignores `mailto`.
+    - `is_for_all_guests`: an existing job must lose its list of guests or its pool. The template tests only whether
+      this value is defined.
+    """
     words = [
         _format_schedule(job, view),
         f"storage={job.storage}",
@@ -149,7 +171,7 @@ def _plan_vzdump_cron_job(job: Backup, target: Target) -> dict[str, Any]:
     words += _format_job_options(job, target)
 
     # All releases that use vzdump.cron accept maxfiles, but only 6.4 accepts prune-backups.
-    # The retention is the last word.
+    # So use maxfiles if `keep_last` alone gives the retention, which _format_job_options has put last.
     simple_retentions = (f"prune-backups+=keep-last={job.keep_last}", "prune-backups=keep-all=1")
     if job.keep_last is not None and words[-1] in simple_retentions:
         words[-1] = f"maxfiles={job.keep_last}"

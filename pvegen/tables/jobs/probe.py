@@ -1,6 +1,9 @@
 """Imports datacenter.cfg as [datacenter], and the backup jobs as [[backup]].
 
 An `ImportedTable` has the TOML table, and in `left` the options that are left out, which become comments.
+
+`facts.lines` has a node's datacenter.cfg under "option", its jobs.cfg under "job", and its vzdump.cron under "cron". A
+value is "harmless" if it cannot hold a credential. Any other value is not imported.
 """
 
 from __future__ import annotations
@@ -31,6 +34,7 @@ from pvegen.tables.access.probe import import_realm_sync_jobs, import_realms
 from pvegen.tables.jobs.model import Backup, Datacenter
 from pvegen.targets import Target
 
+# Optional weekdays, the hour and the minute: "mon..fri 21:00" in jobs.cfg, and "1-5 21:00" for vzdump.cron.
 _SIMPLE_EVENT = re.compile(r"(?:([a-z.,]+) )?([0-9]{1,2}):([0-9]{2})")
 _CRON_SCHEDULE = re.compile(r"(?:([a-z0-9,-]+) )?([0-9]{1,2}):([0-9]{2})")
 # The keys of [[backup]], by the name of their option.

@@ -1,6 +1,8 @@
 """How `pvegen pull` treats the datacenter options and backup jobs.
 
-`PullRules` documents the attributes and methods. A "dialog" is a form of the Proxmox VE web interface.
+Pull copies changes that were made in the cluster into the description. `PullRules` documents the attributes and
+methods. A "dialog" is a form of the Proxmox VE web interface. `facts.lines` has a node's datacenter.cfg under "option",
+its jobs.cfg under "job", and its vzdump.cron under "cron".
 """
 
 from __future__ import annotations
@@ -23,7 +25,7 @@ _SCHEDULE = ("time", "schedule", "days")
 
 
 class JobRules(PullRules):
-    """The rules for [datacenter] and [[backup]]. The jobs in vzdump.cron have no identity, and are not compared."""
+    """The rules for [datacenter] and [[backup]]. The jobs in vzdump.cron have no ID, and are not compared."""
 
     TABLES = ("datacenter", "backup")
     ALTERNATIVES = (_SCHEDULE, ("guests", "pool", "exclude"))
@@ -58,6 +60,7 @@ class JobRules(PullRules):
                 reading.hidden_options["datacenter"].add(name)
 
     def respell(self, values: Values, described: Values) -> Values:
+        """Express a job's schedule with the same keys as the `described` job: `schedule`, or `time` and `days`."""
         if "schedule" in described and "time" in values:
             return _replace_schedule(values, {"schedule": _join_schedule(values)})
         if "schedule" not in described and (parts := split_calendar_event(values.get("schedule", ""))):
@@ -74,6 +77,7 @@ class JobRules(PullRules):
         return key == "notification_mode" and (old.get(key, "auto"), new.get(key)) == ("auto", effect)
 
     def list_obsolete_keys(self, edited: Values, now: Values) -> Iterator[str]:
+        """Yield the keys that no longer fit the `edited` job. `now` is the same job in the cluster."""
         yield from list_unstorable_retention(edited, now)
         if edited.get("schedule"):
             yield "days"
@@ -84,8 +88,9 @@ class JobRules(PullRules):
 def _drop_deleted_guests(jobs: list[Values], facts: Facts, view: View, reading: Reading) -> None:
     """Remove the deleted guests from the jobs' lists, and note the exclusions that may be of a deleted guest.
 
-    A guest that is deleted without "purge" stays in its jobs, which then fail, or skip the next guest with its ID.
-    The facts have the form "job/ID VMID" or "job/ID:exclude VMID".
+    A guest that is deleted without "purge" stays in its jobs, which then fail, or skip the next guest with its ID. The
+    node reports a guest as "lost" if it is known to be deleted or replaced, and as "doubtful" if it may be. Each line
+    is "job/ID VMID" or "job/ID:exclude VMID".
     """
     lost = set(facts.lines["lost-guest"])
     doubtful = set(facts.lines["doubtful-guest"])

@@ -1,6 +1,8 @@
 """The risks of the keys of [[backup]] and [datacenter] that delete data or change access.
 
 An edit's path is ("backup", NUMBER[, KEY]) or ("datacenter", KEY). `KEEP` has the retention keys, such as `keep_last`.
+
+`edit.was` and `edit.now` are the old and the new value of the key. For an added job, `edit.now` is the job's ID.
 """
 
 from __future__ import annotations
@@ -11,7 +13,7 @@ from pvegen.tables.edit import Edit
 
 
 def refine_risk(edit: Edit) -> dict[Risk, Risk]:
-    """Returns the risk that replaces the general one of cluster-wide settings, if there is one."""
+    """Returns {default risk: more specific risk} for an edit, or {} if the default risk applies."""
     risk = _assess_job(edit) if edit.path[0] == "backup" else _assess_datacenter_option(edit)
     return {Risk.CLUSTER_WIDE: risk} if risk else {}
 

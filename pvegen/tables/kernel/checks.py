@@ -39,7 +39,8 @@ _SYSCTL_MODULES = {
     "net.sctp.": "sctp",
     "sunrpc.": "sunrpc",
 }
-# The values that pve-firewall sets every ten seconds (apply_ruleset in PVE::Firewall). None is one from host.fw.
+# The values that pve-firewall sets every ten seconds (apply_ruleset in PVE::Firewall). None means that the value
+# depends on host.fw.
 FIREWALL_SYSCTLS = {
     "net.bridge.bridge-nf-call-iptables": "1",
     "net.bridge.bridge-nf-call-ip6tables": "1",

@@ -47,7 +47,11 @@ def get_parameter_name(parameter: str) -> str:
 
 
 def get_parameter_selector(parameter: str) -> str:
-    """Returns what a parameter replaces: all of its name, or only an identical one if such parameters add up."""
+    """Returns a text that is equal for parameters that replace each other.
+
+    That is usually the name: "iommu" for "iommu=pt". For parameters that add up, such as "console=tty0", it is the
+    whole parameter.
+    """
     name = get_parameter_name(parameter)
     return parameter if name in _CUMULATIVE else name
 

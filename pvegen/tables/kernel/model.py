@@ -16,6 +16,7 @@ MODULES_FILE = "/etc/modules-load.d/pvegen.conf"
 MODPROBE_FILE = "/etc/modprobe.d/zz-pvegen.conf"
 SYSCTL_FILE = "/etc/sysctl.d/zz-pvegen.conf"
 
+# NAME or NAME=VALUE, such as "iommu=pt".
 # These characters mean nothing to the shell within quotes, to GRUB's script language, or to modprobe.
 _SETTING = "[A-Za-z0-9][A-Za-z0-9_.-]*(?:=[A-Za-z0-9_.,:=/@+!-]*)?"
 _SYSCTL_TEXT = "[!-~]+(?:[ \t]+[!-~]+)*"

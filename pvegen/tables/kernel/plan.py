@@ -25,6 +25,7 @@ from pvegen.tables.kernel.model import ALT_GRUB_DEFAULTS, GRUB_DROP_IN, MODPROBE
 from pvegen.targets import Target
 
 _HEADING = "# Written by pvegen. To change it, edit the cluster's description.\n"
+# Shell code for GRUB's defaults, which deletes the replaced parameters and appends the described ones.
 # The package scripts of GRUB read these files too, and would copy the result into /etc/default/grub. The lines start
 # with "export", so that programs which edit the assignments in that file leave them alone.
 _GRUB_SETTINGS = """\
@@ -93,8 +94,10 @@ def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
             {
                 "key": key,
                 "value": setting.value,
+                # The key belongs to a network interface that the script configures, and that may not exist yet.
                 "is_of_described_interface": get_sysctl_interface(key) in interfaces,
                 "is_set_by_firewall": key in FIREWALL_SYSCTLS and FIREWALL_SYSCTLS[key] != setting.value,
+                # The kernel may overwrite these other keys when this one changes.
                 "resets": [other for other in settings if resets_sysctl(key, other)],
             }
             for key, setting in settings.items()

@@ -1,6 +1,10 @@
 """Imports the kernel parameters and modules of the nodes.
 
-A "recorded" setting is one that a node script has applied. The probe finds the others in the node's configuration.
+The probe, a shell script, prints lines ("facts") on each node. Settings come from two sources:
+
+- The node's configuration gives lines such as "kernel-parameter iommu=pt" and "kernel-module vfio_pci". Skipped
+  settings are only named, as in "kernel-hidden NAME", or only counted, as in "kernel-unnamed 2".
+- The node keeps a "record" of each setting that a pvegen script has applied, so that a later script can undo it.
 """
 
 from __future__ import annotations
@@ -87,7 +91,7 @@ def _list_recorded(facts: Facts, kind: str) -> list[str]:
 
 
 def list_records(view: View, node: NodeView) -> dict[str, set[str]]:
-    """Returns the keys of the records that the node's script keeps, by their kind."""
+    """Returns the names of the records that the description covers, by kind. A script would undo any other record."""
     kernel = derive_kernel_settings(view.description, node)
     return {
         "sysctl": set(derive_sysctl_settings(view.description, node)),

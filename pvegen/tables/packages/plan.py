@@ -44,6 +44,7 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
 
     steps = []
     if sources := plan_apt_repositories(view, target):
+        # The step `packages` must know the components and suites that the step `repositories` adds later.
         further = [*components, backports] if backports else list(components)
         steps.append(Step("packages", "packages", {"sources": sources, "further": further}))
     if components or backports or repositories:

@@ -1,4 +1,9 @@
-"""Checks that the script of each [[step]] can run inside a node script without disturbing it."""
+"""Checks that the script of each [[step]] can run inside a node script without disturbing it.
+
+A [[step]] is shell code that the user has written. It runs in the same shell as pvegen's own ("shared") code, so its
+functions and lower-case variables must start with SHELL_PREFIX, "site_". An `Outline` lists the commands, variables and
+functions of a script.
+"""
 
 from __future__ import annotations
 
@@ -13,11 +18,11 @@ from pvegen.tables.site_steps.model import SHELL_PREFIX
 
 # The special built-in commands of POSIX that change the whole shell, and the regular ones that do.
 _SHELL_WIDE_COMMANDS = frozenset({"alias", "cd", "exec", "exit", "set", "trap", "ulimit", "umask"})
-# A test of `need` or `expect` reports what it has found in this variable.
+# Variables that need no prefix. A test for the shell function `need` or `expect` reports its finding in $actual.
 _OPEN_VARIABLES = frozenset({"actual", "_"})
-# The environment that the frame of a node script sets.
+# The environment variables that the node script itself sets.
 _ENVIRONMENT = frozenset({"PATH", "HOME", "TMPDIR"})
-# The functions that mark the change of the command after them.
+# These shell functions precede another command, as in "irreversible COMMAND", and label its change in the plan.
 _PLAN_PREFIXES = frozenset({"irreversible", "conditionally"})
 
 

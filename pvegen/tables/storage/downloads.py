@@ -61,6 +61,6 @@ def plan_download_step(view: View, _: Target, node: NodeView) -> list[Step]:
 def _plan_download(download: Download) -> dict[str, Any]:
     name = download.identify()
     kind = pve_storage.find_download_kind(name)
-    # The variants of `trace` have names that the checks would refuse.
+    # comparison/trace.py also plans descriptions with altered values, so the name may be invalid here.
     content = kind.content if kind else ""
     return {"content": content, "name": name, "url": download.url, "sha256": download.sha256}

@@ -33,7 +33,13 @@ def list_storage_secrets(view: View, _: NodeView) -> Iterator[str]:
 
 
 def _plan_storages(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    """Return the template values. `maker` is the node that creates the storages, and `here` has this node's."""
+    """Return the values for the step's shell template.
+
+    - `maker`: the node that creates the storages. If `ceph_maker` is set, that node creates the `ceph_storages`.
+    - `needs`: the preconditions that this node checks.
+    - `pool_storages`: the storages that the step `disks` adds, which must not be reported as undescribed.
+    - `here`: the IDs of the storages that are enabled on this node.
+    """
     storages = view.description.storage
     node_storages = [storage for storage in storages if storage.is_enabled_on(node.name)]
     maker = view.nodes[0].name

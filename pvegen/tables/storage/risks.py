@@ -1,4 +1,8 @@
-"""The risk that a change to a storage makes the volumes of guests unreachable, or deletes backups."""
+"""The risk that a change to a storage makes the volumes of guests unreachable, or deletes backups.
+
+An edit is one changed key or entry, with a path such as ("storage", 0, "content"). `was` and `now` are its old and new
+value.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,8 @@ from pvegen.pve.options import load_options
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
-# The keys that `is_storage_change_safe` in the chapter storage-volumes always accepts, and those that are no options.
+# The keys whose change leaves all volumes reachable: those that the shell function `is_storage_change_safe` always
+# accepts, and those that are not options of Proxmox VE.
 SAFE_KEYS = (
     *pve_storage.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", Risk.CLUSTER_WIDE, "krbd", "fuse",
     "options", "smbversion", "port", "fingerprint", "keyring", "encrypt",
@@ -22,8 +27,9 @@ _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 
 
 def assess(edit: Edit) -> list[ChangedStep] | None:
-    """Returns the changed steps for an edit of [[storage]] that may make volumes unreachable, or leaves a file."""
+    """Returns the script steps that an edit of [[storage]] changes, with their risks, or None for the default risks."""
     if edit.kind == "removed" and "download" in edit.path:
+        # The downloaded file stays on the storage.
         return edit.set_risk(Risk.LEFT_UNCHANGED, lambda step: step.step == "downloads")
     if edit.kind != "changed" or is_immutable_setting(edit.old.description, edit.path):
         return None

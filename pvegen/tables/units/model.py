@@ -7,8 +7,10 @@ from pvegen.describe.model.characters import find_invalid_characters
 from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.node_scope import declare_nodes_key
 
+# One character of a unit's name, or an escape such as \x2d.
 _PART = r"(?:[A-Za-z0-9:_.-]|\\x[0-9a-f]{2})"
 # systemd.unit(5). A template needs an instance, and the remaining unit types have no state that can be described.
+# So "wg-quick@wg0" is accepted, but "wg-quick@.service" and "user.slice" are not.
 UNIT_NAME = kinds.make_regex_value_type(
     "unit name",
     rf"(?!.*(?:@\.[a-z]+|\.(?:device|scope|slice))$)[A-Za-z0-9_]{_PART}*(?:@{_PART}+)?",

@@ -16,6 +16,7 @@ DEFAULT_TEXTFILE_DIRECTORY = "/var/lib/prometheus/node-exporter"
 class Watch(Table):
     """Drift detection: each node runs `verify` on a schedule and mails root if it no longer matches the description."""
 
+    # Defaults that apply only if the description has a [watch] table.
     ALONE: ClassVar[dict[str, Any]] = {"every": "daily"}
 
     every: str | None = declare_toml_key(
