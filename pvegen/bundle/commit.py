@@ -1,4 +1,8 @@
-"""Decides which commit a bundle's signature may name (docs/reference/description/bundle.md)."""
+"""Decides which git commit the signature of a bundle may name (docs/reference/description/bundle.md).
+
+A bundle is the archive that carries a build's scripts to air-gapped nodes. The build's manifest lists the scripts'
+checksums, and the custom snippets (shell templates) that were used.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +21,10 @@ UNCOMMITTED, _UNKNOWN = "uncommitted", "unknown"
 
 
 def find_commit(manifest: Manifest, folder: Path) -> str:
-    """Returns HEAD if it has the build's description and pins no other scripts, or else "uncommitted" or "unknown".
+    """Returns the ID of HEAD if the build matches that commit, or else "uncommitted" or "unknown".
 
-    `folder` is in the same project as the description. The reason for "uncommitted" is printed as a warning.
+    The build matches if its description and snippets have no uncommitted edits, and HEAD has no different build of the
+    cluster. The reason for "uncommitted" is printed as a warning. `folder` is in the same project as the description.
     """
     path = find_built_description(manifest, folder)
     view = load_unchecked_description(path) if path else None

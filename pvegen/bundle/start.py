@@ -1,7 +1,9 @@
 """Generates START-HERE.txt: the commands to run on each node, in order, as plain text of 72 columns.
 
 `manifest.order` has the node scripts, and `manifest.runbook` the build's other files: helper scripts and pages.
-A Task is one command, typed at the `console` of a node. Its `other` is the second node that it concerns.
+A Task is one command, typed at the `console` of a node. Its `other` is the second node that it concerns, such as the
+member through which the node joins. The launcher is the command pvegen-bundle, which nodes have if the description
+lists bundle signers.
 """
 
 from __future__ import annotations
@@ -175,7 +177,11 @@ def _format_long_command(command: str) -> list[str]:
 
 
 def _list_remarks(task: Task) -> Iterator[str]:
-    """Yields what the administrator must know or have ready for the prompts of a command."""
+    """Yields what the administrator must know or have ready for the prompts of a command.
+
+    In `task.facts`, "by_api" means that the node joins through the API, and "admits" that the member must first allow
+    its password login with the action `admit`. "offers_admit" means that this node's own script has that action.
+    """
     if task.other and (task.facts.get("by_api") or task.facts.get("admits")):
         yield _format("start_password", other=task.other)
     if secrets := task.facts.get("secrets"):

@@ -1,7 +1,8 @@
 """`pvegen diff`: shows what a description change does on each node and in each step, with its risk.
 
-The baseline is the old side of the comparison. Its view is None for a new cluster. `compared.run` names the nodes whose
-scripts must run. A runbook lists the steps of a change that needs manual operations, such as removing a node.
+A view is a loaded description. The baseline is the old side of the comparison, and its view is None for a new cluster.
+`compared.run` names the nodes whose scripts must run. A runbook has the instructions for a change that needs manual
+operations, such as removing a node.
 """
 
 from __future__ import annotations

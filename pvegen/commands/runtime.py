@@ -1,4 +1,8 @@
-"""`pvegen runtime`: prints the shell library that all node scripts contain, so that it can be reviewed once."""
+"""`pvegen runtime`: prints the shell library that all node scripts contain, so that it can be reviewed once.
+
+That library is the runtime. It depends on the nodes' network manager, such as etcnet. Its host code serves the tables
+that configure the operating system, such as [[file]]. A chapter is an optional module of the library.
+"""
 
 from __future__ import annotations
 

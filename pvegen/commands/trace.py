@@ -29,7 +29,7 @@ from pvegen.targets import Targets
 from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
 
 _format = partial(catalogue.format_message, "review")
-# Extracts the step name from a TAP line.
+# Extracts the step name from a line of a script's TAP output, such as "time" from "not ok 3 - time".
 _TAP = re.compile(r"\s*(?:not )?ok(?: \d+)? - ([a-z-]+)(?::.*)?$")
 
 

@@ -85,6 +85,7 @@ class Apt:
     def list_downloads(self, *arguments: str) -> list[Download]:
         """Returns the files that an apt-get command would download."""
         output = self.run("apt-get", "-q", "--print-uris", *arguments)
+        # Each line is: 'URI' NAME SIZE [CHECKSUM]
         lines = re.findall(r"(?m)^'(\S+)' (\S+) (\d+) ?(\S*)$", output)
         return [Download(unquote(uri), name, int(size), checksum) for uri, name, size, checksum in lines]
 

@@ -1,7 +1,8 @@
-"""Finds what a medium must have, by following each node through its update, its upgrade and its described packages.
+"""Finds the packages for a medium: the USB disk or folder from which air-gapped nodes install their updates.
 
-A state is APT's view of a node's packages and keys. A resolver simulates apt-get commands in such a state.
-An upgrade has two stages: the last updates of the old release, and then the new release. An update has only the last.
+For each node, a Resolver simulates the apt-get commands that the node will run. A state is APT's view of the node's
+installed packages and keys. An upgrade has two stages: the last updates of the old release, and then the new release.
+An update within one release has only the last stage.
 """
 
 from __future__ import annotations
@@ -35,7 +36,12 @@ _KEY_FOLDERS = ("./etc/apt/trusted.gpg.d/", "./usr/share/keyrings/")
 
 
 class Contents:
-    """Collects `packages`. `copy` has the indexes, `online` downloads, and `folder` is for temporary files."""
+    """Collects the needed package files of all nodes in `packages`.
+
+    - `folder`: a folder for temporary files.
+    - `copy`: the folder with the downloaded indexes of the repositories.
+    - `online`: the APT configuration that downloads from the mirrors.
+    """
 
     def __init__(self, folder: Path, copy: Path, online: Apt) -> None:
         self.packages: set[Package] = set()
@@ -71,7 +77,7 @@ class Contents:
         """Adds a node's update or upgrade to the described release, and the described packages that it lacks."""
         update = ["dist-upgrade"]
         pin = derive_kernel_pin(view.description, node.node)
-        if pin and not pin.endswith("-pve"):  # a series, not an exact kernel
+        if pin and not pin.endswith("-pve"):  # a kernel series such as "6.14", not an exact version
             series_package = get_kernel_package_prefix(target) + pin
             if not state.get_version(series_package):
                 update.append(series_package)
@@ -145,7 +151,7 @@ class Contents:
 
 
 def select_usable_repositories(repositories: Sequence[Repository], state: PackageState) -> list[Repository]:
-    """Returns those that a node can update from: a [[packages.repository]] needs the key that its script writes."""
+    """Returns the repositories that a node can verify now. A [[packages.repository]] gets its key only by an apply."""
     return [repository for repository in repositories if not repository.key or repository.keyring in dict(state.keys)]
 
 

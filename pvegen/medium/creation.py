@@ -1,4 +1,8 @@
-"""The stages of `pvegen medium`: select the repositories, copy their indexes, ask APT, and write the medium."""
+"""The stages of `pvegen medium`: select the repositories, copy their indexes, ask APT, and write the medium.
+
+A medium is the USB disk or folder from which air-gapped nodes install their updates. Its source files have the "deb"
+lines for the nodes' APT. `target` is the described release of Proxmox VE, and `older` is the release before it.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +73,7 @@ def create_medium(view: View, target: Target, older: Target, nodes: Sequence[Nod
 
 @contextmanager
 def _create_work_folder() -> Iterator[Path]:
-    """The folder gets passwords, so it is also removed when the terminal is closed."""
+    """Provides a temporary folder. It will hold passwords, so it is also removed after SIGHUP or SIGTERM."""
 
     def exit_once(number: int, _frame: object) -> None:
         signal.signal(number, signal.SIG_IGN)
@@ -90,7 +94,12 @@ def _create_work_folder() -> Iterator[Path]:
 def _list_source_folders(
     routes: Sequence[_Route], old: list[Repository], new: list[Repository]
 ) -> Iterator[tuple[str, list[Repository]]]:
-    """Yields the folder and the repositories of each source file, in the order of writing."""
+    """Yields the folder and the repositories of each source file, in the order of writing.
+
+    - RELEASE: the repositories of Debian and Proxmox, for all nodes.
+    - RELEASE/nodes/NODE: also the node's own repositories whose keys it already has.
+    - RELEASE/install/NODE: also those whose keys its node script has yet to write.
+    """
     release = new[0].release
     for route in routes:
         usable = select_usable_repositories(route.new, route.data.state)
@@ -127,7 +136,10 @@ def _create_online_apt(folder: Path, routes: Sequence[_Route], passwords: bytes)
 def _find_contents(
     view: View, target: Target, routes: Sequence[_Route], work: Path, online: Apt
 ) -> tuple[Contents, dict[Repository, Repository]]:
-    """The indexes of each stage are downloaded with the keys of all nodes. Each node's APT then uses only its own."""
+    """Returns the needed packages, and a map from each requested repository to the same one as it was copied.
+
+    The indexes are verified with the keys of all nodes. The simulation for one node then uses only that node's keys.
+    """
     contents = Contents(work, work / "copy", online)
     states = {route.node.name: route.data.state for route in routes}
 

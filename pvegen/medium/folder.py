@@ -1,7 +1,8 @@
-"""Writes a medium, without links or file modes, so that FAT and exFAT work. Its source files are written last.
+"""Writes a medium: the USB disk or folder from which air-gapped nodes install their updates.
 
-The folder of each Debian release has a marker file, which lists the files that pvegen has written and may delete.
-A source file points the nodes' APT to the repositories. Each sync ends a stage, so that an unfinished medium is unused.
+It uses no links or file modes, so that FAT and exFAT work. The folder of each Debian release has a marker file, which
+lists the files that pvegen has written and may delete. The source files point the nodes' APT to the repositories. They
+are deleted first and written last, with a sync after each stage, so that no node uses an unfinished medium.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ _BATCH_SIZE, _BATCH_COUNT = 25_000_000, 100
 def write_medium(
     medium: Path, cluster: str, copy: Path, packages: Collection[Package], source_files: Mapping[str, str], apt: Apt
 ) -> None:
-    """Gives the medium the packages, the indexes in `copy`, and then the source files, by their paths and in order."""
+    """Writes the packages, the indexes from the folder `copy`, and then `source_files` ({path: text}) in order."""
     releases = [medium / folder.name for folder in copy.iterdir()]
     indexes = list_files(copy)
     missing = sorted(package for package in packages if not _is_intact(medium / package.path, package))

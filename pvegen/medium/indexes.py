@@ -65,7 +65,10 @@ def _download_signed_indexes(apt: Apt, repository: Repository) -> dict[str, byte
 
 
 def _drop_absent_components(repository: Repository, files: dict[str, bytes], architecture: str) -> Repository:
-    """Raises UserError if the first one is absent. APT only warns of that (pkgAcqMetaClearSig::QueueIndexes)."""
+    """Returns the repository with only the components, such as "main", that its Release file lists.
+
+    Raises UserError if the first component is absent. APT would only warn (pkgAcqMetaClearSig::QueueIndexes).
+    """
     signed = _join_signed_files(files).decode(errors="replace")
     offered = sorted(set(re.findall(rf" (\S+)/binary-(?:{architecture}|all)/Packages", signed)))
     for component in repository.components:

@@ -1,6 +1,7 @@
 """Finds the files that earlier runs have written to a medium. No others are deleted.
 
-A medium has one folder for each Debian release (suite). A source file tells the nodes' APT which repositories to use.
+A medium is the USB disk or folder from which air-gapped nodes install their updates. It has one folder for each Debian
+release (suite), such as "bookworm". A source file tells the nodes' APT which repositories to use.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ SOURCE_FILE = "update.list"
 # Each release's folder has this file. It names the cluster, and then one of our files on each line.
 MARKER = "pvegen-medium"
 PARTIAL = ".partial"
+# The source files in a release's folder, such as "update.list" and "nodes/pve1/update.list".
 _SOURCE_PATH = re.compile(r"((nodes|install)/[^/]+/)?update[.]list")
 
 
@@ -43,6 +45,7 @@ def list_own_files(release: Path) -> list[Path]:
     """Returns our files in a release's folder, apart from the marker."""
     names = {path: str(path.relative_to(release)).removesuffix(PARTIAL) for path in list_files(release)}
     listed = set(_read_marker(release)[1:])
+    # Earlier versions of pvegen left the marker empty.
     written = listed or empty_marker.select_written_files(names.values())
     return [path for path, name in names.items() if name in written or _SOURCE_PATH.fullmatch(name)]
 

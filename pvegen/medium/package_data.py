@@ -22,8 +22,9 @@ _MAX_ARMORED_BLOCKS = 100
 
 
 class PackageState(NamedTuple):
-    """APT's view of a node. `status`, `automatic` and `pins` are the texts of its files.
+    """APT's view of a node.
 
+    `status`, `automatic` and `pins` are the texts of dpkg's status file, and of APT's extended_states and preferences.
     The first architecture is the native one. `keys` are binary keyrings by their path on the node.
     """
 
@@ -43,7 +44,7 @@ class PackageState(NamedTuple):
         return get_field(stanza[0], "Version")
 
     def get_major_version(self, package: str) -> int:
-        """Returns the first number of that version, or 0."""
+        """Returns the first number of a package's version, such as 19 for "2:19.2.1", or 0 if it is not installed."""
         number = re.match(r"(?:\d+:)?(\d{1,4})", self.get_version(package))
         return int(number[1]) if number else 0
 

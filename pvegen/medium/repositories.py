@@ -1,7 +1,8 @@
-"""Selects the repositories of a medium. Hosts come only from the options and the description.
+"""Selects the APT repositories that `pvegen medium` copies to an update medium for air-gapped nodes.
 
-An option overrides the description's [packages]. The `at` of a described repository is its URL, or a name such as
-"enterprise". `target.packages` has the facts of the release, such as its suite and the path of Proxmox's key.
+URLs come only from the command's options (`mirrors`), or else from the description's table [packages] (`stated`). The
+field `at` of a described repository is its URL, or a name such as "enterprise". `facts` are the fixed properties of the
+nodes' release, such as its Debian suite and the path of Proxmox's key.
 """
 
 from __future__ import annotations
@@ -50,7 +51,10 @@ class Repository(NamedTuple):
 
 
 class Mirrors(NamedTuple):
-    """The URLs in the options: by the key of [packages], and by the name of a [[packages.repository]]."""
+    """The URLs on the command line.
+
+    `vendors` has the keys "system", "security", "proxmox" and "ceph". `further` is by [[packages.repository]] name.
+    """
 
     vendors: Mapping[str, PackageRepository]
     further: Mapping[str, str]
@@ -162,6 +166,7 @@ def _select_ceph_repository(
     component = "enterprise" if proxmox.components == ("pve-enterprise",) else "no-subscription"
     if stated.ceph and stated.ceph.at in ("enterprise", "no-subscription"):
         component = stated.ceph.at
+    # Some releases have no separate Ceph components for nodes with and without a subscription.
     if not facts["ceph_by_key"]:
         component = "main"
     component = _select_component(mirrors.vendors.get("ceph"), stated.ceph) or component
@@ -177,11 +182,14 @@ def _uses_ceph(view: View, nodes: Sequence[NodeData]) -> bool:
 
 
 def _select_ceph_release(view: View, target: Target, nodes: Sequence[NodeData]) -> str:
-    """Returns the newest release that a node runs. Without daemons, the description precedes the nodes' entries."""
+    """Returns the name of the newest Ceph release that a node runs.
+
+    If no node runs Ceph, the description decides, or else the Ceph repositories that are enabled on the nodes.
+    """
     offered: list[str] = target.packages["ceph"]
     running = max(node.state.get_major_version("ceph-base") for node in nodes)
     if running:
-        # The number of a release is the position of its initial in the alphabet.
+        # The number of a release is the position of its initial in the alphabet: "squid" is 19.
         matching = [name for name in offered if ord(name[0]) - ord("a") + 1 == running]
         if not matching:
             raise medium_error("no_ceph", number=running, suite=target.packages["suite"], known=", ".join(offered))

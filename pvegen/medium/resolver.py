@@ -1,4 +1,8 @@
-"""Asks APT which packages a node would download. It uses the copied indexes, because pins can match by the host."""
+"""Simulates apt-get for an air-gapped node, to find the packages that its update medium must have.
+
+A PackageState has the node's installed packages, pins and keys. APT reads the indexes from the local folder `copy`, as
+the node will from the medium. Reading them from the mirror could give another result, because a pin can match a host.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""Loads the build that receipts are compared with: its manifest and the digests of its scripts.
+"""Loads a build folder, so that the nodes' results (receipts) can be compared with the scripts that were built.
 
-A script's digest is the checksum in its second line. A repository may commit only the parts of its scripts, of which
-the "title" has that line. A fresh clone can therefore read receipts before it has built anything.
+A script is identified by its digest, the checksum in its second line. A git repository may omit the large scripts, and
+commit only the parts from which they are assembled. parts/title-NODE.sh then has the first lines of a script, so a
+fresh clone knows the digests before it has built anything.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ _DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
 def load_build(folder: Path) -> Build:
     """Load a build folder. Raises UserError if its files were modified after the build."""
     _, files = read_build_folder(folder)
+    # With `commit_scripts = false`, a clone may lack the scripts, so their checksums cannot be verified.
     if commits_only_visible_files(files):
         manifest = read_unverified_manifest(str(folder), files)
     else:

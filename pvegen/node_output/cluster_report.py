@@ -1,6 +1,8 @@
-"""Reads the report of all_nodes.sh in memory, as untrusted input: a tar archive of the nodes' results.
+"""Reads a report in memory, as untrusted input. This tar archive carries the results of air-gapped nodes.
 
-Its first member, "report", has lines "KEY VALUE" about the run. The extension of each other member is a FileKind.
+all_nodes.sh writes it after running a command on all nodes from one console. Its first member, "report", has lines "KEY
+VALUE" about the run. The extension of each other member says what it contains: a script's result (.receipt), its
+pending changes (.plan), a node's configuration (.facts) or its APT state (.packages).
 """
 
 from __future__ import annotations
@@ -28,9 +30,12 @@ _make_error = partial(catalogue.make_user_error, "cluster_report")
 
 
 class ClusterReport(NamedTuple):
-    """One run of all_nodes.sh. `call` is its command, `node` has run it, and `ended` is by that node's clock.
+    """One run of all_nodes.sh.
 
-    `commit` is the ID in the bundle's signature, or "" if that names none.
+    - `source`: the report's file name.
+    - `call`: the command, such as "update".
+    - `node`, `ended`: the node on which the command was started, and the end of the run by that node's clock.
+    - `commit`: the git commit that the signature of the scripts' bundle names, or "".
     """
 
     source: str

@@ -1,4 +1,4 @@
-"""The kinds of secrets that a node script takes: their form, their nodes, and the command that sets them."""
+"""The kinds of secrets that `sh NODE.sh secret NAME` sets, with names such as "user/anna@pve" or "storage/pbs"."""
 
 from __future__ import annotations
 
@@ -39,9 +39,11 @@ KINDS = {
 }
 """The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
 
+# The line of a built script that lists its secrets: secret_names='user/anna@pve storage/pbs'
 _NAMES = re.compile(rb"^secret_names=(.*)$", re.MULTILINE)
+# The comment with which a script's TAP output names a missing secret.
 _REQUEST_MARKER = re.compile(r"^    # request: (.+)$", re.MULTILINE)
-# The script quotes the name where necessary (as_typed).
+# A suggested command, such as "sh /root/pve1.sh secret user/anna@pve". The name may be shell-quoted.
 _COMMAND = re.compile(r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh secret (?P<name>(?:'[^']*'|\\.|[^\s'\\])+)")
 
 

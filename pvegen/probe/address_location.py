@@ -1,4 +1,8 @@
-"""Finds the interface that has a node's main address: a bridge, a NIC, or a VLAN on either."""
+"""Finds the interface that has a node's main address: a bridge, a NIC, or a VLAN on either.
+
+`facts` is what probe.sh has read on the node. A link is a network interface, and `facts.links` has the attributes of
+each, such as {"vmbr0.20": {"kind": "vlan", "parent": "vmbr0", "id": "20"}}.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +21,8 @@ class AddressLocation(NamedTuple):
     - `carrier`: the interface that has the address.
     - `main`: the main bridge, or the NIC that is used instead of a bridge.
     - `keys`: the [[node]] settings that describe this layout.
+
+    For an address on vmbr0.20, these are "vmbr0.20", "vmbr0" and {"address_vlan": 20, "bridge_name": "vmbr0"}.
     """
 
     carrier: str

@@ -1,8 +1,14 @@
 """Combines the facts of all nodes into one description. Settings that all nodes share are written once.
 
-`data` is the description as TOML data, and `notes` has its comments by path; () is the top of the file. `ordered` has
-the nodes' facts by corosync ID, and `hosts` the main address of each node. Scripts leave the network of a node without
-`nic` unchanged.
+A node's facts are the lines "KEYWORD VALUE" that probe.sh has printed on it. `facts.one` has the keywords that occur
+once, and `facts.lines` the repeated ones. The functions share these names:
+
+- `data`: the description as TOML data.
+- `notes`: its comments by path, such as ("node", 0). The path () is the top of the file.
+- `ordered`: the nodes' facts, sorted by corosync ID.
+- `hosts`: the main IP address of each node.
+
+The key `nic` names a node's main NIC. If a node is described without it, scripts leave its network unchanged.
 """
 
 from __future__ import annotations
@@ -102,7 +108,10 @@ def _import_cluster(
     with_all_users: bool,
     prefers_default_route: bool = False,
 ) -> tuple[dict[str, Any], Notes]:
-    """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`."""
+    """Build a description from a running cluster, omitting the network settings of the nodes in `without_nic`.
+
+    `is_fallback` means that their network could not be described, as opposed to the user's choice of --no-network.
+    """
     corosync_lines = next((facts.lines["corosync"] for facts in all_facts if facts.lines["corosync"]), [])
     configuration = corosync.parse_corosync_conf(corosync_lines)
     ordered = _sort_by_node_id(all_facts, configuration)
@@ -144,6 +153,7 @@ def _import_cluster(
         notes |= {("node", number, *path): lines for path, lines in node.notes.items()}
 
     context = make_import_context(ordered, data, targets, is_exclusive=with_all_users)
+    # The packages in tables/ add their own tables in stages. Each stage can use the data of the earlier ones.
     import_tables("nodes", context, notes)
     import_tables("objects", context, notes)
     notes[()] += [import_message("other_thing", thing=_format_other_file(line)) for line in ordered[0].lines["other"]]
@@ -220,7 +230,7 @@ def _import_cluster_table(
     comments: list[str] = []
     notes[("cluster",)] = comments
 
-    # A standalone node's records are stored under the name of its cluster.
+    # If pvegen already manages a standalone node, keep the cluster name: its state is in /var/lib/pvegen/NAME.
     earlier_name = next(iter(first.lines["store"]), first.one.get("described-as"))
     table: dict[str, Any] = {"name": configuration.name or earlier_name or first.node[:15]}
     if not configuration.name:

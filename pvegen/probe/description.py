@@ -1,4 +1,8 @@
-"""Turns the nodes' facts into the text of a description that builds."""
+"""Turns the nodes' facts into the text of a description that builds.
+
+This is the core of `pvegen import`. A node's facts are its settings, as the read-only script probe.sh has printed them.
+`data` is the description as TOML data, and `notes` has its comments by path.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ def format_description(
     data, notes = import_cluster(nodes, targets, with_network=with_network, with_all_users=exclusive)
     if without_ipv4 := [table["name"] for table in data["node"] if "address" not in table]:
         raise UserError(import_message("no_ipv4", nodes=", ".join(without_ipv4)))
+    # The last stage of the import adds the tables that depend on all the others.
     import_tables("complete", make_import_context(nodes, data, targets, is_exclusive=exclusive), notes)
     data["cluster"]["commit_scripts"] = False
 

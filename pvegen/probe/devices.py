@@ -1,4 +1,9 @@
-"""A node's disks and partitions that have a signature, from the "disk device" lines of its facts."""
+"""Lists a node's disks and partitions that are in use: they have a signature, such as that of LVM or ZFS.
+
+The node's facts, the output of probe.sh, have a line "disk device DISK TYPE NAME..." for each, such as:
+
+    disk device /dev/sda zfs_member /dev/disk/by-id/ata-X-part1 /dev/sda1
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,10 @@ def list_devices(facts: Facts) -> list[Device]:
 
 
 def find_whole_disk(facts: Facts, name: str) -> str:
-    """Returns the disk of a first partition if nothing else is on that disk. Returns any other name unchanged."""
+    """Returns the disk of a first partition if nothing else is on that disk. Returns any other name unchanged.
+
+    For example, "/dev/disk/by-id/ata-X-part1" becomes "/dev/disk/by-id/ata-X".
+    """
     devices = list_devices(facts)
     disks = {device.disk for device in devices if name in device.names}
     is_shared = any(device.disk in disks and name not in device.names for device in devices)

@@ -1,4 +1,8 @@
-"""Imports a node without `nic`: only its addresses are described, and scripts leave its network unchanged."""
+"""Imports only the addresses of a node. Without the key `nic`, scripts leave the node's network unchanged.
+
+`facts` is what probe.sh has read on the node, and `data` is the whole description as TOML data. `add_note((), KEY)`
+adds the message with that key as a comment on the [[node]] table.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +53,7 @@ def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, A
 
     main = [ipaddress.ip_interface(table["address"])] if "address" in table else []
     candidates = [*main, *(address.value for address in facts.addresses)]
-    # A link must have exactly one address on each node, so take the first in each network.
+    # A corosync link must have exactly one address on each node, so take the first in each network.
     chosen = []
     for network in networks:
         first = next((address for address in candidates if address.ip in network), None)

@@ -1,6 +1,16 @@
-"""Parses the output of the probe, which may have been truncated, edited or re-encoded in transit.
+"""Parses the output of the probe (probe.sh), the read-only script that prints a node's configuration.
 
-The output is the line "pvegen-facts FORMAT", one line "KEYWORD VALUE" for each fact, "lines COUNT" and "end".
+The output is the line "pvegen-facts FORMAT", one line "KEYWORD VALUE" for each fact, "lines COUNT" and "end". It may
+have been truncated, edited or re-encoded in transit. Some examples of facts:
+
+    node pve1
+    link eth0 mtu 1500
+    configured vmbr0 method static
+    address vmbr0 10.0.0.11/24 static
+    route default 10.0.0.1 vmbr0 0
+    record sysctl vm.swappiness 10
+
+A link is a network interface. A record, "record KIND KEY [VALUE]", is a setting that a node script has made earlier.
 """
 
 from __future__ import annotations
@@ -23,6 +33,7 @@ HOST_TABLE = "host-table"
 
 FORMAT = 1
 MAX_SIZE = 1 << 20
+# "pvegen-facts 1", or "> pvegen-facts 1" in a quoted mail.
 _HEAD = re.compile(r"(?P<quote>(?:> ?)*)pvegen-facts (?P<format>[0-9]{1,4})\s*")
 # The file may have fewer lines than this count, because users remove confidential ones.
 _COUNT = re.compile(r"lines ([0-9]{1,7})")

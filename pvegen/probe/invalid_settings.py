@@ -1,4 +1,8 @@
-"""Removes imported settings that a description does not allow, and leaves a comment with the reason for each."""
+"""Removes imported settings that a description does not allow, and leaves a comment with the reason for each.
+
+`data` is the description as TOML data, and `notes` has its comments by path. A path has keys and list indexes, such as
+("storage", 0, "content"). The holders of an ACL are the users, groups and tokens to which it gives its roles.
+"""
 
 from __future__ import annotations
 
@@ -125,6 +129,7 @@ def _drop_setting(data: Data, notes: Notes, place: _Place, error: Diagnostic, re
         return False
 
     collection = load_cluster_object_kinds().get(".".join(map(str, path[:-1])))
+    # An object would mean something else without an essential key, so the whole table is removed instead.
     is_essential = collection is not None and collection.is_indivisible and key not in ("comment", "alias")
     is_essential |= path[:-1] == ("backup",) and key in _JOB_LIMITS
     if key in table and not _is_required(path, key) and not is_essential:

@@ -1,4 +1,9 @@
-"""Converts the facts about bridges, bonds and VLANs into keys of a description."""
+"""Converts a node's bridges, bonds and VLANs into keys of a description.
+
+`facts` is what probe.sh has read on the node. `facts.links` has the attributes of each running interface, such as
+{"eth0": {"kind": "nic", "master": "vmbr0"}}. `facts.configured` has each interface's settings in the network files,
+where "below" lists its ports. All values are strings, and repeated values are joined with spaces.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
-"""Converts one node's facts into its [[node]] table. Settings that no key can express become comments.
+"""Builds the [[node]] table of a running node. Settings that no key can express become comments, called notes.
 
-`facts.links` has the running interfaces, and `facts.configured` their settings in the network files.
-A comment with the path () belongs to the [[node]] table itself.
+- `facts`: what probe.sh has read on the node. `facts.links` has the running interfaces, and `facts.configured` their
+  settings in the network files, where "further" names the options that are not imported.
+- `location`: where the main address is. Its `carrier` has the address, such as vmbr0.20, and its `main` is the bridge
+  or NIC, such as vmbr0.
+
+A note with the path () belongs to the [[node]] table itself.
 """
 
 from __future__ import annotations
@@ -32,7 +36,7 @@ class ImportedNode:
     notes: dict[Path, list[str]] = field(default_factory=dict)
 
     def add_note(self, path: Path, text: str, **facts: object) -> None:
-        """Attach a comment to a key path in the imported [[node]] table. `text` is the ID of the message."""
+        """Attach a comment to a key path. `text` is the ID of a message, and `facts` fill its placeholders."""
         self.notes.setdefault(path, []).append(import_message(text, **facts))
 
 

@@ -1,4 +1,9 @@
-"""Imports the options that `pvegen/pve/options.toml` declares."""
+"""Converts the Proxmox VE options that `pvegen/pve/options.toml` declares into keys of a description.
+
+A simple option becomes one key, and its `part` is "". A property string becomes one key for each part: the option
+"bwlimit clone=100,move=200" gives `bwlimit_clone` and `bwlimit_move`. `imported.table` receives the keys, and
+`imported.left` the parts that have no key. HIDDEN replaces a value that the node has withheld as a possible secret.
+"""
 
 from __future__ import annotations
 

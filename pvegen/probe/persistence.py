@@ -2,6 +2,9 @@
 
 The rest was set up manually or by a program such as Docker, keepalived or the SDN. Describing it would write it into
 the network files. An address or route is therefore imported only if it is both running and configured.
+
+`facts` is what probe.sh has read on the node. Its `links` (interfaces), `addresses` and `routes` are the running state,
+and `configured` has the settings in the network files: those of ifupdown, or of etcnet on ALT Linux.
 """
 
 from __future__ import annotations

@@ -1,6 +1,10 @@
-"""Imports what node scripts have recorded on a node. A script undoes each record that its description lacks.
+"""Supports `pvegen import` on nodes that pvegen has configured before.
 
-A record is the fact "record KIND KEY [VALUE]". It names a setting that a script has made, such as an account or a file.
+A node script keeps a record of each setting that it makes, such as an account or a file. A later script undoes each
+recorded setting that its description lacks. An import must therefore describe these settings, or warn about them.
+
+A node's facts, the output of probe.sh, have one line "record KIND KEY [VALUE]" for each record, such as "record sysctl
+vm.swappiness 10".
 """
 
 from __future__ import annotations
@@ -30,12 +34,13 @@ _UNDO_MESSAGES = {
 
 
 def import_recorded_tables(nodes: Sequence[Facts], data: dict[str, Any]) -> None:
-    """Adds the entries to `data` that only their records show, such as services and packages."""
+    """Adds the settings that are known only from records, such as services and packages, to the TOML `data`."""
     for table in TABLES:
         if import_records := load_declaration(table).import_records:
             import_records(nodes, data)
 
-    # Only the script tells a described policy from one that "keep" has preserved. Old sshd says "without-password".
+    # The policy is read from the last applied script, because sshd's configuration does not show whether it was
+    # described. "keep" means that it was not. "without-password" is the old name of "prohibit-password".
     policies = {policy for facts in nodes for policy in facts.lines["applied-root-login"]} - {"keep"}
     if policies:
         data.setdefault("ssh", {})["root_login"] = "yes" if policies == {"yes"} else "prohibit-password"
@@ -69,7 +74,7 @@ def _list_undone_records(facts: Facts, view: View, node: NodeView) -> Iterator[s
 
 
 def list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
-    """Returns the keys of the records that the node's script keeps, by their kind."""
+    """Returns the records that the description has for a node, by kind, such as {"sysctl": {"vm.swappiness"}}."""
     keys: dict[str, set[str]] = {}
     for table in view.tables:
         if list_records := load_declaration(table).list_records:
@@ -77,6 +82,7 @@ def list_described_keys(view: View, node: NodeView) -> dict[str, set[str]]:
             continue
 
         # By default, the kind is the name of the undo step, and the keys are the IDs of the table's entries.
+        # A `deletion` declares what happens when an entry leaves the description. "undone": the next apply reverts it.
         identifiers: set[str] = set()
         for deletion in table.OUTLINE.deletions:
             if deletion.fate == "undone":

@@ -1,4 +1,8 @@
-"""Builds the probe, the read-only script that prints a node's facts."""
+"""Builds the probe, the read-only script that prints a node's configuration as lines "KEYWORD VALUE" (facts).
+
+The template probe.sh has the general part. A package in tables/ can add shell code that defines print_NAME, which the
+script then calls. Its records.sh prints the settings that earlier node scripts have made.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,7 @@ from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
 from pvegen.tables import list_undo_steps
 
+# A placeholder {{ awk("NAME", ...) }}. The group is the list of quoted names.
 _AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
 _TABLES_FOLDER = Path(__file__).parents[1] / "tables"
 

@@ -13,11 +13,13 @@ from pvegen.probe import import_message
 from pvegen.probe.facts import Notes
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
+# The first line of a section, such as "dir: local".
 _HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
 _BOOLEANS = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
 # These files store comments without percent-encoding. cluster_values in the node script has the same list.
 _VERBATIM_FILES = ("mapping/", "notifications.cfg", "ha/resources.cfg", "ha/groups.cfg")
+# One part of the option prune-backups, such as "keep-daily=7".
 _KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
 
 
@@ -39,7 +41,7 @@ class Section(NamedTuple):
 def parse_config_sections(file: str, lines: Sequence[str]) -> Iterator[Section]:
     """Yield the sections of a file such as storage.cfg, domains.cfg or jobs.cfg.
 
-    Values that are not harmless are replaced by HIDDEN, because the probes before version 0.5.0 exported some.
+    Values that may be secret are replaced by HIDDEN. probe.sh does that on the node, but missed some before 0.5.0.
     """
     section: Section | None = None
     for line in lines:

@@ -1,4 +1,8 @@
-"""Imports the tables, each by the `Probe` that it declares."""
+"""Calls the import code of the description's tables, such as [[storage]] and [[user]], for `pvegen import`.
+
+The script probe.sh prints a node's configuration, called its facts. A table's package can declare `Probe` objects, each
+with a Python function that converts facts to TOML data, and optionally with shell code that prints more facts.
+"""
 
 from __future__ import annotations
 
@@ -16,14 +20,14 @@ from pvegen.targets import Targets
 
 
 class TableProbe(NamedTuple):
-    """A table's own part of the probe. Its shell code defines print_NAME."""
+    """The shell code that a table adds to probe.sh. It defines the function print_NAME."""
 
     name: str
     shell_code: str
 
 
 def list_table_probes(*, optional: bool) -> list[TableProbe]:
-    """Returns the parts of the probe that run always, or those that run on request, sorted by name."""
+    """Returns the tables' shell code by name: the parts that always run, or the `optional` ones that need --host."""
     return sorted(
         TableProbe(probe.name, (files(table.__module__) / probe.shell_file).read_text("utf-8"))
         for table in TABLES
@@ -45,7 +49,8 @@ def make_import_context(
 def import_tables(stage: ImportStage, context: ImportContext, notes: Notes) -> None:
     """Adds the tables of one stage to the description's data, and their comments to `notes`.
 
-    Those without shell code come first, in the order of the tables. The others follow in the order of the probe.
+    The stages run in the order "nodes", "objects", "host", "validated", "complete". Within a stage, the tables without
+    shell code come first, in the order of TABLES. The others follow by name, with the optional ones last.
     """
     probes = [probe for table in TABLES for probe in load_declaration(table).probes if probe.stage == stage]
     for probe in sorted(probes, key=lambda probe: (probe.is_optional, probe.name if probe.shell_file else "")):

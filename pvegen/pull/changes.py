@@ -1,4 +1,8 @@
-"""The result of comparing the last apply, the cluster and the description."""
+"""The results of `pvegen pull`, which copies changes that were made in the cluster into the description.
+
+merge.py computes them by comparing the cluster and the description with their states at the last apply. An entry is one
+object or table of options, such as "user/anna@pve" or "datacenter". `Values` maps its TOML keys to their values.
+"""
 
 from __future__ import annotations
 
@@ -11,11 +15,15 @@ from pvegen.tables.pull_rules import Entry, Values
 
 
 class Change(NamedTuple):
-    """One edit that keeps a change of the cluster.
+    """One edit of the description that makes it match the cluster.
 
-    - `entry`: the described entry, or the one to add.
-    - `values`: for "set", the new values of one setting. None deletes a key.
-    - `order`: for "reorder", and for "add" to an ordered array, the names of the array's entries in the cluster.
+    For example, if somebody has disabled a user in the web interface, `kind` is "set", `entry` is that user, and
+    `values` is {"enable": False}.
+
+    - `entry`: the entry to edit, add or delete. For "reorder", it is the first entry that has moved.
+    - `values`: for "set", the new value of each key. The value None deletes its key from the description.
+    - `order`: the names of all entries of a list whose order matters, such as firewall rules, in the cluster's order.
+      It is used by "reorder", and by "add" to find the position of the new entry.
     """
 
     kind: Literal["reorder", "set", "add", "delete"]
@@ -25,13 +33,17 @@ class Change(NamedTuple):
 
     @property
     def label(self) -> str:
-        """The entry's name, with the keys that change."""
+        """The entry's name with the keys that change, such as "user/anna@pve (enable)"."""
         keys = ", ".join(map(spell_key, self.values)) or ("position" if self.kind == "reorder" else "")
         return f"{self.entry.name} ({keys})" if keys else self.entry.name
 
 
 class Conflict(NamedTuple):
-    """A setting that both the description and the cluster have changed. A deleted entry has None."""
+    """A setting that was changed both in the description and in the cluster. It is reported, and not edited.
+
+    `change` is the edit that the cluster's side would need. The other fields are the setting's values at the last
+    apply, in the description now, and in the cluster now. A field is None if that side has deleted the entry.
+    """
 
     change: Change
     applied: Values | None
@@ -41,13 +53,22 @@ class Conflict(NamedTuple):
 
 @dataclass
 class Differences:
-    """All findings.
+    """The result of one comparison. Only `changes` are written to the description.
 
-    - `secret`: the changes that would delete a key only because its new value is hidden.
-    - `undescribed`: the objects that only --add takes. `undescribable` has those that nothing can take.
-    - `deleted`: the objects that would be added, had the user not deleted them or their owner from the description.
-    - `missing`: without a record, the described objects that the cluster lacks. They may be deleted, or new.
-    - `then`, `now`: the cluster's entries after the last apply, and now.
+    - `secret`: edits that are skipped because the cluster's new value may be a secret. Nodes do not reveal such a
+      value, so the edit would wrongly delete the key.
+    - `notes`: remarks for the user.
+    - `then`, `now`: the cluster's entries by name, directly after the last apply and now.
+
+    These fields list the names of objects:
+
+    - `undescribed`: objects that the description lacks, but that are not known to be new since the last apply. The user
+      can add them with `pvegen pull --add PATTERN`.
+    - `undescribable`: new or requested objects that a description cannot express.
+    - `deleted`: objects that are not added again, because the user has deleted them from the description. This includes
+      their dependent objects, such as the tokens of a deleted user.
+    - `missing`: described objects that the cluster lacks. They are listed only if the state at the last apply is
+      unknown, because each may then have been deleted in the cluster, or never applied.
     """
 
     changes: list[Change] = field(default_factory=list)

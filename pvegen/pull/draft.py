@@ -1,9 +1,12 @@
-"""Makes changes in the text of a description, each in the file that has the setting.
+"""Writes the edits of `pvegen pull` into the TOML text of a description and of the files that it includes.
+
+- An entry is one object or table of options, such as "user/anna@pve" or "datacenter".
+- A path, such as ("user", 2, "enable"), locates a value in the merged data of all files. The `written` path locates the
+  same value within its own file, where the index may differ.
+- In an ordered array, such as firewall rules, the order of the tables matters.
+- In a grouped array, one TOML table holds several entries: one [[acl]] can give roles to several users.
 
 The files are parsed once for each kind of change, and not for each change, so that the time grows linearly.
-
-A path is that of the merged description. Its `written` path is the one within the file that has it.
-tables/pull_rules.py defines entries, and ordered and grouped arrays.
 """
 
 from __future__ import annotations
@@ -43,7 +46,7 @@ def edit_texts(files: DescriptionFiles, texts: Texts, changes: Sequence[Change])
         draft.set_values(batch)
     for batch in _group_by_depth(by_kind["add"]):
         draft.add(batch)
-    # Deletions come last, so that a renamed object stays where its kind was.
+    # Deletions come last, so that a renamed object is inserted beside the others of its kind.
     if by_kind["delete"]:
         draft.delete(by_kind["delete"])
     for table, batch in grouped.items():
@@ -69,6 +72,7 @@ class _Draft:
         return {name: editor.text for name, editor in self._editors.items()}
 
     def reorder(self, names: Sequence[str]) -> None:
+        """Move the named entries of an ordered array into this order."""
         entries = self._reload()
         places = [self._locate(entries[name].path) for name in names if name in entries]
         wanted = [written for _, written in places]
@@ -124,6 +128,7 @@ class _Draft:
         for change in changes:
             wanted[change.entry.name] = {} if change.kind == "delete" else change.entry.values | change.values
         present = [entry for entry in list_toml_tables(self._description) if entry.table == table]
+        # The result has a list of replacements for each present table, followed by the list of new tables.
         *replacements, added = load_rules()[table].regroup([entry.values for entry in present], wanted)
 
         edits = []
@@ -203,7 +208,7 @@ def _set_values(locate: _Locator, entry: Entry, edits: Sequence[Values]) -> None
                 continue
             editor, written = locate(path)
             if deleted and not editor.has_value(written):
-                # An alternative key takes over the line, with its comment.
+                # If one key replaces another, such as `pool` for `guests`, it gets that line and its comment.
                 editor.rename_key((*written[:-1], deleted.pop(0)), key)
             editor.set_value(written, value)
 
@@ -248,4 +253,4 @@ def _delete(locate: _Locator, paths: Iterable[Path]) -> None:
 
 
 class MissingParent(Exception):
-    """An entry cannot be added, because the entry that contains it was not."""
+    """An entry cannot be added, because the description lacks the entry in which it is nested."""

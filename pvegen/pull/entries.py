@@ -1,4 +1,9 @@
-"""Converts descriptions and imported data to named entries, the form in which they are compared and recorded."""
+"""Splits a description into named entries, which `pvegen pull` compares and `pvegen apply` stores on the nodes.
+
+An entry is one object or table of options. For example, a [[user]] becomes the entry "user/anna@pve" of the table
+"user". A table is covered if `pvegen pull` can read it from the cluster; its package in tables/ then has PullRules. A
+map is a table whose keys the user chooses, such as [sysctl].
+"""
 
 from __future__ import annotations
 
@@ -23,7 +28,7 @@ from pvegen.tables.declaration import load_declaration
 from pvegen.tables.pull_rules import Entry, PullRules, Values
 
 Settings = dict[str, dict[str, Values]]
-"""The values of a description's entries, by table and name."""
+"""The values of a description's entries, by table and name: {"user": {"user/anna@pve": {"enable": False, ...}}}."""
 
 _TEMPLATE_VALUES = ("values", "node.values")
 
@@ -36,7 +41,7 @@ def load_rules() -> dict[str, PullRules]:
 
 
 def list_rules() -> list[PullRules]:
-    """Return the rules of each package."""
+    """Return each PullRules object once. One object can serve several tables."""
     return list(dict.fromkeys(load_rules().values()))
 
 
@@ -82,7 +87,7 @@ def hide_template_values(settings: Settings) -> Settings:
 
 
 def _hide_template_value(value: object) -> object:
-    """A prefix distinguishes the checksum from a token that looks like one, so that hiding twice changes nothing."""
+    """Return "sha256:CHECKSUM". A value that already has this form is unchanged, so hiding twice is harmless."""
     if is_checksum(value) and str(value).startswith("sha256:"):
         return value
     return f"sha256:{_compute_checksum(value)}"

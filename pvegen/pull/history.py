@@ -1,4 +1,10 @@
-"""Finds the recorded applies that a description undoes, and whether git has ever had their changes."""
+"""Finds the settings with which a description would undo an earlier apply.
+
+For example, a colleague has applied `enable = false` for a user, and this description still has `enable = true`. If no
+local git commit has ever made the colleague's change, the undo is probably an accident of an outdated clone.
+
+`history` lists the last applies with their settings, oldest first. An entry is one object or table of options.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +26,12 @@ _MAX_COMMITS = 100
 
 
 class Setting(NamedTuple):
-    """The existence of an entry, the value of its `key`, or the presence of an `item` in that."""
+    """The smallest unit that is compared. It has one of three forms.
+
+    - Setting("user", "user/anna@pve"): whether the entry exists.
+    - Setting("user", "user/anna@pve", "enable"): the value of a key.
+    - Setting("user", "user/anna@pve", "groups", "ops"): whether a list contains an item.
+    """
 
     table: str
     name: str
@@ -29,10 +40,10 @@ class Setting(NamedTuple):
 
 
 class Undo(NamedTuple):
-    """A setting that returns to its `value` before an apply. None stands for a missing entry, key or item.
+    """A described setting whose `value` is the one that `apply` has replaced. None means that the setting is absent.
 
-    `later_values` are its other values since then, and `folders` are the working folders that have made that apply or a
-    later one.
+    - `later_values`: the values that the setting has had in that apply and in later ones.
+    - `folders`: the IDs of the workstation folders (git clones) from which those applies were run.
     """
 
     setting: Setting
@@ -56,7 +67,7 @@ def find_undos(history: Sequence[Apply], described: Settings) -> Iterator[Undo]:
             continue
         replacing = with_value[-1] + 1  # the apply that has replaced the value
 
-        # An entry that appears or disappears stands for its keys.
+        # If the whole entry was added or deleted, it is reported once, and not for each key.
         existence = Setting(setting.table, setting.name)
         exists = [existence in state for state in (described_state, states[replacing - 1], states[replacing])]
         if setting.key and any(exists) and not all(exists):

@@ -1,4 +1,8 @@
-"""Formats the recorded applies for `pvegen log`, each with the settings in which it differs from the one before."""
+"""Formats the recorded applies for `pvegen log`, each with the settings in which it differs from the one before.
+
+The nodes store the `history` of the last applies, oldest first. The settings of an apply are the values of its
+description by table, entry and key, such as settings["user"]["user/anna@pve"]["enable"].
+"""
 
 from __future__ import annotations
 

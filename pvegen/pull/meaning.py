@@ -1,4 +1,8 @@
-"""Compares values by their meaning, as the node scripts do: lists are sets, and a missing key has its default."""
+"""Compares values by their meaning, as the node scripts do: lists are sets, and a missing key has its default.
+
+An entry is one object or table of options, and `Values` maps its TOML keys to their values. `load_rules()` has the
+special cases of each table, which name a key as "TABLE.KEY", such as "user.enable".
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,7 @@ from pvegen.tables.pull_rules import Entry, Values
 
 
 def is_unchanged(table: str, key: str, old: Values, new: Values) -> bool:
-    """Return whether a key of an entry still means the same."""
+    """Return whether a key means the same in two versions of an entry, ignoring side effects of the web interface."""
     rules = load_rules()[table]
     # A dialog of the web interface stores some defaults whenever it is saved.
     if key not in old and key in new and new[key] == rules.DIALOG_VALUES.get(f"{table}.{key}"):
@@ -22,7 +26,11 @@ def is_unchanged(table: str, key: str, old: Values, new: Values) -> bool:
 
 
 def is_applied(view: View, entry: Entry, key: str) -> bool:
-    """Return whether a script sets this key of a described entry."""
+    """Return whether a script sets this key of a described entry.
+
+    An omitted key is normally left unchanged. In a description with `format = 3` (`undoes_deletions`), some omitted
+    keys are applied as empty: a backup job without `guests` loses its list of guests.
+    """
     if key in entry.values:
         return True
     return view.undoes_deletions and f"{entry.table}.{key}" in load_rules()[entry.table].ALWAYS_APPLIED
@@ -45,7 +53,7 @@ def _get_meaning(table: str, key: str, values: Values) -> Any:
 
 @cache
 def get_default(table: str, key: str) -> Any:
-    """Return the value that describes a missing option, or None if only a missing key does."""
+    """Return the value that is equivalent to an unset option, such as True for "user.enable", or None if none is."""
     defaults = load_rules()[table].DEFAULTS
     if f"{table}.{key}" in defaults:
         return defaults[f"{table}.{key}"]

@@ -1,16 +1,25 @@
-"""Finds what has changed in the cluster since the last apply, and which edits of the description keep it.
+"""Finds what has changed in the cluster since the last apply, and how to copy those changes into the description.
 
-Changes come from comparing two imports, never an import with the description: an import cannot see everything, and
-the description may be ahead of the cluster. The applied settings only show which settings the user has edited since.
-
-An entry therefore has four versions:
+An entry is one object or table of options, such as "user/anna@pve". A snapshot has the cluster's entries at one time.
+Changes come from comparing two snapshots, never a snapshot with the description: a snapshot cannot show everything, and
+the description may have edits that are not applied yet. An entry therefore has four versions:
 
                      at the last apply    today
     description      `applied`            `described`
     cluster          `then`, `old`        `now`, `new`
 
-A setting is one key, or a group of alternative keys. It is a conflict if it has changed in both rows.
-tables/pull_rules.py defines the rules of a table, and the sets of a snapshot's `reading`.
+A setting is one key, or a group of alternative keys such as `guests`, `pool` and `exclude` of a backup job. It is a
+conflict if it has changed in both rows.
+
+A snapshot's `recorded` names the objects that a script has applied. Its `reading` names the special objects:
+
+- `built_in`: they always exist, such as root@pam.
+- `foreign`: they belong to a realm sync or another tool. `doubtful` objects may do so.
+- `obsolete`: they refer only to deleted guests.
+- `unseen`: they are described, but the snapshot cannot show whether they exist.
+
+Each table has `rules` (tables/pull_rules.py). `respell` converts values to the alternative keys that the description
+uses. `drop_deleted_parts` omits the parts of an entry, such as a user's groups, that were deleted from the description.
 """
 
 from __future__ import annotations
@@ -37,7 +46,10 @@ def find_differences(
 
 
 def find_differing_values(view: View, now: Snapshot, patterns: Sequence[str] = ()) -> Differences:
-    """Compare the described keys with the cluster, for lack of a record. No change deletes an entry or a setting."""
+    """Compare the description directly with the cluster, if the state at the last apply is unknown.
+
+    None of the resulting changes deletes an entry or a setting.
+    """
     described = list_entries(view.description)
     then = now._replace(entries={name: described.get(name, entry) for name, entry in now.entries.items()})
     differences = find_differences(view, list_settings(view.description), then, now, patterns)
@@ -93,6 +105,7 @@ class _Merge:
         return self._differences
 
     def _compare_entry(self, entry: Entry, now: Entry) -> None:
+        """Add a change or a conflict for each setting of a described entry that has changed in the cluster."""
         rules = load_rules()[entry.table]
         applied = rules.respell(self._applied.get(entry.name, {}), entry.values)
         new = rules.respell(now.values, entry.values)
@@ -117,7 +130,7 @@ class _Merge:
                 self._differences.changes.append(change)
 
     def _find_values_to_set(self, entry: Entry, keys: Sequence[str], old: Values, new: Values) -> Values:
-        """Return the values with which a described entry keeps the change of one setting. None deletes a key."""
+        """Return the values that copy the cluster's change of one setting into an entry. None deletes a key."""
         rules = load_rules()[entry.table]
         edited = entry.values | {key: _merge_value(entry, key, old, new) for key in keys}
         edited |= dict.fromkeys(rules.list_obsolete_keys(edited, new))
@@ -125,7 +138,7 @@ class _Merge:
         return {key: value for key, value in edited.items() if value != entry.values.get(key)}
 
     def _has_new_secret(self, entry: Entry) -> bool:
-        """Return whether the probe now hides a further option of an entry, whose key then seems to be cleared."""
+        """Return whether an option has become a possible secret. A snapshot omits it, so it seems to be cleared."""
         then = self._then.reading.hidden_options.get(entry.name, set())
         now = self._now.reading.hidden_options.get(entry.name, set())
         return not now <= then
@@ -135,11 +148,15 @@ class _Merge:
         return key not in entry.values and is_applied(self._view, entry, key) and bool(old.get(key))
 
     def _add_deleted_guests(self, then: Entry) -> Values:
-        """Return the values of an entry after the last apply, as if that had restored its references to guests."""
+        """Return an entry's values after the last apply, plus the described guests that were already deleted then.
+
+        An apply does not put a deleted guest back into a pool or job. Adding the guest here makes its absence count as
+        a change of the cluster, which removes it from the description.
+        """
         values, guests = dict(then.values), self._then.guests.get(then.name, ())
         for key, items in self._applied.get(then.name, {}).items():
             if isinstance(items, list) and any(str(item) in guests for item in items):
-                # An object whose described guests are all gone has kept its own, which these would have replaced.
+                # If all described guests were gone, the apply has left the old selection, such as a job's `pool`.
                 replaced = _find_alternatives(then.table, key)
                 values = {other: value for other, value in values.items() if other not in replaced}
                 values[key] = [item for item in items if str(item) in guests or item in then.values.get(key, ())]
@@ -154,7 +171,7 @@ class _Merge:
         keys = [key for key in old | new if key not in unknown and f"{entry.table}.{key}" not in rules.IGNORED]
         changed = [key for key in keys if old.get(key) != new.get(key)]
         if entry.table in rules.ORDERED:
-            # Its content is its name, which only one edit may change.
+            # Any edit renames a firewall rule, so all of its changed keys form one edit.
             return [tuple(changed)]
         return dict.fromkeys(_find_alternatives(entry.table, key) or (key,) for key in changed)
 
@@ -193,7 +210,7 @@ class _Merge:
                 self._differences.undescribed.append(name)
 
     def _list_undescribed_names(self) -> Iterator[str]:
-        """Yield the cluster's objects that are neither described nor left to others."""
+        """Yield the cluster's objects that are not described, not foreign, and not excepted in [exclusive]."""
         skipped = {
             *self._described,
             *(item.name for item in list_cluster_objects(self._view)),
@@ -208,7 +225,7 @@ class _Merge:
         """Return whether somebody is known to have created an object since the last apply."""
         if self._then.has(name) or name in self._now.reading.doubtful:
             return False
-        # The facts of version 0.8.0 lack the nodes' firewalls, with all their rules.
+        # Snapshots from pvegen 0.8.0 lack the nodes' firewalls, with all their rules.
         parent = self._now.entries[name].parent if name in self._now.entries else ""
         return parent not in self._described or self._then.has(parent)
 
@@ -223,7 +240,7 @@ class _Merge:
         return not load_rules()[entry.table].drop_deleted_parts(entry, {}, self._now.recorded)
 
     def _prepare_addition(self, entry: Entry) -> Entry:
-        """Return an entry without the defaults that a dialog has filled in."""
+        """Return an entry without the defaults that the web interface has filled in."""
         rules = load_rules()[entry.table]
         values = rules.respell(rules.drop_deleted_parts(entry, {}, self._now.recorded), {})
         unknown = self._now.reading.unknown_keys.get(entry.name, ())

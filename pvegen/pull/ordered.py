@@ -1,4 +1,10 @@
-"""Follows the entries of ordered arrays, such as firewall rules. They have no identity apart from their content."""
+"""Recognizes an edited entry in an ordered array, which is a list whose order matters, such as firewall rules.
+
+A rule has no ID, so its name is made from its content. After a change of its port, one name therefore disappears and
+another appears. If both are at the same place and have similar values, they count as one edited rule.
+
+`then` and `now` are the cluster's entries by name, after the last apply and now. `parent` names the owner of an array.
+"""
 
 from __future__ import annotations
 

@@ -1,8 +1,12 @@
-"""Relates the changes and warnings of plans to entries.
+"""Finds out which entry of the description a planned change or a plan's warning is about.
 
-An entry is an object or table of the description, with a name such as "user/anna@pve" or "file[/etc/motd on pve1]".
-A host table is one without rules for `pvegen pull`. Plans show commands and lines of files, not keys, so most
-comparisons here look for the same words.
+- An entry is an object or table, with a name such as "user/anna@pve" or "file[/etc/motd on pve1]". Its ID is the part
+  that the user has chosen: "anna@pve" or "/etc/motd".
+- A host table, such as [[file]], configures a node's operating system. `load_rules()` has only the other tables.
+- A Change is one item of a node's plan. Its `details` are lines such as "run COMMAND", "-OLD" and "+NEW".
+- An Undo is a described setting that would revert an earlier apply.
+
+Plans show commands and lines of files, not TOML keys, so most comparisons here look for the same words.
 """
 
 from __future__ import annotations
@@ -16,16 +20,22 @@ from pvegen.pull.history import Undo
 from pvegen.pull.steps import is_applied_by
 from pvegen.pve.text import escape_non_ascii
 
-# explain_dropped_objects in the node script writes these warnings. Only the names of objects contain a slash.
+# The start of a warning about objects that were dropped (deleted) from the description, but still exist.
 _DROPPED = "undescribed: "
+# The list of names in that warning, such as "user/anna@pve, user/ben@pve". No other word contains a slash.
 _NAMES = re.compile(r"\S+/\S*[^\s,.](?:, \S+/\S*[^\s,.])*")
+# Captures "/etc/motd" in "file[/etc/motd]" and in "file[/etc/motd on pve1]".
 _HOST_ENTRY_ID = re.compile(r"\[([^][]+?)(?: on [^][]+)?\]$")
 # The part of a name before the ID, such as "user/" or "firewall/node/pve1/".
 _OBJECT_KIND = re.compile(r"^(firewall/(node|group)/[^/]+|firewall/[^/]+|[^/]+)/")
 
 
 def is_part_of(object_name: str, entry_name: str) -> bool:
-    """Return whether a name in a plan is that of an entry, or of its part: a role, a membership or a job's guests."""
+    """Return whether an object in a plan is this entry, or a part of it.
+
+    For example, the membership "member/ops:anna@pve" is a part of "user/anna@pve", and the role
+    "acl//:anna@pve:Administrator" is a part of "acl//:anna@pve".
+    """
     if object_name.startswith("member/"):
         _group, _, user = object_name.partition(":")
         return entry_name == f"user/{user}"

@@ -1,4 +1,8 @@
-"""Finds the changes that leave the description valid, and the files that result from them."""
+"""Tries the edits of `pvegen pull` on a description in memory, and rejects those that would make it invalid.
+
+To take a change means to make that edit in the texts. All changes are first tried together, and after an error in
+smaller batches. Each change edits one entry: an object such as "user/anna@pve", or a table such as "datacenter".
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,12 @@ from pvegen.targets import Targets
 
 
 class Proposal:
-    """The edited `texts`, which load as `view`. `rejected` has each change that would cause an error, and the error."""
+    """The description after all valid edits.
+
+    - `texts`: the new content of each file.
+    - `view`: the description that is loaded from those texts.
+    - `rejected`: each change that would cause an error, with the error message.
+    """
 
     def __init__(self, files: DescriptionFiles, view: View, targets: Targets, changes: Sequence[Change]) -> None:
         self._files, self._targets, self._original = files, targets, view
@@ -28,7 +37,7 @@ class Proposal:
             self.rejected = self._take(changes)
             if len(self.rejected) == len(changes):
                 break
-            # A change may need a later one, such as a job its new storage.
+            # Retry, because a change may depend on a later one: a new backup job needs its new storage.
             changes = [change for change, _ in self.rejected]
 
     def list_added_objects(self) -> list[str]:
@@ -72,6 +81,7 @@ class Proposal:
         return self._take_parts(changes, _format_error(errors[0]))
 
     def _take_parts(self, changes: Sequence[Change], error: str) -> list[tuple[Change, str]]:
+        """Try each half of a failed batch, and return the rejected changes. A single change fails with `error`."""
         if len(changes) == 1:
             return [(changes[0], error)]
         return [rejected for half in _halve_changes(changes) for rejected in self._take(half)]
@@ -79,7 +89,7 @@ class Proposal:
     def _find_invalid_additions(
         self, changes: Sequence[Change], texts: Texts, errors: Sequence[Diagnostic]
     ) -> dict[str, str]:
-        """Return the first error in each added table, by its entry. Searching for many of them would take long."""
+        """Return the first error in each added table, by entry name. This is faster than halving the batch."""
         source, data, _ = self._files.parse(texts)
         entries = list_entries(parse_covered_tables(data))
         names: dict[tuple[str, Path], str] = {}
@@ -105,7 +115,10 @@ def _format_error(error: Diagnostic) -> str:
 
 
 def _halve_changes(changes: Sequence[Change]) -> list[list[Change]]:
-    """Split changes between their owners, or else their entries, or else anywhere. Related ones need each other."""
+    """Split the changes into two halves, keeping related changes together where possible.
+
+    Changes are related if they edit the same entry, or have the same owner, such as a user and the user's tokens.
+    """
     by_owner: dict[str, list[Change]] = {}
     by_entry: dict[str, list[Change]] = {}
     for change in changes:

@@ -1,4 +1,9 @@
-"""The record of the last applies, which the workstation keeps on the nodes. docs/reference/pull.md has its format."""
+"""Parses and formats the record: a JSON file on each node that says who has applied which settings, and when.
+
+`pvegen apply` writes it, so that later commands can tell what has changed since. docs/reference/pull.md has the format.
+`settings` are the values of a description by table, object and key, such as
+settings["user"]["user/anna@pve"]["enable"]. Times are Unix timestamps.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +19,10 @@ _TIME_LIMIT = 2**33  # in the year 2242
 
 
 class Apply(NamedTuple):
-    """An apply that has changed the settings. `folders` identify the working folders that have applied just these."""
+    """An apply that has changed the settings.
+
+    `folders` has the ID of each workstation folder (git clone) from which exactly these settings were applied.
+    """
 
     who: str
     time: int
@@ -23,7 +31,11 @@ class Apply(NamedTuple):
 
 
 class Baseline(NamedTuple):
-    """The last apply of all steps. `facts` is the probe's output after it, and `script` the node's last script then."""
+    """The last apply of all steps, with which `pvegen pull` compares the cluster.
+
+    - `script`: the checksum of the script that the node had applied last at that time.
+    - `facts`: the cluster's configuration directly after the apply, as the read-only script probe.sh has printed it.
+    """
 
     who: str
     time: int
@@ -33,10 +45,12 @@ class Baseline(NamedTuple):
 
 
 class Record(NamedTuple):
-    """One node's record. The history starts with the oldest apply.
+    """One node's record.
 
-    `unfinished` is an apply that is running or has stopped part way, so that any part of its settings may be in effect.
-    `seen_removals` has, by the ID of a removal at a console, the folders whose later applies have kept or undone it.
+    - `history`: the last applies, oldest first.
+    - `unfinished`: an apply that is running or has stopped part way, so any of its settings may be in effect.
+    - `seen_removals`: a script that runs at a node's console can remove an object without appearing in `history`. This
+      maps the ID of each such removal to the folders that have applied since, which need no more warning about it.
     """
 
     history: Sequence[Apply] = ()

@@ -1,6 +1,8 @@
-"""Finds the removals at a console that a description would undo, and whether git has ever had them.
+"""Finds the objects that were removed at a node's console, and that an outdated description would create again.
 
-Such a removal was made by a script that ran on the node's console, so the workstation's record of applies lacks it.
+For example, a colleague deletes a user from the description and runs the new script at the console. The node remembers
+that as a ConsoleRemoval. If this git clone still describes the user, and no commit has ever deleted the user, the clone
+is outdated.
 """
 
 from __future__ import annotations
@@ -17,6 +19,7 @@ from pvegen.pull.history import list_description_commits
 from pvegen.remote.apply_record import ConsoleRemoval
 from pvegen.targets import Targets
 
+# The prefix of a name in messages, by the script step that has removed it: "anna" becomes "account/anna".
 _KINDS_BY_STEP = {"accounts": "account", "root-keys": "root-key", "bundle": "bundle-signer"}
 
 
@@ -48,8 +51,8 @@ def filter_uncommitted_removals(
         commits = list_description_commits(path, view, targets, "--topo-order")
         uncommitted = set(removals) if commits else set()
 
-        # A commit has made a removal if it lacks an object that its parent describes. An invalid description passes
-        # on what its children lack.
+        # A commit has made a removal if it lacks an object that its parent describes. A commit with an invalid
+        # description is skipped: its children are compared with its parents.
         missing_in_children: dict[str, set[ConsoleRemoval]] = {}
         for commit, *parents in commits:
             missing = missing_in_children.pop(commit, set())
@@ -67,7 +70,7 @@ def filter_uncommitted_removals(
 
 
 def name_removals(removals: Sequence[ConsoleRemoval]) -> list[str]:
-    """Return the names for a message. A user or account stands for its groups and keys."""
+    """Return the names for a message. The groups and keys of a user or account that is also removed are omitted."""
     names = sorted(set(map(_name_removal, removals)))
     owners = tuple(f"{name}/" for name in names if name.startswith(("user/", "account/")))
     return [name for name in names if not name.startswith(owners)]

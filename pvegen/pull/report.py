@@ -1,4 +1,9 @@
-"""Formats the findings of `pvegen pull`, and the applies that a plan undoes."""
+"""Formats the findings of `pvegen pull`, and the applies that a plan undoes.
+
+`pvegen pull` copies changes of the cluster into the description. Its `proposal` is the edited description. An Undo is a
+described setting that would revert an earlier apply. A side is one version of a setting: as last "applied", as
+"described" now, or as it is in the "cluster".
+"""
 
 from __future__ import annotations
 
@@ -52,6 +57,7 @@ def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]
         "conflicts": [line for conflict in differences.conflicts for line in _list_conflict_lines(conflict)],
         "missing": differences.missing,
         "notes": differences.notes,
+        # With `format = 3`, deleting these entries later also removes the objects from the cluster.
         "taken_over": [join_names(added)] if added and proposal.view.undoes_deletions else [],
         "new_access": proposal.list_new_access(differences),
     }
@@ -61,7 +67,7 @@ def list_findings(differences: Differences, proposal: Proposal) -> Iterator[str]
 
 
 def format_offer(change: Change) -> str:
-    """Return a change with the values of both sides."""
+    """Return the text before the question about one change: the entry's name, and its described and actual values."""
     entry = change.entry
     sides_by_kind: dict[str, dict[str, Values | None]] = {
         "add": {"described": None, "cluster": entry.values},

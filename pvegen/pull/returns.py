@@ -1,7 +1,8 @@
-"""Finds the removed access that a clone has itself put back, which its scripts may therefore give back.
+"""Decides whether a removed user, key or permission was added to the description again on purpose.
 
-A node remembers when it has removed a user, key or permission, so that an outdated clone of the git repository cannot
-restore it. Such an item is put back (a "return") if a later commit, or an uncommitted edit, adds it again.
+A node lists the access that it has removed, so that an outdated clone of the git repository cannot restore it. An entry
+of that list has a time, a step and a name. The access is put back (a "return") if a later commit, or an uncommitted
+edit, adds it to the description again. The node's script may then restore it.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from pvegen.support.git import run_git
 from pvegen.targets import Targets
 
 Item = tuple[str, str]
-"""A step, and the name of one of its records."""
+"""A described access, as the script step that grants it and its name: for example ("accounts", "anna/sudo")."""
 
 
 class CloneHistory:
@@ -58,7 +59,7 @@ class CloneHistory:
 
     @cached_property
     def _author_times(self) -> dict[str, int]:
-        """A rebase renews only the commit date, so a stale commit keeps its author date."""
+        """The author date of each commit. Unlike the commit date, a rebase does not make it look recent."""
         arguments = ("rev-list", "--no-walk", "--format=%at", "--stdin")
         words = run_git(self._path.parent, *arguments, stdin="\n".join(self._parents).encode()).stdout.decode().split()
         # Each commit has the words "commit", its ID, and its time.

@@ -1,4 +1,7 @@
-"""Imports the cluster-wide objects from one node's facts, without the filters of `pvegen import`."""
+"""Converts a node's facts, the output of the read-only script probe.sh, into a snapshot of the cluster's objects.
+
+`pvegen pull` compares two snapshots. Unlike `pvegen import`, a snapshot includes built-in objects and invalid values.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +19,14 @@ from pvegen.targets import Targets
 
 
 class Snapshot(NamedTuple):
-    """The cluster's entries at one time.
+    """The cluster-wide objects at one time. All fields use object names such as "user/anna@pve" or "job/nightly".
 
-    `guests` has, by entry, the guests to which it has ever referred after an apply. If such a reference is described
-    but missing, the scripts do not restore it, because its guest was deleted. `lost_guests` has those that are known
-    to be deleted or replaced.
-
-    `recorded` has the objects that a script has applied, and that a script without them would remove or report.
+    - `entries`: each object with the TOML keys that would describe it.
+    - `reading`: the underlying TOML data, and the names of special objects, such as the built-in ones.
+    - `guests`: the guests to which each object has referred after any apply, such as {"job/nightly": {"100"}}.
+    - `lost_guests`: those of `guests` that are known to be deleted or replaced.
+    - `recorded`: the objects that a script has applied. If the description no longer has such an object, the next
+      script removes or reports it.
     """
 
     entries: dict[str, Entry]
@@ -45,12 +49,14 @@ def take_snapshot(facts: Facts, view: View, targets: Targets) -> Snapshot:
     guests = _group_guests(facts.lines["guest-reference"])
     lost_guests = _group_guests(facts.lines["lost-guest"])
     recorded = set(facts.lines["described-access"])
+    # With `format = 1` or 2 in the description, only users, tokens, memberships and permissions count.
     if not view.undoes_deletions:
         recorded = {name for name in recorded if name.partition("/")[0] in ACCESS_KINDS}
     return Snapshot(list_entries(parse_covered_tables(reading.data)), reading, guests, lost_guests, recorded)
 
 
 def _group_guests(references: list[str]) -> dict[str, set[str]]:
+    """Group lines such as "job/nightly 100" by their object."""
     guests: dict[str, set[str]] = {}
     for line in references:
         name, _, guest = line.partition(" ")

@@ -1,4 +1,9 @@
-"""Relates settings to the steps that apply them."""
+"""Finds which step of a node script applies which settings of the description.
+
+Each step's metadata lists its tables and keys in `applies`, such as ["time", "cluster.timezone"]. If several listed
+paths match a key, the longest decides. An entry is one object or table, such as "user/anna@pve" of the table "user".
+`Settings` has the values by table, entry name and key.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +21,8 @@ def is_applied_by(step: str, table: str, name: str, key: str = "") -> bool:
     except KeyError:  # a node also reports on other subjects, such as "requirements"
         return False
 
-    # All [[step]] entries share their metadata. Each applies only itself: "step[NAME]" or "step[NAME on NODES]".
+    # The user's own [[step]] tables become steps "step-NAME", which share the metadata named "step". Each of them
+    # applies only its own entry: "step[NAME]" or "step[NAME on NODES]".
     if step != metadata.name:
         entry_id = step.removeprefix(f"{metadata.name}-")
         if f"[{entry_id}]" not in name and f"[{entry_id} " not in name:

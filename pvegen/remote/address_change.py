@@ -13,7 +13,7 @@ from pvegen.remote.login import Login
 from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 
-# programs/addresses.sh prints "pvegen-address NODE OLD_ADDRESS USERS".
+# programs/addresses.sh prints "pvegen-address NODE OLD_ADDRESS USERS". USERS are settings, not accounts.
 _RECORD = re.compile(r"^pvegen-address (\S+) (\d+(?:\.\d+){3}) (.*)$", re.MULTILINE)
 
 
@@ -38,7 +38,8 @@ def read_old_addresses(member: Node, nodes: Sequence[Node]) -> dict[str, OldAddr
 def retry_at_old_addresses(logins: Sequence[Login], log_in: Callable[[Node], Login]) -> dict[str, Login]:
     """Repeat each failed login at the address that the cluster has for the node, and return the new results by name.
 
-    If the address cannot change in place, the error says so instead: a typing error must not remove a node.
+    If corosync or Ceph uses the old address, the login is not repeated, and its error gets an explanation. Changing
+    such an address means removing the node from the cluster, and a typing error must not cause that.
     """
     members = [login.node for login in logins if login.state == "member"]
     if not members:

@@ -17,12 +17,14 @@ from pvegen.remote.ssh import is_root_destination
 
 # An option's value does not include the punctuation that ends the sentence.
 _VALUE = r" [^\s`;,]*[^\s`;,.]"
+# One script option with its leading space, such as " --only time" or " --overwrite".
 _OPTION = re.compile(
     rf" --(?:(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+|[a-z-]+)"
 )
 OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
 """The script options that override a refusal. A plan records them."""
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "
+# For example "sh /root/pve2.sh apply --only time", or "sh pve2.sh plan FILE".
 _ACTION = re.compile(rf"{_SCRIPT}(?P<action>check|apply|verify|plan{_VALUE})\b(?P<options>(?:{_OPTION.pattern})*)")
 _NODE_ONLY_ACTION = re.compile(rf"{_SCRIPT}(?:copy|rollback|watch)\b")
 _POWER_ACTION = re.compile(r"\bsh update\.sh (?=(?:stop|start)\b)")
@@ -49,7 +51,7 @@ def list_login_options(hosts: Sequence[str], user: str) -> list[str]:
 
 @dataclass(frozen=True)
 class Advice:
-    """The facts about a `pvegen run` that a suggested command needs in order to reach the same nodes.
+    """Converts suggested commands, so that they reach the same nodes as the present `pvegen run`.
 
     - `destinations`: the ssh destination of each node.
     - `connection`: the --built, --host and --user options.
@@ -59,7 +61,7 @@ class Advice:
     COMMAND: ClassVar[re.Pattern[str]] = re.compile(
         r"\bpvegen (?:run |(?=update(?! --report)|secret))(?P<action>check|plan|apply|verify|update|secret)(?![\w-])"
     )
-    """The workstation commands that get the options with which they reach the same nodes."""
+    """Matches the commands that get the `connection` options, such as "pvegen run apply" and "pvegen secret"."""
 
     destinations: Mapping[str, str] = field(default_factory=dict)
     connection: Sequence[str] = ()
@@ -96,7 +98,7 @@ class Advice:
     def format_action(self, node: str, action: str, options: Sequence[Sequence[str]]) -> str:
         """Return the command that runs an action of a node's script, or "" if only the script has these options.
 
-        Each option is followed by its value, if any.
+        `options` is a list such as [["--only", "time"], ["--overwrite"]].
         """
         option_names = [option[0] for option in options]
         # A plan allows these options only if it was made with them.

@@ -1,7 +1,11 @@
-"""Transfers the record of the last applies, and the probe's output. Each function raises UserError if it fails.
+"""Downloads and uploads a node's record: one line of JSON that says who has applied which settings, and when.
 
-programs/read_record.sh prints "pvegen-record TIME LAST_SCRIPT", the record on the next line, and a line
-"pvegen-removal cluster|node SCRIPT STEP NAME" for each removal. The probe is the script that reads a node's settings.
+It also runs the probe, the read-only script that prints a node's configuration. Each function raises UserError if it
+fails. programs/read_record.sh prints:
+
+    pvegen-record TIME LAST_SCRIPT
+    RECORD
+    pvegen-removal cluster|node SCRIPT STEP NAME     once for each ConsoleRemoval
 """
 
 from __future__ import annotations
@@ -21,7 +25,10 @@ _REMOVAL = re.compile(r"^pvegen-removal (cluster|node) (\S+) (\S+) (\S+)$", re.M
 
 
 class ConsoleRemoval(NamedTuple):
-    """Something that a script has removed at a console. `node` is "" for a cluster-wide object."""
+    """An object, such as a user, that was removed by a script run at a node's console. The record lacks such runs.
+
+    `script` and `step` identify the script and its step. `node` is "" for a cluster-wide object.
+    """
 
     node: str
     script: str

@@ -1,7 +1,9 @@
 """Detects manual steps that a running cluster needs before the built scripts can be applied.
 
-A Part is one manual operation. In a part that removes a node or its leftovers, the fact "back" means that a new
-machine of the same name joins afterwards. Each part becomes steps of change.sh, which guides the administrator.
+A Part is one manual operation, such as removing a node (the kind "leaves") or changing corosync links ("links"). Its
+`facts` are its parameters: facts["back"] is true if a new machine of the same name joins after a removal. Leftovers are
+what an already removed node has left in the cluster. Each part becomes steps of change.sh, which guides the
+administrator.
 """
 
 from __future__ import annotations
@@ -162,6 +164,7 @@ def _read_membership(member: Node, fresh: Collection[str] = ()) -> _Membership:
     result = member.ssh.run(build_remote_command("members", arguments=sorted(fresh)))
     if result.status:
         raise run_error("command_failed", node=member.name, why=result.err.strip())
+    # The output has four sections, each after a heading line "pvegen-NAME".
     configuration, _, rest = result.out.partition("pvegen-cluster\n")[2].partition("pvegen-members\n")
     members, _, rest = rest.partition("pvegen-folders\n")
     folders, _, returning = rest.partition("pvegen-returning\n")

@@ -34,7 +34,7 @@ class Login(NamedTuple):
     - `state`: "member" of a cluster, "new" (never in a cluster), "standalone", or "" while pve-cluster is stopped.
     - `ssh_error`: the last line that ssh printed, if the login failed for an ordinary reason.
     - `needs_installation`: whether Proxmox VE is missing, or its installation by pvegen is unconfirmed.
-    - `removed_access`: the entries of the cluster's and the node's list of removed access.
+    - `removed_access`: the users, keys and permissions that earlier scripts have removed from the cluster or the node.
     """
 
     node: Node

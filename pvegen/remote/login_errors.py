@@ -11,9 +11,11 @@ from pvegen.remote.ssh import LOST, CommandResult, Ssh, is_root_destination
 
 # OpenSSH's report of a changed host key (sshconnect.c, warn_changed_key). Its lines end with CR LF.
 _NEW_HOST_KEY = re.compile(r"fingerprint for the (\w+) key sent by the remote host is\s+(\S+)\.\s")
-# The debug output of input_userauth_pk_ok in sshconnect2.c. A key that comes from the agent has that word at the end.
+# The debug output of input_userauth_pk_ok in sshconnect2.c. A line that ends in "agent" does not match.
+# Example: "Server accepts key: /home/anna/.ssh/id_ed25519 ED25519 SHA256:... explicit"
 _ACCEPTED_KEY_FILE = re.compile(r"Server accepts key: (.+) \S+ SHA256:\S+( explicit| authenticator)*\s*$", re.MULTILINE)
 # ssh knows no address of a connection through a proxy. If the proxy fails, ssh reports only that it has ended.
+# Example: "Connection closed by UNKNOWN port 65535"
 _PROXY_ENDED = re.compile(r"^(\w+_exchange_identification: |.* UNKNOWN port 65535).*\s*", re.MULTILINE)
 # cloud-init forces this answer for root's keys.
 _CLOUD_USER = re.compile(r'Please login as the user "([a-z_][a-z0-9_-]*)"')

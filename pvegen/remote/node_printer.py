@@ -1,7 +1,10 @@
 """Prints the output of node scripts after the node's name, and shows a finding that several nodes share only once.
 
 A row is one result of a script: "  STATE   STEP  TEXT", where STATE is a word such as CHANGE or FAILED.
-Its details follow in lines with a deeper indent.
+Its details follow in lines with a deeper indent. For example:
+
+    pvegen-row services
+      FAILED  services      cron is not running
 """
 
 from __future__ import annotations
@@ -17,7 +20,12 @@ from pvegen.support.wrapping import get_terminal_width, wrap_line
 # A script prints this marker and the step before each row of its text output. In TAP, the rows are comments.
 _ROW_MARKER = "pvegen-row "
 _DETAIL = re.compile(r"(?:# )?    ")
-# The columns before the text of: a list of steps, a row, a detail, and any other line.
+
+# The start of a line, by whose width its wrapped text is indented. The alternatives match:
+# - the state before a list of steps, in "  ok      names, services";
+# - the state and the step of a row;
+# - the first word of a detail;
+# - the indent of any other line.
 _MARGIN = re.compile(r"  \S.{6} (?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
 
 Finding = tuple[str, ...]

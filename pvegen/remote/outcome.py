@@ -1,6 +1,9 @@
 """The last lines of `pvegen run`: the state that the nodes are in, and the command to run next.
 
 `call` is the scripts' action, such as check or apply. A receipt is the result file of one node's run.
+
+A removal deletes an object that the description lacks, and needs a reviewed plan. A task is work for the administrator.
+Remaining or deleted access is an account, key, user or permission that still works, although it is not described.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Finds the nodes on which someone who has left the description may still log in."""
+"""Finds the nodes on which a person may still log in after being deleted from the description.
+
+A receipt is the result file of one node's script. Its `remaining_access` names the undescribed Linux accounts and SSH
+keys that still work, and its `deleted_access` such Proxmox VE objects, for example "user/anna@pve".
+"""
 
 from __future__ import annotations
 
@@ -9,6 +13,7 @@ from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import Receipt
 
 _API_LOGINS = ("user/", "token/")
+# The script steps that can revoke an account or a key.
 LOGIN_STEPS = {"accounts", "root-keys", "bundle", "exclusive"}
 
 

@@ -73,8 +73,8 @@ class ScriptRun:
         - `stdin`: complete lines for the script's standard input.
         - `answers`: tells the script that the caller answers its requests for a new login, with `send_answer`.
         - `no_members`: tells the script that no described node is in a cluster.
-        - `returns`: the entries of removed access that the script may give back.
-        - `apply_follows`: makes a plan, or its check, refuse any other return, as apply would.
+        - `returns`: the users, keys and permissions that an earlier script has removed, and this one may restore.
+        - `apply_follows`: makes plan and check refuse to restore any other removed access, as apply would.
         """
         if self._stopped:
             self._ended = True

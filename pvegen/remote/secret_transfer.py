@@ -136,7 +136,9 @@ def _run_secret_command(node: Node, name: str, values: Sequence[SecretValue], ou
     node.upload_script()
 
     arguments = [node.script_path, "secret", name, *_OPTIONS[kind.form], *output.options]
-    # The secrets of host steps need trials. The others stay in the login, so that a token's value is in no file.
+
+    # An account's password or a file can lock the administrator out, so the script asks for a test login (a trial).
+    # That needs a detached run, whose output goes to a file. Other secrets avoid it, so that no file holds a token.
     if kind.scope == "nodes":
         result = _run_with_login_trials(node, _encode_values(values), arguments, trials)
     else:

@@ -81,7 +81,7 @@ class InstallationNeeded(Exception):
 def group_nodes_for_apply(nodes: Sequence[Node]) -> list[list[Node]]:
     """Return the nodes in batches. Consecutive nodes with empty plans share one, and any other node has its own.
 
-    The first node always runs alone: it updates the records in /etc/pve, which have no lock.
+    The first node always runs alone: it updates pvegen's state files in /etc/pve, which have no lock.
     """
     batches = [[nodes[0]]]
     was_empty = False
@@ -293,7 +293,7 @@ class Session:
         return [option for option in self._options if option != _NEW_CLUSTER or not node.joins]
 
     def _format_returns(self, node: Node) -> str:
-        """Return the node's entries of removed access that the description's clone has put back since."""
+        """Return the removed users, keys and permissions that the script may restore: they were described again."""
         entries = self._logins[node.name].removed_access
         if not entries or self._action == "verify" or not self._cluster.find_returns:
             return ""

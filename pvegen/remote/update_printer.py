@@ -1,6 +1,9 @@
 """Presents a rolling update with the complete output of update.sh, as `pvegen run update` does.
 
 The short output of `pvegen update` is a subclass. The methods without a body are events that only it presents.
+
+A survey is the script's report on all nodes. After it, remote/update.py calls `begin_action` for each action on a node,
+and `add_line` for each line of its output. A marker is a prefix such as "pvegen-progress" that classifies a line.
 """
 
 from __future__ import annotations

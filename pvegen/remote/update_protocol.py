@@ -1,7 +1,10 @@
-"""Reads the marker lines that update.sh prints for pvegen.
+"""Reads the marker lines, "pvegen-NAME TEXT", with which the rolling update script update.sh reports to pvegen.
 
-Such a line is "pvegen-NAME TEXT". After a label, TEXT is for the user; after an event, it is data.
-snippets/update/inspect/dialog.sh lists the markers. The survey is the script's report of all nodes.
+If NAME is in _LABELS, TEXT is a message for the user. If it is in _EVENTS, TEXT is data: "pvegen-next pve2 reboot"
+names the next node and action. snippets/update/inspect/dialog.sh lists the markers. `unmarked_update` reads the output
+of older scripts, which have none.
+
+The survey is the script's report on all nodes. The medium is the disk with the packages for air-gapped nodes.
 """
 
 from __future__ import annotations

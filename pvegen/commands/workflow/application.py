@@ -2,7 +2,8 @@
 
 - A plan lists the changes that one node's script may make. A receipt is the result of one run on a node.
 - A removal deletes an object that the description lacks. --yes approves it only with --allow-removals.
-- The nodes keep a record of who has applied which settings. A stale clone lacks a change in that record.
+- The nodes keep a record of who has applied which settings. A stale clone is a git clone that lacks one of those
+  changes, and would therefore revert it.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ from pvegen.remote.session import REFUSED, InstallationNeeded, PlansRefused, Ses
 from pvegen.support.wrapping import print_wrapped
 
 _MAX_ROUNDS = 3
-"""A join can bring objects to remove, a secret can release other changes, and a removal can wait for another."""
+"""How often one command plans and applies. A join, a new secret or a removal can each make further changes possible."""
 
 
 class Approval(NamedTuple):
@@ -253,9 +254,9 @@ class Application:
             raise _Stop(Outcome(workflow_message(key, cluster=self._deployment.cluster.name), errors.EXIT_CHANGES))
 
     def _skip_repeated_apply(self) -> dict[str, Receipt] | None:
-        """Return the receipts of the new plans if an apply would change neither a node nor a record on it."""
+        """Return the receipts of the new plans if an apply would change nothing, not even pvegen's state files."""
         deployment, planned = self._deployment, self._planned
-        # Saved plans may be outdated, and an override can change a record.
+        # Saved plans may be outdated, and an option such as --take-back can change the state that a node stores.
         if planned is None or self._approval.plan_folder or deployment.request.overrides or _has_changes(planned.plans):
             return None
         nodes = deployment.cluster.prepare_next_run({}).select_nodes(deployment.names)
@@ -271,7 +272,7 @@ class Application:
         Empty plans are applied too, because each node records the script that it has run last.
         """
         self._nodes_with_access_changes = [node for node, plan in plans.items() if plan.has_mark("changes-access")]
-        # Time passes only while a person reviews the plans.
+        # Check all plans again if a person has reviewed them, because the nodes may have changed meanwhile.
         checks_plans = bool(self._approval.plan_folder) or (not self._approval.yes and _has_changes(plans))
         if self._approval.withholds_removals:
             # A script makes every removal in its plan, and none without a plan.
@@ -316,7 +317,7 @@ class Application:
         return ClusterRecords(deployment.view, deployment.cluster.select_nodes(deployment.names))
 
     def _record_apply(self) -> None:
-        """Store the applied settings and the cluster's facts on the nodes. A failure is only a warning."""
+        """Store the applied settings and the cluster's present state on the nodes. A failure is only a warning."""
         records, request = self._read_records(), self._deployment.request
         with warn_on_failure("not_recorded"):
             records.add_apply(Path(request.file).parent, request.step)

@@ -2,7 +2,9 @@
 
 - The nodes' records have the settings of the last applies, and the cluster's state after the last complete one.
 - Drift is a change that was made in the cluster since then, outside pvegen, and that a script would revert.
-- An undo is a described setting that has the value which a recorded apply has replaced.
+- An undo is a described setting that would revert a recorded apply. For example, a colleague has disabled a user, and
+  this description still enables that user.
+- An entry is one object or table of options, such as "user/anna@pve". A Change is one outside change of an entry.
 - An undo, or a removal at a console, is unseen if this git clone has never had that change. The clone is then stale.
 """
 
@@ -86,7 +88,8 @@ class Attribution:
     def list_kept_keys(self) -> list[DroppedObject]:
         """Return the keys of the last apply that the description lacks, and whose options still have a value.
 
-        "git revert" also reverts the previous build, which then does not show them.
+        Comparing with the previous build misses such keys after "git revert", which reverts that build too. They are
+        reported only for a description with `format = 3` (`undoes_deletions`), where deletions normally take effect.
         """
         if not self._view.undoes_deletions or not self.records.history:
             return []
@@ -122,6 +125,7 @@ class Attribution:
         if self._comparison is None:
             return False
         now = self._comparison.now
+        # An obsolete object refers only to deleted guests.
         if change.entry.name in now.reading.obsolete:
             return True
 
@@ -142,6 +146,7 @@ class Attribution:
         if self._comparison is None:
             return False
         _, then, now = self._comparison
+        # `parts` are objects that are described as keys of another entry, such as the sync job of a realm.
         existed = then.has(name) or name in then.guests or name in then.reading.parts
         return existed and not now.has(name) and name not in now.reading.parts
 

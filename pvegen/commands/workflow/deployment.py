@@ -1,4 +1,8 @@
-"""Builds a description, and runs the new scripts on the nodes."""
+"""Builds a description, and runs the new scripts on the nodes.
+
+A Session runs one action, such as plan or apply, on the nodes. Each script prints TAP, which a monitor collects in a
+transcript, and writes its result to a file, the receipt.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ from pvegen.tables.dropped_object import DroppedObject
 from pvegen.tables.fates import Fate
 from pvegen.targets import Targets
 
+# A fate says what happens to an object or key that was deleted from the description. These fates change the nodes.
 _SHOWN_BY_PLAN = (Fate.UNDONE, Fate.REMOVED, Fate.UNSET, Fate.WIDENED)
 
 
@@ -76,7 +81,10 @@ class Deployment:
         return self.view.description.packages.proxmox_key is not None and self.request.step is None
 
     def get_attribution(self, reachable: Collection[str]) -> Attribution:
-        """Return whose changes the description undoes. All stages share it, because apply renews the records."""
+        """Return the object that explains whose changes the description would revert.
+
+        It is created only once, because it must see the nodes' history of applies as it was before this command.
+        """
         if self._attribution is None:
             nodes = [node for node in self.cluster.nodes if node.name in reachable]
             self._attribution = Attribution(self.request, self.view, self.targets, nodes)
@@ -137,7 +145,7 @@ class Deployment:
             None if self.request.verbose else monitor,
         )
 
-        # With --only, every node applies a cluster-wide step, and writes its record.
+        # With --only, every node applies a cluster-wide step, and writes the same state files in /etc/pve.
         jobs = 1 if action == "apply" and self.request.step else len(self.names)
         try:
             with monitor.status_line.show():
@@ -184,7 +192,10 @@ class Deployment:
             print_wrapped(workflow_message("already_changed", nodes=", ".join(nodes), steps=names))
 
     def _record_changes(self, session: Session, monitor: ProgressMonitor) -> None:
-        """A script that was cut off has no receipt, and a run with --verbose has no transcript."""
+        """Add the steps that have changed something in this run, from both the transcripts and the receipts.
+
+        A script that was cut off has no receipt, and a run with --verbose has no transcript.
+        """
         receipts = session.parse_receipts()
         for node, steps in self._changed_steps.items():
             steps |= monitor.transcripts[node].changed_steps

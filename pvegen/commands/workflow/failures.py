@@ -1,4 +1,8 @@
-"""The last lines of a command whose run has failed on a node."""
+"""The last lines of a command whose run has failed on a node.
+
+`session` is the ended run, with each node's exit status and receipt (result file). An Outcome is the final text and the
+exit status of pvegen.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,7 @@ def describe_failure(deployment: Deployment, session: Session, action: str) -> O
     if any(map(tasks.is_waiting_for_upgrade, receipts)):
         advice = deployment.advice.convert(workflow_message("next_upgrade"))
     elif any(map(tasks.would_revert_changes, receipts)):
+        # The scripts are older than the last applied ones. If the nodes know who has applied those, name that person.
         stale = deployment.get_attribution(session.statuses).explain_stale_clone()
         pull_advice = stale or advise_git_pull(Path(deployment.request.file).parent)
         advice = "\n".join([*pull_advice, workflow_message("next_take_back")])

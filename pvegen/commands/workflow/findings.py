@@ -1,4 +1,8 @@
-"""Formats the failures that node scripts have reported. A failure that several nodes share is shown once."""
+"""Formats the failures that node scripts have reported. A failure that several nodes share is shown once.
+
+A transcript is the parsed output of one node's script, and a finding is one failed check in it. `convert_advice` turns
+suggested commands for the node's console into commands for the workstation.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
-"""Reports what has been deleted from the description, but is still there.
+"""Reports leftovers: objects and settings that were deleted from the description, but still exist on the nodes.
 
-There are two sources: the comparison with the previous build (`deployment.dropped`), and the nodes' receipts.
+They are known from the comparison with the previous build (`deployment.dropped`), and from the receipts, the result
+files of the nodes' scripts. The fate of a deleted item says what happens to it: with Fate.STAYS, it remains until it is
+removed manually. An Attribution compares the description with the nodes' history of applies.
 """
 
 from __future__ import annotations
@@ -16,12 +18,12 @@ from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote.outcome import Outcome
 from pvegen.tables.fates import Fate
 
-# The fates of what stays, and is not in the nodes' receipts.
+# Receipts do not list these leftovers: the value of a deleted key, an installed package, and the effect of a [[step]].
 _KNOWN_ONLY_FROM_BUILD = (Fate.KEEPS_VALUE, Fate.INSTALLED, Fate.NOT_UNDONE)
 
 
 def print_access_advice(deployment: Deployment, names: Sequence[str]) -> None:
-    """Print how to remove these users, tokens and permissions. A plan lists those of exclusive tables instead."""
+    """Print how to remove these users, tokens and permissions manually, except for those that a plan removes."""
     deleted = describe_deleted_access(names, deployment.view, deployment.targets)
     if staying := [access for access in deleted if access.fate == Fate.STAYS]:
         print("", format_deleted_access(staying), "", sep="\n")
@@ -36,7 +38,7 @@ def print_kept_keys(deployment: Deployment, attribution: Attribution) -> None:
 
 
 def add_leftover_count(outcome: Outcome, deployment: Deployment, receipts: Sequence[Receipt]) -> Outcome:
-    """Make the last line count what stays without giving access. The build or the plan has named it."""
+    """Add the number of leftovers to the command's last line. Those that give access are reported separately."""
     attribution = deployment.get_attribution([receipt.node for receipt in receipts])
     names = {name for receipt in receipts for name in receipt.leftovers if not attribution.is_no_leftover(name)}
     names |= {dropped.name for dropped in deployment.dropped if dropped.fate in _KNOWN_ONLY_FROM_BUILD}

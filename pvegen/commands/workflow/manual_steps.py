@@ -14,7 +14,11 @@ from pvegen.support.wrapping import print_wrapped
 
 
 def find_blocking_change(deployment: Deployment, planned: Session) -> ManualChange | None:
-    """Return the manual change that the scripts must wait for, if any. It may be the reason for a refused plan."""
+    """Return the manual change that the scripts must wait for, if any. It may be the reason for a refused plan.
+
+    `planned` is the run in which the nodes were asked for their plans. A node that has refused returns no plan, but its
+    receipt (result file) lists the failed requirements.
+    """
     receipts = planned.parse_receipts()
     refused = planned.statuses.keys() - planned.plans.keys() - planned.unreachable
     # Without a failed requirement, the script has not got far enough to know that it is on the right machine.

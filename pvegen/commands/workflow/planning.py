@@ -1,4 +1,8 @@
-"""Asks the nodes for their plans, and shows or saves them."""
+"""Asks the nodes for their plans, and shows or saves them.
+
+A plan lists the changes that one node's script would make. `deployment` is the newly built cluster with the command's
+options. An Outcome is the final text and the exit status of pvegen.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +78,10 @@ def _describe_saved_plans(deployment: Deployment, session: Session, folder: Path
 def print_summary(
     deployment: Deployment, plans: Mapping[str, SavedPlan], offered_secrets: Collection[str] | None = None
 ) -> None:
-    """Print all planned changes, each one once. With `offered_secrets`, the command will ask for all other secrets."""
+    """Print all planned changes, each one once, and say whose earlier changes they would revert.
+
+    `offered_secrets` names the secrets for which the command has already prompted. It is None if it never prompts.
+    """
     request = deployment.request
     shown = [_add_hidden_lines(deployment, plan) if request.show_hidden else plan for plan in plans.values()]
     attribution = deployment.get_attribution(plans)

@@ -1,7 +1,11 @@
 """The sequence and the output of `pvegen stop` and `pvegen start`. One call of update.sh does all the work.
 
-The script reports each finished stage: "guests" when they are off, "detach" when the rest continues without this login,
-and "stop" when the nodes are powering off. The marker "option" labels another way to go on.
+The script classifies its lines with markers, as in "pvegen-done guests". The marker "option" precedes advice on another
+way to continue, and "refusal" the reason why nothing was changed. "done" names a finished stage:
+
+- guests: all guests are off.
+- detach: the rest of the work continues even if this ssh connection ends.
+- stop: the nodes are powering off.
 """
 
 from __future__ import annotations

@@ -13,10 +13,13 @@ from pvegen.remote.monitor import ProgressMessage, RoutineMessage
 
 
 class ProgressMonitor:
-    """The monitor of a session whose scripts print TAP. `transcripts` has the results of each node.
+    """The monitor of a session whose scripts print TAP. `transcripts` has the parsed output of each node.
 
-    - `plan_codes`: each script announces the code of its plan, which is not shown.
+    - `plan_codes`: the checksums of the approved plans. A script's message that names one of them is not shown.
     - `printed`: the messages that the user has seen, as (node, text). The runs of one command share it.
+
+    The session calls `finish_logins` before it starts the scripts, `add_output` for all text about a node, and
+    `finish_node` when that node's script has ended.
     """
 
     def __init__(

@@ -1,5 +1,7 @@
 """The sequence of `pvegen pull`: compare, show the diff, ask, write, and plan.
 
+The command copies changes that were made in the cluster, as in the web interface, into the description.
+
 The facts are a node's present settings, and a snapshot is their translation into entries of a description. The nodes'
 record has the facts after the last apply, which show whether the cluster or the description has changed since.
 """
@@ -146,7 +148,7 @@ class Pull:
             print_wrapped(line)
 
     def _plan(self, before: Deployment, proposal: Proposal) -> str:
-        """Build the edited description, show what apply would still do, and return the key of the last line."""
+        """Build the edited description, show what apply would still do, and return the last line's message key."""
         request = replace(before.request, only=self._reachable)
         try:
             deployment = build_deployment(request, proposal.view, self._targets, reports_dropped=False, lints=False)

@@ -1,6 +1,8 @@
 """Reads and updates the record of the last applies on the nodes of one cluster.
 
-Each node has its own copy of the record (pull/record.py), with:
+The record is a JSON file that says who has applied which description. A working folder is the git clone from which an
+apply was run. `pvegen apply` calls `begin_apply` before the scripts run, and then `add_apply` if they have succeeded,
+or `withdraw_apply` if they have refused. Each node has its own copy of the record (pull/record.py), with:
 
 - `history`: the applies that have changed the settings, each with the IDs of the working folders that have made it;
 - `baseline`: the last apply of all steps, with the facts, which are the cluster's settings as the probe read them then;
@@ -74,7 +76,7 @@ class ClusterRecords:
         return max(later, key=lambda apply: apply.time, default=None)
 
     def list_unseen_removals(self, folder: Path) -> list[ConsoleRemoval]:
-        """Return the removals at a console that no later apply from a folder has kept or undone."""
+        """Return the removals at a console that this folder may not know, because it has not applied since."""
         removals = {removal for stored in self._stored.values() for removal in stored.removals}
         folder_id = identify_folder(folder)
         return sorted(removal for removal in removals if folder_id not in self._list_folders_since(removal))
@@ -158,7 +160,10 @@ class ClusterRecords:
         return {folder for record in self._records.values() for folder in record.seen_removals.get(removal.id, ())}
 
     def _mark_removals_as_seen(self, node: Node, folder: Path, step: str | None) -> dict[str, list[str]]:
-        """Return a node's `seen_removals` after an apply. A clone that is behind stays so after another step."""
+        """Return a node's `seen_removals` after an apply from this folder.
+
+        A removal stays unseen if the folder still describes the object, and only an unrelated step was applied.
+        """
         removals = self._stored[node.name].removals
         described = set(filter_described(removals, self._view))
         seen = {}

@@ -84,7 +84,8 @@ class Request:
 class WorkflowAdvice(Advice):
     """Advises the commands that start from the description, in place of the actions of `pvegen run`."""
 
-    # The commands in a message that get this request's options. `pvegen check` connects to no node.
+    # Matches the commands in a message that get this request's options, such as "pvegen apply" or "pvegen run check".
+    # It does not match "pvegen check", which connects to no node.
     COMMAND = re.compile(
         r"\bpvegen (?:run |(?!check))(?P<action>check|plan|apply|verify|pull|status|update|stop|start|secret)(?![\w-])"
     )

@@ -21,6 +21,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
+# A test point, the result of one check: "    ok 1 - TEXT" or "    not ok 2 - TEXT # TODO REASON".
 _POINT = re.compile(r"    (?P<failure>not )?ok \d+ - (?P<text>.*?)(?: # (?P<directive>TODO|SKIP)(?: .*)?)?")
 _DETAIL_KEY = re.compile(r"      (?P<key>[a-z]+): \|2")
 _DETAIL_MARGIN = " " * 8

@@ -2,6 +2,9 @@
 
 A receipt is the result of one node's run. It is complete if all steps have passed, and has a `bail` if the script has
 stopped early. The messages left_* say what is left to do.
+
+The summary combines all receipts. Each of its remarks has a message key (`code`) and placeholder values (`facts`). A
+removal deletes an undescribed object, and is blocked if no plan can make it, for example because the object is in use.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Guesses the marks that the plans of pvegen 0.10 and earlier lack. New rules belong in engine/plans/marks.awk.
 
-A mark says what a change means, as "NAME" or "NAME SUBJECT": for example "interrupts", or "removes /etc/motd".
+A plan lists the changes that a node script would make. A mark is a label that warns of a change's effect, as "NAME"
+or "NAME SUBJECT": for example "interrupts", or "removes /etc/motd".
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from pvegen.node_output.plans.diffs import parse_diff
 from pvegen.node_output.plans.parser import Change, SavedPlan
 
 _UNMARKED_VERSION = re.compile(r"0\.(\d|10)\.|$")  # also a plan without a version
+# The commands that get each mark. "systemctl restart cron" interrupts, but a reload of sshd or pveproxy does not.
 _COMMAND_PATTERNS = {
     "removes": re.compile(r"(rm|rmdir|gpasswd -d|usermod -e 1) .*"),
     "interrupts": re.compile(
@@ -53,7 +55,7 @@ def _list_removed(change: Change) -> list[str]:
     if is_file_removal(change):
         return [change.object]
     if (change.kind, change.object) == ("command", "apt-get"):
-        # An upgrade has a line with each sign.
+        # An upgraded package has a "-" line and then a "+" line, so only the last sign counts.
         signs = {line.text.partition(" ")[0]: line.sign for line in diff}
         return [plan_message("package", name=name) for name, sign in signs.items() if sign == "-"]
 

@@ -29,7 +29,9 @@ from pvegen.shell.snippets import list_snippet_files, read_builtin_file, read_no
 RELEASED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "released-0.2.0.zip")
 _START = "import sys; sys.path.insert(0, sys.argv[1]); del sys.argv[:2]; from pvegen.__main__ import main; main()"
 
+# The definition of a shell function: "name()".
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*) ?\(\)", re.MULTILINE)
+# A template's use of a message: m("KEY") or t("KEY").
 _MESSAGE = re.compile(r"\b[mt]\(\"([\w.-]+)\"")
 # These values still exist, although no built-in step reads them directly.
 _KEPT_VALUES = {"{port}", "{needs.group}", "{needs.package}", "{needs.path}", "{needs.pool}", "{needs.tool}"}

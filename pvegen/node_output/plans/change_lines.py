@@ -7,7 +7,9 @@ Apart from its diff, a change has details of the form "WORD TEXT" (docs/referenc
 - down, activate, state: the interfaces that a network change interrupts, when it takes effect, and its result;
 - info, and the _EXPLAINED_WORDS: remarks.
 
-Its marks say what it means, such as "irreversible".
+Its marks are labels that warn of an effect, such as "irreversible". Its `kind` says what is changed, such as a "file"
+or a Proxmox VE "object", and its field `object` is the name, such as "/etc/hosts". The `checksums` of a file are
+"before CHECKSUM" and "after CHECKSUM", with "none" for a file that does not exist.
 """
 
 from __future__ import annotations
@@ -53,6 +55,7 @@ _SILENT_MARKS = (
 )
 # These details are shown together with the commands.
 _HEADING_WORDS = ("link", "mode", "owner", "down", "activate")
+# A remark about a file's changed attributes: "\ mode ..." or "\ owner ...", optionally after "info ".
 _ATTRIBUTE_CHANGE = re.compile(r"(?:info )?\\ ((?:mode|owner) .*)")
 
 
@@ -67,7 +70,7 @@ class Line(NamedTuple):
 def list_change_lines(change: Change, *, verbose: bool) -> tuple[Line, ...]:
     """Return the lines that show a change. Only `verbose` adds the content of a removed file and a network's state.
 
-    A node does not compare titles with what it does, so a title appears only if a change has nothing else to show.
+    A change's title is shown only if there is nothing else, because the node does not check it when it applies a plan.
     """
     diff, details = parse_diff(change)
     commands = list_commands(change)
@@ -127,7 +130,7 @@ def _writes_file(change: Change) -> bool:
 
 
 def _explain_validator(command: Line) -> Line:
-    """The commands of a file that the script writes are its validator and its download."""
+    """Add a remark to a command that validates a new file. A file's only other commands copy or download it."""
     if command.text.startswith(("cp ", "curl ")):
         return command
     return command._replace(remarks=(plan_message("remark_validator"),))

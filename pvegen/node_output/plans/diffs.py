@@ -1,4 +1,8 @@
-"""Reads the diff of a planned change, and gives each line its number in the file."""
+"""Reads the diff of a planned change, and gives each line its number in the file.
+
+`change.details` has the lines of a unified diff, mixed with other lines such as "run COMMAND". For a file,
+`change.object` is its path.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +14,7 @@ from pvegen.node_output.plans.parser import Change
 HIDDEN = "(hidden)"
 """The text with which a node's filter replaces what may be a secret."""
 HUNK = "@"
+# "@@ -3,2 +3,4 @@": the first line and the number of lines, in the old and the new file. A count of 1 may be omitted.
 _HUNK_HEADER = re.compile(r"@@ -(\d{1,9})(?:,(\d{1,9}))? \+(\d{1,9})(?:,(\d{1,9}))? @@")
 
 

@@ -1,7 +1,8 @@
-"""Describes the effects of a plan that need a decision, by the marks that the script sets (engine/plans/marks.awk).
+"""Lists the risky effects of a plan, such as removals and reboots, for the summary below its changes.
 
-A mark is "NAME" or "NAME SUBJECT", such as "interrupts" with the command that does so. A "conditional" change may turn
-out to be unnecessary. A change of the kind "removal" deletes an undescribed object, and gets a line of its own.
+The node script labels each planned change with marks (engine/plans/marks.awk). A mark is "NAME" or "NAME SUBJECT", such
+as "irreversible" or "removes /etc/motd". The mark "conditional" means that the change may turn out to be unnecessary. A
+change of the kind "removal" deletes an object that the description lacks, and gets a line of its own.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from pvegen.node_output.plans.parser import Change, SavedPlan
 
 CATEGORIES = ("irreversible", "removes", "interrupts", "reboot", "access", "warning")
 """In the order of the summary. Each has a message effect_NAME."""
+# A diff line that removes an SSH key, such as "-ssh-ed25519 AAAA... anna@laptop".
 _REMOVED_KEY = re.compile(r"^-\w\S* \S+ (?P<comment>.+)", re.MULTILINE)
 
 
@@ -43,7 +45,10 @@ def count_irreversible_removals(plans: Iterable[SavedPlan]) -> int:
 
 
 def list_removal_lines(plan: SavedPlan, category: str) -> list[str]:
-    """Return a line for each removal of a category, with the order and the effects of the plan's heading, if any."""
+    """Return a line for each removal of the category "irreversible" or "removes".
+
+    The order and the explanations come from `plan.removal_effects`, whose lines are "NAME: EFFECT" or only "NAME".
+    """
     effects = {}
     for line in plan.removal_effects:
         name, _, description = line.partition(": ")

@@ -1,6 +1,7 @@
-"""Finds the hidden lines of a plan's diffs that the node can read, and puts their text into a copy of the plan.
+"""Restores the hidden lines in a plan's diffs, for the option --show-hidden.
 
-In a hidden line, the node's filter has replaced a possible secret with HIDDEN.
+A node replaces each possible secret in a plan with HIDDEN, the text "(hidden)". The caller gets the affected line
+numbers from `list_hidden_lines`, reads those lines from the node's files, and passes them to `insert_hidden_lines`.
 """
 
 from __future__ import annotations
@@ -20,7 +21,10 @@ def list_hidden_lines(plan: SavedPlan) -> dict[str, list[int]]:
 
 
 def insert_hidden_lines(plan: SavedPlan, texts: Mapping[tuple[str, int], str]) -> SavedPlan:
-    """Return the plan with these texts, by path and line number, in its changes. Its `content` does not get them."""
+    """Return a copy of the plan whose diffs show these texts, which are given by path and line number.
+
+    `plan.content`, the text that is saved to disk, is unchanged.
+    """
     changes = list(plan.changes)
     for index, line in _find_hidden_lines(plan):
         change = changes[index]

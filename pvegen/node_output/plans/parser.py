@@ -4,6 +4,9 @@ pvegen-plan 1
 KEY VALUE                    the header; some keys are repeated
 change STEP KIND OBJECT      starts the block of each change
 code CHECKSUM                of all earlier lines
+
+A plan lists the changes that a node script would make, such as "change names file /etc/hosts". A change can have marks:
+labels that warn of an effect, such as "irreversible" or "removes /etc/motd".
 """
 
 from __future__ import annotations
@@ -22,7 +25,7 @@ SUFFIX = ".plan"
 MAX_SIZE = 32 << 20
 """In bytes. A plan of a new node has about 5,000, but a plan also shows the old and new lines of all source files."""
 _FORMAT_NAME, _FORMAT_VERSION = b"pvegen-plan", b"1"
-# An approval covers a change only if it has the same ones of these marks.
+# If a change gains or loses one of these marks, it must be approved again.
 _BINDING_MARKS = ("irreversible", "grants-access", "stops-guest")
 _HEADER_FIELDS = {
     "cluster": re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}"),
@@ -67,7 +70,7 @@ class SavedPlan(NamedTuple):
     - `notes`, `warnings`: remarks of the steps, as "STEP: TEXT". Warnings are always shown.
     - `manual_actions`: tasks for the administrator.
     - `removal_effects`: "NAME: EFFECT" or "NAME" for each removal, the most harmful first. Since version 0.10.0.
-    - `keep_advice`: if found objects are removed, a sentence and the line of [exclusive] that keeps them.
+    - `keep_advice`: if undescribed objects are removed, a sentence and the line for [exclusive] that would keep them.
     """
 
     source: str
@@ -88,7 +91,7 @@ class SavedPlan(NamedTuple):
 
     @property
     def removals(self) -> list[Change]:
-        """The changes that only a plan makes, such as the removal of a deleted object."""
+        """The changes that delete an object which the description lacks. A script makes them only with a plan."""
         return [change for change in self.changes if change.kind == "removal"]
 
     def has_mark(self, name: str) -> bool:
@@ -96,7 +99,7 @@ class SavedPlan(NamedTuple):
         return any(name in change.mark_names for change in self.changes)
 
     def is_covered_by(self, approved: SavedPlan) -> bool:
-        """Return whether the approved plan has each change, if only as a conditional one, like `is_plan_covered`."""
+        """Return whether the approved plan has all changes of this one, like `is_plan_covered` in the node script."""
         return set(map(_keep_binding_marks, self.changes)) <= set(map(_keep_binding_marks, approved.changes))
 
 

@@ -1,4 +1,8 @@
-"""Formats the summary of plans as text, Markdown or JSON. All text from a plan is escaped for its destination."""
+"""Formats the summary of plans as text, Markdown or JSON. All text from a plan is escaped for its destination.
+
+A plan lists the changes that one node's script would make, and its `code` is its checksum. The marks of a change are
+labels such as "irreversible". The effects, or decisions, are the risks that the user should weigh, such as reboots.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
-"""Arranges the summary of plans for a reader: the steps in their order, the notes, and what needs a decision.
+"""Arranges the nodes' planned changes for a reader: by script step, followed by the notes and the risky effects.
 
-`merge_in_order` turns a list for each node into one list of pairs: an item, and the nodes that have it.
+The marks of a change are labels such as "irreversible", or "conditional" if it may turn out to be unnecessary. An
+effect, such as a removal or a reboot, needs the user's decision. `merge_in_order` turns a list for each node into one
+list of pairs: an item, and the nodes that have it.
 """
 
 from __future__ import annotations

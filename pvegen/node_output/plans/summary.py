@@ -126,7 +126,7 @@ def list_plan_mismatch_warnings(summary: PlanSummary) -> Iterator[str]:
 
 
 def assess_risk(change: Change) -> str:
-    """Return the risk level of a planned change, based on its warning labels, its kind and its step."""
+    """Return the risk level of a planned change, based on its marks (warning labels), its kind and its step."""
     if "irreversible" in change.marks:
         return "irreversible"
     if change.kind == "network":
@@ -147,6 +147,8 @@ def merge_in_order(items_by_node: Mapping[str, Sequence[_Item]]) -> list[tuple[_
     """Merge the nodes' lists into one that keeps their order, and return each item with the nodes that have it.
 
     An item that one node has twice is listed twice.
+
+    For example, {"pve1": [a, c], "pve2": [b, c]} gives [(a, ["pve1"]), (b, ["pve2"]), (c, ["pve1", "pve2"])].
     """
     # A key is an item with the number of its occurrence on a node.
     order: list[tuple[_Item, int]] = []

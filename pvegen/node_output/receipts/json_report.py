@@ -1,4 +1,8 @@
-"""Formats the summary of receipts as JSON."""
+"""Formats the cluster's status as JSON. It comes from the receipts, the result files of the nodes' scripts.
+
+`built` is the local build, with which the scripts that ran are compared. A Remark is one line of the status: its `code`
+is a message key, and its `facts` are the values of that message's placeholders.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +52,10 @@ def _serialize_receipt(summary: Summary, node: str, built: Build | None) -> dict
 
 
 def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:
-    """Return the next actions. `code` is the node's general state, and `advice` names the text for its cause."""
+    """Return the next actions, each with a general `code` and a more specific `advice` if the cause is known.
+
+    For example, a node without a receipt has the code "next_run". If it is offline, the advice is "next_offline".
+    """
     return [
         {
             "code": remark.code,

@@ -1,6 +1,8 @@
 """Combines the receipts of one cluster: the latest of each node, inconsistencies between them, and the next actions.
 
-The code of a remark is a message key of [receipts], which the JSON report also has. The less obvious next actions are:
+A receipt is the result file of one run of a node script. Its `call` is the action (check, apply or verify), and its
+`bail` says why the script has stopped early. A remark is one line of the summary: its `code` is a message key of
+[receipts], and its `facts` fill the placeholders. The less obvious codes of next actions are:
 
 - next_run, next_again: the node has no receipt, or has run another script;
 - next_prove: check has found nothing to change, so verify is next;
@@ -27,7 +29,7 @@ _WORKSTATION_CLOCK_TOLERANCE = 300
 _NODE_CLOCK_TOLERANCE = 5.0
 # A scheduled check is never reported as overdue before two days have passed.
 _MIN_OVERDUE_AGE = 172800
-# A test point that needs a manual action contains the command for it. The words around the command do not matter.
+# A failure that needs a manual action names the command. This matches "sh pve1.sh " in "sh pve1.sh secret NAME".
 _MANUAL_COMMAND = re.compile(r"\bsh \S+\.sh (?=secret |apply --only )")
 # The exit status of a script that has refused to run.
 _REFUSED = 78

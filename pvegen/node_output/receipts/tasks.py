@@ -1,6 +1,8 @@
 """Recognizes the findings that `apply` cannot resolve, so that the advice names the command that does.
 
-A receipt has the texts of its `failures` and of its `manual` tasks. `message_ids` has the message key of each text.
+A receipt is the result file of one run of a node script. Its findings are the texts in `failures`, and the tasks for
+the administrator in `manual`. `message_ids` maps each text to its message key, such as "kernel.reboot". `bail` says why
+the script has stopped early, if it has.
 """
 
 from __future__ import annotations
@@ -26,7 +28,7 @@ REPAIRS = (
     "disks.zfs_data",
     "disks.zfs_spares",
 )
-"""The starts of the keys of failed jobs, and of faults of disks, HA and the networks between the members."""
+"""Prefixes of the message keys for faults that need a repair: in jobs, disks, HA and the networks between members."""
 UNDESCRIBED = ("exclusive.undescribed", "exclusive.in_use")
 ROOT_KEY = "root-key/"
 """The start of the name of a root key, in plans and receipts."""
@@ -38,12 +40,12 @@ def is_waiting_for_upgrade(receipt: Receipt) -> bool:
 
 
 def is_waiting_for_start(receipt: Receipt) -> bool:
-    """Return whether verify has found a planned stop that `start` has not ended."""
+    """Return whether verify has found that `pvegen stop` was not followed by `pvegen start`."""
     return any(receipt.message_ids.get(text) in PLANNED_STOP for text in receipt.failures)
 
 
 def would_revert_changes(receipt: Receipt) -> bool:
-    """Return whether the script refused because it is older than the last one applied, or than a removal."""
+    """Return whether the script refused because it would revert a newer script, or restore removed access."""
     is_refused = receipt.call != "verify" and is_of_other_build(receipt)
     return is_refused or any(
         receipt.message_ids.get(text) in (OLDER_SCRIPT, RETURNED_ACCESS) for text in receipt.failures

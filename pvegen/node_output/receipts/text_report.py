@@ -1,7 +1,12 @@
-"""Formats the summary of receipts for a terminal. Control characters in text from nodes are escaped.
+"""Formats the cluster's status for a terminal. Control characters in text from nodes are escaped.
 
-The message of a remark can have variants: CODE_shared for several nodes, CODE_by_bundle after a bundle's run,
-CODE_over_ssh after `pvegen run`, and CODE_status after an action of `pvegen run` whose last line lacks that advice.
+The status comes from the receipts, the result files of the nodes' scripts. A remark is one item below the table: its
+`code` is a message key, and its `facts` fill the placeholders. A message can have these variants:
+
+- CODE_shared: for several nodes.
+- CODE_by_bundle: if the scripts were run from a bundle, at a node's console.
+- CODE_over_ssh: if they were run by `pvegen run`.
+- CODE_status: likewise, but for an action that does not print this advice in its own last line.
 """
 
 from __future__ import annotations

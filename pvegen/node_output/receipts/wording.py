@@ -1,4 +1,8 @@
-"""Adapts the remarks of a summary for human readers: the advice fits the cause, and a shared finding appears once."""
+"""Adapts the remarks of a summary for human readers: the advice fits the cause, and a shared finding appears once.
+
+The summary is the cluster's status according to the receipts, the result files of the nodes' scripts. A remark is a
+message key (`code`) with the values of its placeholders (`facts`), such as Remark("next_reboot", {"node": "pve2"}).
+"""
 
 from __future__ import annotations
 

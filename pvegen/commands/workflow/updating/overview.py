@@ -1,4 +1,8 @@
-"""The start of `pvegen update`: what will be updated, which nodes may reboot, and what happens to their guests."""
+"""The start of `pvegen update`: what will be updated, which nodes may reboot, and what happens to their guests.
+
+`states` has each node's status according to update.sh, with a text such as "4 packages are new". The script's action
+"preview" lists a node's new packages, and how each guest would be moved away.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A survey is the report of update.sh on all nodes. A node's turn consists of actions, of which "guests" moves its guests
 away. Notices are the remarks after a node's state, such as held packages.
+
+remote/update.py calls `add_survey` first. For each action, it then calls `begin_action`, and `add_line` for each line
+of output. It calls a `report_` method if the update ends early. A transcript selects the lines that the user must see.
 """
 
 from __future__ import annotations

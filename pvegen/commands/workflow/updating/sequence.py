@@ -16,7 +16,7 @@ from pvegen.remote.nodes import Cluster
 from pvegen.remote.update import prepare_update, run_due_actions
 from pvegen.remote.update_script import UpdateRun, run_update_script
 
-# `pvegen update` finds the action that is due.
+# Advice such as "sh update.sh reboot" is replaced by a plain `pvegen update`, which finds the next action itself.
 _CONSOLE_COMMAND = re.compile(r"\bsh update\.sh .*")
 
 

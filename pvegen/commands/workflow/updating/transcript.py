@@ -1,7 +1,8 @@
-"""Reads the output of one call of update.sh while it arrives, and selects the lines that the user must see.
+"""Reads the output of the rolling update script update.sh while it arrives, and selects the lines to show.
 
-The markers "begin" and "end" enclose the output of a command such as apt-get. Only its warnings are shown, and after
-the marker "failed" also its last lines.
+The script classifies a line with a marker: "pvegen-progress TEXT" has the marker "progress". The markers "begin" and
+"end" enclose the output of a command such as apt-get. Only that command's warnings are shown, and after the marker
+"failed" also its last lines.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from typing import NamedTuple
 from pvegen.commands.workflow.updating import update_message
 from pvegen.remote.update_protocol import split_marker
 
-# The warnings and errors of APT, dpkg, package scripts and Proxmox VE's tasks.
+# The warnings and errors of APT, dpkg, package scripts and Proxmox VE's tasks, such as "W: ..." or "ERROR: ...".
 _WARNING = re.compile(r"^[WE]: |\b(?:warn|warning|error)[:!]|\bfail(?:ed|ure)\b|!$", re.IGNORECASE)
 # A line after a warning that belongs to it: a detail or an instruction.
 _CONTINUATION = re.compile(r"\s|(?:Check|Install|Please|Run|See|Then|Try|Use|You)\b")
@@ -24,7 +25,11 @@ _FAILURE_LINES = 10
 
 
 class Guest(NamedTuple):
-    """A guest such as "VM 100". `state` is its present state on the node, or in a preview how it would leave."""
+    """A guest with a `name` such as "VM 100".
+
+    `state` is its state on the node, such as "running". In a preview, it says how the guest would leave the node: by
+    "live" or "restart" migration, or by "shutdown".
+    """
 
     state: str
     node: str
