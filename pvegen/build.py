@@ -2,6 +2,9 @@
 
 A `View` is a checked description with its derived values. `site` and `snippets` are the user's folder of custom script
 templates. For code review, each script is also written in parts: see output/parts.py and output/collapsed.py.
+
+A part holds either one node's own code or shared code, such as an optional shell module (a chapter). An object is
+dropped if the previous build's description had it, and the new one does not.
 """
 
 from __future__ import annotations

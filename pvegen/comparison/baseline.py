@@ -1,4 +1,9 @@
-"""Loads the baseline that `pvegen diff` compares a description with: a built folder or a git revision."""
+"""Loads the baseline that `pvegen diff` compares a description with: a built folder or a git revision.
+
+A built folder, such as dist/office (`place`), has the scripts and a manifest. The manifest stores the description that
+they were built from (`stated`) and its checksum (`digest`). Each script is also stored in parts: the node's own code is
+in parts/node-NAME.sh, and parts/VERSION has the checksum of the code that all nodes share.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,8 @@ from pvegen.targets import Targets
 class CodeChanges(NamedTuple):
     """How the scripts of an earlier build differ from what this pvegen builds from the same description.
 
-    `version` is the pvegen version of the earlier build. `scripts` are the files that differ.
+    `version` is the pvegen version of the earlier build. `scripts` are the files that differ, such as "pve1.sh".
+    `parts` says whether their shared code or their node-specific code differs.
     """
 
     version: str
@@ -137,7 +143,8 @@ def _compare_visible_parts(
 ) -> PartChanges:
     """Finds why the `differing` scripts have changed, from their own parts and the checksum of the shared code.
 
-    That checksum covers all shared code, so any change of it counts as one of the state-changing code.
+    This is for a repository with `commit_scripts = false`, which lacks the shared code itself. The checksum cannot show
+    which functions have changed, so the result assumes that those which modify a node are among them.
     """
     new_files = split_scripts_into_part_files(scripts)
     old_shared = textfile.normalize_text_bytes(files.get(VERSION, b"")).decode(errors="replace")

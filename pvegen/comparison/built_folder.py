@@ -2,6 +2,9 @@
 
 Scripts and manifests contain no workstation paths. The description is therefore searched for by its checksum, in the
 working directory and its direct subfolders.
+
+A built folder is the output of `pvegen build` for one cluster, such as dist/office. Its manifest.toml has the checksum
+of each file (`digests`), that of the description (`digest`), and a copy of the description's values (`stated`).
 """
 
 from __future__ import annotations

@@ -1,5 +1,9 @@
 """Formats the output of `pvegen diff` as coloured text, as Markdown for a pull request, or as JSON.
 
+A script's shared code consists of the runtime, which every script has, and of optional modules, called chapters. The
+"hands" are the runtime's functions that modify a node. A fate says what happens to an object or a permission on the
+nodes. Host tables, such as [[file]], configure a node's operating system.
+
 The JSON object:
 
     {"format": 1, "pvegen": "0.5.0", "old": "dist/mypve", "new": "cluster.toml", "risk": "link",

@@ -1,4 +1,8 @@
-"""Compares the planned steps of two sets of scripts, and gives each step that differs its usual risk."""
+"""Compares the planned steps of two sets of scripts, and gives each step that differs its usual risk.
+
+A `Script` is not yet shell text: it has template values of its own, and a list of steps with their template values. A
+step differs if its values do. The usual risk is the one in the step's metadata file (see shell/steps.py).
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,8 @@ def find_changed_steps(old: dict[str, Script], new: dict[str, Script]) -> list[C
 
 
 def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
-    # The host code is worth a mention only if no step explains it, as with an empty host table.
+    # "has_host_code" says whether the script includes the functions that undo tables such as [[file]]. A change of this
+    # flag is reported only if all steps are equal, as after adding an empty [sysctl].
     masked = {"has_host_code": True} if old.steps != new.steps else {}
     if (old.values | masked) != (new.values | masked):
         yield ChangedStep(new.node, NO_STEP, Risk.HARMLESS)
@@ -41,10 +46,10 @@ def _find_node_step_changes(old: Script, new: Script) -> Iterator[ChangedStep]:
 
 def _applies_for_cluster(script: Script, step: Step | None) -> bool:
     """Returns whether a node applies a cluster-wide step. The others only check it."""
-    is_first_node = script.values["member"] == ""  # the member through which it joins
+    is_first_node = script.values["member"] == ""  # any other node joins through a member
     if is_first_node:
         return True
-    # A step's maker applies it. For Ceph and the QDevice, that can be a later node.
+    # The value "maker" names the node that applies the step. For Ceph and the QDevice, that can be a later node.
     return step is not None and script.node in (step.values.get("maker"), step.values.get("ceph_maker"))
 
 
@@ -54,7 +59,12 @@ def _index_steps_by_name(script: Script) -> dict[str, Step]:
 
 
 def _omit_repeating_values(values: dict[str, Any]) -> dict[str, Any]:
-    # Of the described objects, only the exceptions can change without any other step.
+    """Returns a step's values, with blanks for those that are derived from the settings of other steps.
+
+    For example, "cluster_build" is a checksum of all cluster-wide settings. Without this function, a new storage would
+    also count as a change of the step that has this checksum.
+    """
+    # The lines "except PATTERN" of this list are kept, because they can change while all other steps stay the same.
     exceptions = [line for line in values.get("described_objects", ()) if line.startswith("except ")]
     repeating: dict[str, Any] = {"cluster_build": [], "own_pools": "", "other_mount_points": "", "time_role": ""}
     return values | repeating | {"described_objects": exceptions, "pam_accounts": []}
@@ -66,7 +76,7 @@ def _assess_step_risk(name: str, old: Step | None, new: Step | None) -> Risk:
     old_values = old.values if old else {}
     new_values = new.values if new else {}
     differing = {key for key in old_values | new_values if old_values.get(key) != new_values.get(key)}
-    only_checks = differing <= metadata.looks_at
+    only_checks = differing <= metadata.looks_at  # the step checks these values, but never applies them
     risk = Risk.HARMLESS if only_checks else metadata.risk
 
     if new is None:

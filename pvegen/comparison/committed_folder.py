@@ -1,4 +1,8 @@
-"""Reads the source files of a description from a git revision."""
+"""Reads the source files of a description from a git revision.
+
+Source files are the files that a description names, such as `source` in [[file]]. The base class resolves symbolic
+links and enforces the limits, and calls the methods here to access the files.
+"""
 
 from __future__ import annotations
 

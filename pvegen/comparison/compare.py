@@ -3,6 +3,10 @@
 It compares the planned steps of the scripts, so reformatting a description is not a change. To find the steps that one
 change affects, the old description is planned again with only that change applied. A change that matters only together
 with others, such as a port of a new firewall, is found by planning the new description without it.
+
+To plan a script is to compute its steps and their template values, without rendering shell text. A `Side` is the old or
+the new description with its planned scripts. A dropped object, such as a user, is in the old description only; its fate
+says whether it is removed from the cluster or stays.
 """
 
 from __future__ import annotations
@@ -165,6 +169,11 @@ class _EffectFinder:
         return Change("renamed", f"node[{rename.old}]", rename.old, rename.new, effects)
 
     def _assess_key_change(self, change: KeyChange, dropped: Sequence[DroppedObject]) -> Change:
+        """Returns one changed key or table with its effects.
+
+        Each affected step starts with the risk from its metadata file. Four corrections follow, in this order: the rule
+        of the edited table or key, the rules for network steps, those for removals, and the table's `refine_risk`.
+        """
         steps = self._find_steps_changed_by(change)
         edit = Edit(change.kind, change.path, change.was, change.now, steps, self.all_steps, self._old, self._new)
 
@@ -187,6 +196,7 @@ class _EffectFinder:
         )
 
     def _find_steps_changed_by(self, change: KeyChange) -> list[ChangedStep]:
+        """Returns the steps that differ if only this change is made, or else if only this change is left out."""
         if change.kind == "changed" and change.path == ("cluster", "target"):
             steps = list(self.all_steps)
         else:
@@ -200,7 +210,7 @@ class _EffectFinder:
 
 
 def _find_unchanged_nodes(before: dict[str, Script], after: dict[str, Script], renderer: Renderer) -> set[str]:
-    """Returns the nodes whose script stays the same. Its plans can differ in a value that it does not use."""
+    """Returns the nodes whose script text stays the same, even if a template value that it never prints differs."""
     unchanged = set()
     for node, new in after.items():
         old = before.get(node)
@@ -240,7 +250,10 @@ def _list_tables_of_new_nodes(view: View, target: Target, added: list[str], rend
 
 
 def _render_for_comparison(renderer: Renderer, plan: Script) -> tuple[str, bool, list[str]]:
-    """Returns what selects a script's runtime, and its own lines. Two scripts are equal if these are equal."""
+    """Returns a script's node-specific lines, after the two values that select the variant of its shared code.
+
+    Two scripts are equal if these results are equal.
+    """
     return plan.values["manager"], plan.values["has_host_code"], renderer.render_node_lines(plan)
 
 

@@ -1,4 +1,12 @@
-"""Finds the keys that a new description no longer has, and decides what happens to each of their settings."""
+"""Finds the keys that a new description no longer has, and decides what happens to each of their settings.
+
+That outcome is the key's fate. If `comment` is deleted from a [[user]], for example, the comment either stays in
+Proxmox VE (KEEPS_VALUE) or is reset (UNSET). A backup job that loses its selection of guests covers all (WIDENED).
+
+The line `format = N` of a description selects the version of its rules. Only format 3 resets these settings;
+`undoes_deletions` is true for it. Some keys keep their value in every format. A path names a key, as in
+("user", 0, "comment").
+"""
 
 from __future__ import annotations
 
@@ -24,7 +32,7 @@ from pvegen.tables.fates import Fate
 from pvegen.targets import get_builtin_targets
 
 OPTION = "option"
-"""The kind of a deleted key."""
+"""The `kind` of a `DroppedObject` that stands for a deleted key, and not for a whole object."""
 
 # These keys are reported as the objects that they list.
 _LISTS_OF_OBJECTS = ("user.groups", "firewall.management", "firewall.allow")
@@ -35,7 +43,7 @@ _JOB_FATES: dict[str, Fate] = {"guests": Fate.WIDENED, "pool": Fate.WIDENED, "da
 
 
 def list_deleted_keys(old: View, new: View) -> Iterator[DroppedObject]:
-    """Yield the keys that only the old description sets, unless they go with their table."""
+    """Yield the keys that only the old description sets, apart from those of objects that are deleted as a whole."""
     for change in find_description_changes(old.description, new.description):
         description, path = change.shown
         if change.kind == "removed":
@@ -47,7 +55,10 @@ def list_deleted_keys(old: View, new: View) -> Iterator[DroppedObject]:
 
 
 def find_kept_key(view: View, path: Path) -> DroppedObject | None:
-    """Return a key that the description lacks and an earlier one had, if its setting keeps its value."""
+    """Return the deleted key at `path` if its setting keeps its value in the cluster, or else None.
+
+    The caller knows that an earlier description had the key. `view` is the current description.
+    """
     description = view.description
     table = _get_table(description, path[:-1])
     key = str(path[-1])
@@ -147,5 +158,6 @@ def _get_table(description: Description, path: Path) -> Any:
 
 
 def _has_named_jobs(view: View) -> bool:
+    """Return whether the nodes' Proxmox VE version stores backup jobs by name in jobs.cfg, and not in vzdump.cron."""
     name, targets = view.description.cluster.target, get_builtin_targets()
     return name not in targets.list_names() or not target_lacks_feature(targets.load(name), NAMED_JOBS_SINCE)

@@ -1,9 +1,15 @@
 """Finds the objects that a new description no longer has, and decides what happens to each of them.
 
-A plan removes an object if [exclusive] lists its table, or if the description has format 3. Otherwise the object stays,
-and its `exclusive_tables` advises the value of `tables` that would remove it. A protected object gets no such advice.
+These are cluster-wide objects, such as the user "user/ben@pve". The outcome is the object's fate:
 
-The ID of a permission is PATH:HOLDER:ROLE, that of a token USER!NAME, and that of a membership GROUP:USER.
+- REMOVED: the next plan that the administrator confirms removes the object. This needs either `format = 3` in the
+  description (`undoes_deletions`), or the object's table in [exclusive], as in `tables = ["user"]`.
+- EXCEPTED: the object stays, because a pattern of `except` in [exclusive] matches it.
+- STAYS: the object stays until it is removed manually. Its `exclusive_tables` is the value of `tables` that would
+  remove it. That is empty for a protected object, such as a user who comes from an LDAP sync.
+
+The ID of a permission is PATH:HOLDER:ROLE, as in "/vms:@admins:PVEAdmin". That of a token is USER!NAME, and that of a
+membership GROUP:USER.
 """
 
 from __future__ import annotations
@@ -57,7 +63,11 @@ def list_dropped_objects(old: View, new: View) -> list[DroppedObject]:
 
 
 def _list_grants_replaced_by_apply(kept: Sequence[ClusterObject], description: Description) -> set[str]:
-    """Return each PATH:HOLDER that keeps a role. Any apply revokes its others, unless permissions are exclusive."""
+    """Return each PATH:HOLDER for which a role is still described.
+
+    Every apply revokes the holder's other roles on that path, so they need no notice. If [exclusive] lists "acl", they
+    are removed like other objects instead, and the result is empty.
+    """
     if "acl" in description.exclusive.tables:
         return set()
     return {_get_path_and_holder(item) for item in kept if item.kind.name == "acl"}
@@ -68,7 +78,10 @@ def _get_path_and_holder(permission: ClusterObject) -> str:
 
 
 def _undo_in_format_3(dropped: DroppedObject, new: View) -> DroppedObject:
-    """Return the fate of a deleted object in the new description's format. Format 3 removes what [exclusive] could."""
+    """Return the object with its fate adjusted to the new description's format.
+
+    Format 3 removes each deleted object that [exclusive] could remove, apart from the installer's storages.
+    """
     if not dropped.exclusive_tables or dropped.name in _INSTALLER_STORAGES:
         return dropped
     if new.undoes_deletions:
@@ -109,7 +122,11 @@ def _add_old_realms(old: Description, new: Description) -> Description:
 def _list_dropped_memberships(
     old: Description, new: Description, dropped: Sequence[DroppedObject]
 ) -> Iterator[DroppedObject]:
-    """Yield the groups that remaining users no longer list, unless any apply takes them out."""
+    """Yield the group memberships that remaining users have lost in the description.
+
+    A user who still has the key `groups` is skipped, because every apply sets exactly those groups. That does not hold
+    if [exclusive] lists "group".
+    """
     old_groups = {user.name: user.groups or () for user in old.user}
     removed = {item.name for item in dropped if item.fate == Fate.REMOVED}
 

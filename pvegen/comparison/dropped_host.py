@@ -1,4 +1,9 @@
-"""Finds the entries of the host tables that a node's new description no longer has."""
+"""Finds the entries of the host tables that a node's new description no longer has.
+
+Host tables, such as [[file]] and [packages], configure a node's operating system. An entry is one item of them, such as
+one file or one package. Each table declares in `OUTLINE.deletions` what happens to a deleted entry, which is called its
+fate. For example, the next apply undoes a file (UNDONE), but leaves a package installed (INSTALLED).
+"""
 
 from __future__ import annotations
 
@@ -19,6 +24,7 @@ def list_dropped_host_entries(old: View, new: View) -> list[DroppedObject]:
             nodes = dropped[key].nodes if key in dropped else ()
             if node.name not in nodes:
                 nodes += (node.name,)
+            # With `format = 2`, the scripts lose their undo functions when the last host table is deleted.
             if entry.fate == Fate.UNDONE and not new.has_host_code:
                 entry = entry._replace(fate=Fate.NO_HOST_CODE)
             dropped[key] = entry._replace(nodes=nodes)

@@ -1,5 +1,9 @@
 """Formats the notice of `build` and `diff` about the objects that are no longer described.
 
+The notice has one section for each fate, which says what happens to an object in the cluster: for example, the next
+plan removes it, or it stays. For an object that stays, the notice gives the command that removes it. It also suggests
+the settings with which pvegen would remove it: the line `format = 3`, or the object's table in [exclusive].
+
 A line is a pair of its level of indentation and its text. Level 0 is a heading. `quote` formats a name or a command.
 """
 
@@ -18,6 +22,7 @@ from pvegen.tables.dropped_object import FIREWALL, MEMBER, OPEN_PORT, DroppedObj
 from pvegen.tables.fates import Fate
 
 _format = partial(catalogue.format_message, "dropped")
+# The fates of files, packages and other settings of a node's operating system. These are listed with their nodes.
 _HOST_FATES = (Fate.UNDONE, Fate.NO_HOST_CODE, Fate.INSTALLED, Fate.NOT_UNDONE)
 _SECTIONS = (*_HOST_FATES, Fate.REMOVED, Fate.EXCEPTED, Fate.UNSET, Fate.WIDENED, Fate.KEEPS_VALUE, Fate.STAYS)
 _ADVICE_WITHOUT_COMMAND = {FIREWALL_RULE: "firewall_rule", OPEN_PORT: "open_port", MEMBER: "membership"}
@@ -74,6 +79,7 @@ def _format_item(item: DroppedObject, quote: Callable[[str], str]) -> str:
 
 
 def _explain_kept_option(option: DroppedObject, quote: Callable[[str], str]) -> str:
+    """Names a deleted key whose value stays in effect, with the description line that would reset it, if known."""
     name = quote(option.name)
     if option.needs_format_3:
         return _format("option_undone_by", name=name, line=quote("format = 3"))

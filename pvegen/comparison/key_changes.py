@@ -1,7 +1,11 @@
 """Finds the keys and tables that differ between two descriptions.
 
-An entry is one table of an array. If it groups several objects, as an [[acl]] with several users does, it is first
-split into parts, one for each object.
+An entry is one table of an array, such as one [[user]]. An entry that groups several objects is first split into parts,
+one for each object. For example, an [[acl]] with `users = ["anna@pve", "ben@pve"]` is compared as two entries, so that
+deleting Ben is reported as one removed permission.
+
+A path, such as ("node", 1, "mtu"), leads to a key or an entry. In a key's declaration, `kind` is a class if the key
+holds a table, and `many` is true if it holds an array of tables.
 """
 
 from __future__ import annotations
@@ -23,12 +27,13 @@ class KeyChange(NamedTuple):
     """One changed TOML key or table of a cluster description.
 
     - `kind`: "changed" for a key, and "added" or "removed" for an entry.
-    - `key`: its path, as the JSON report gives it.
+    - `key`: its name in the JSON report, such as "node[pve2].mtu".
     - `path`: its location in the old description.
     - `was`, `now`: the values of a key or the name of an entry, or None if absent.
     - `made`: a copy of the old description with only this change applied.
     - `unmade`: a copy of the new description with only this change reverted.
-    - `shown`: the location after which the change is named. If entries were split, it is that of the part.
+    - `shown`: the location from which the text report derives the change's name. For a split entry, it leads to the
+      part, while `path` leads to the entry as it is written.
     - `table`: the added table, if this change adds one to an array.
     """
 
@@ -102,7 +107,8 @@ def _compare_table_arrays(
 
     old_names = [get_table_identifier(entry, index) for index, entry in enumerate(old)]
     new_names = [get_table_identifier(entry, index) for index, entry in enumerate(new)]
-    # Matching by content keeps later entries stable when one is added or removed, but would hide a new order.
+    # Entries without a name, such as firewall rules, can be matched by their content. Then one inserted rule does not
+    # make all later rules look changed. That would hide a new order, so it is done only if the order is the same.
     name_by_content = rules.name_entry.get(entry_class)
     if name_by_content and len(old) != len(new):
         old_contents = [name_by_content(entry) for entry in old]

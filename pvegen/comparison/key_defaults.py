@@ -1,4 +1,8 @@
-"""Finds the value of a key that means the same as a missing option in Proxmox VE's files."""
+"""Finds the value of a key that means the same as a missing option in Proxmox VE's files.
+
+For example, a job without the option `mode` in jobs.cfg behaves like a [[backup]] with `mode = "snapshot"`. A key
+belongs to the description, and an option to Proxmox VE. pve/defaults.toml lists the defaults of the options.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +18,8 @@ from pvegen.pve.removal import load_removal_kinds
 
 
 def find_key_default(table: str, table_class: type[Table], key: str) -> Any:
-    """Return the value that describes a missing option, or None if only a missing key does."""
-    # A later version of pvegen may have recorded the key.
+    """Return the key's value that equals Proxmox VE's default, or None if no such value is known."""
+    # The name may come from data that a later version of pvegen has stored, so it can be unknown here.
     declared = table_class.KEYS.get(key)
     if declared is None or declared.default not in (None, REQUIRED):
         return None
@@ -34,7 +38,11 @@ def find_key_default(table: str, table_class: type[Table], key: str) -> Any:
 
 
 def _list_file_defaults(table: str) -> dict[str, str]:
-    """Return defaults.toml for a table, by key. The key of a property string's part may omit the option's name."""
+    """Return the defaults of the file that stores a table, by key name.
+
+    An option can have parts, as in `prune-backups: keep-last=0`. Such a part is listed under both key names that it may
+    have: "keep_last" and "prune_backups_keep_last".
+    """
     kind = load_removal_kinds().get(table)
     file = kind.file if kind else FILES.get(table, "")
 

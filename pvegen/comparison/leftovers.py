@@ -1,4 +1,12 @@
-"""Collects all that a new description has deleted, for the notices of `build`, `diff`, `apply` and `verify`."""
+"""Collects the items that were deleted from a description, for the notices of `build`, `diff`, `apply` and `verify`.
+
+An item is a cluster-wide object, such as a user, or a host entry, such as a [[file]]. An object that would stay in the
+cluster carries advice on how to make pvegen remove it:
+
+- `exclusive_tables`: set `tables` in [exclusive] to this list. All undescribed objects of these tables are then
+  removed.
+- `needs_format_3`: set `format = 3`, with which deleted objects are removed. `undoes_deletions` says that it is set.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +30,10 @@ def list_dropped_entries(old: View, new: View, targets: Targets) -> list[Dropped
 
 
 def describe_deleted_access(names: Iterable[str], view: View, targets: Targets) -> list[DroppedObject]:
-    """Return how the users, tokens and permissions that a node has reported can be removed."""
+    """Return how the users, tokens and permissions that a node has reported can be removed.
+
+    `names` are objects that are no longer described but still exist, such as "user/ben@pve".
+    """
     objects = filter(None, map(parse_access_object, names))
     dropped = [decide_fate(item, view) for item in objects]
     if not view.undoes_deletions:

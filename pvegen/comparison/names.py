@@ -1,4 +1,9 @@
-"""Names the keys and tables of a description for a reviewer: objects as plans name them, and nothing by its index."""
+"""Gives the keys and tables of a description the names that `pvegen diff` prints.
+
+A path such as ("user", 0, "groups") has array indexes, which mean little to a reviewer. A cluster-wide object therefore
+gets the name under which `pvegen plan` lists it, such as "user/anna@pve". Any other entry of an array gets its name in
+brackets, as in "node[pve2]".
+"""
 
 from __future__ import annotations
 
@@ -34,14 +39,15 @@ def name_path(path: Path, description: Description) -> str:
 
 
 def _name_object(path: Path, entry: Any, description: Description) -> str:
-    """Returns the name that plans use for a cluster-wide object, or "" if the entry is none."""
+    """Returns the name that plans use for a cluster-wide object, or "" if the entry is no such object."""
     table = format_table_name(path)
     kind = load_removal_kinds().get(table)
     if kind is None:
         return ""
+    # A collection is a kind of object that pve/collections.toml declares, such as an HA resource.
     if collection := load_cluster_object_kinds().get(table):
         name = get_object_name(collection, entry, description)
-        if collection.is_type_in_id:
+        if collection.is_type_in_id:  # as in "vm:100"
             _type, _, name = name.partition(":")
         return kind.prefix + name
     return kind.prefix + _identify_entry(path, entry, 0)

@@ -1,4 +1,8 @@
-"""Finds the effects of a description that has no earlier version, by comparing it with its bare nodes."""
+"""Finds the effects of a description that has no earlier version, by comparing it with its bare nodes.
+
+A bare node has only its basic settings, such as its name, network and cluster membership. Tables such as [[storage]]
+and [[user]] are left out, so that the comparison reports them as added.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,8 @@ from pvegen.shell.render import Renderer
 from pvegen.shell.steps import get_step_metadata
 from pvegen.targets import Target
 
-# Maps the usual risks of a bare node's steps to those of their first run. The others only concern services.
+# Maps the risk of changing a step, from its metadata file, to the risk of running it for the first time. Steps with
+# other risks only concern services, and are not reported.
 _FIRST_RUN_RISKS = {
     Risk.ONLY_BEFORE_JOIN: Risk.JOINS,
     Risk.LINK_DROPS: Risk.LINK_DROPS,

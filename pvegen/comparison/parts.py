@@ -1,7 +1,15 @@
 """Finds which sections of built scripts have changed: node-specific code, optional modules or the shared library.
 
-Parts are located by their marker lines (`# CHAPTER`, `# RUNTIME`, `# HANDS`, `# INSPECT`), so comments can be
-reworded freely. The comments that are searched for below belong to released scripts, which never change.
+A script starts with its node-specific code; line 2 is `digest='CHECKSUM'`. The shared sections follow in this order,
+each with a marker line:
+
+    # CHAPTER admission CHECKSUM        an optional module (chapter); there can be many
+    # RUNTIME 0.13.0 etcnet CHECKSUM    the shared library (runtime), with its version and network manager
+    # HANDS CHECKSUM                    within the library: the functions that modify a node
+    # INSPECT                           within the library: the read-only functions
+
+Only these markers locate the sections, so other comments can be reworded freely. The comments that are searched for
+below belong to released scripts, which never change.
 """
 
 from __future__ import annotations

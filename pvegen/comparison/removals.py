@@ -1,8 +1,14 @@
 """Corrects the changed steps of an edit that drops objects, or that changes which objects are exclusive.
 
-The steps' values do not show whether a dropped object is removed: that depends on all edits together.
+`pvegen diff` lists the script steps that each edit of a description changes, each with a risk. An edit is one changed
+key or table, with the old value `was` and the new value `now`. It drops an object if the object is no longer described.
 
-A table is exclusive if [exclusive] lists it: plans then remove its undescribed objects, apart from the exceptions.
+The steps do not show the object's fate: whether it is removed from the cluster, or stays. That depends on all edits
+together. A deleted [[user]], for example, is removed only if the new description has one of these settings:
+
+- `format = 3`, with which a confirmed plan removes the objects that were deleted from the description.
+- `tables = ["user"]` in [exclusive]. The table is then exclusive: a plan removes all its undescribed objects, apart
+  from the exceptions in `except`. An edit widens [exclusive] if it adds a table or deletes an exception.
 """
 
 from __future__ import annotations
@@ -37,7 +43,7 @@ def correct_removal_steps(
 
     if dropped and _only_drops(edit):
         steps = _replace_risks(steps, _get_writing_risks(edit), Risk.LEFT_UNCHANGED)
-    # Unless it removes something, this step only learns what is described.
+    # The removal step has a list of the described objects, so it also differs when one is added. That is harmless.
     steps = _mark_as_harmless(steps, _REMOVAL_STEP)
 
     if Fate.REMOVED in fates or _widens_exclusive(edit) or _moves_to_format_3(edit):
@@ -82,7 +88,10 @@ def _list_objects_dropped_by(
 
 
 def _only_drops(edit: Edit) -> bool:
-    """Returns whether an edit that drops objects adds and changes nothing."""
+    """Returns whether an edit that drops objects adds and changes nothing.
+
+    The edited table can have its own rule for this. Otherwise it holds only for the deletion of a whole entry.
+    """
     rule = find_diff_rules(edit.path).only_drops
     answer = rule(edit) if rule else None
     if answer is not None:
@@ -140,7 +149,10 @@ def _correct_host_steps(edit: Edit, steps: list[ChangedStep]) -> list[ChangedSte
 
 
 def _widens_host_table(edit: Edit, table: str) -> bool:
-    """Returns whether the edit makes a host table exclusive, or drops an exception for an exclusive one."""
+    """Returns whether the edit makes a host table exclusive, or drops an exception for an exclusive one.
+
+    `table` is "account" or "ssh.root_keys". These configure the nodes' operating system, and not Proxmox VE.
+    """
     if table in _list_added_tables(edit):
         return True
     if table not in edit.new.description.exclusive.tables:

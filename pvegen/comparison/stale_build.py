@@ -1,6 +1,8 @@
 """Detects a build whose description has been edited since.
 
-A build does not record the path of its description, so that its bundle is the same in every clone.
+A build, such as dist/office, does not store the path of its description, so that it is the same in every clone. Its
+manifest has the description's checksum (`digest`) and a copy of its values (`stated`). This module therefore searches
+for the TOML files that describe a cluster of the same name, and compares their checksums.
 """
 
 from __future__ import annotations

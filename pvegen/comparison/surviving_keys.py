@@ -1,4 +1,8 @@
-"""Finds the SSH keys that a description has deleted in one place, and still has in another."""
+"""Finds the SSH keys that a description has deleted in one place, and still has in another.
+
+A place is a setting that grants access, such as "ssh.root_keys". If Ben's key is deleted there, but an [[account]]
+still lists it, `pvegen diff` reports that he can still log in.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,10 @@ from pvegen.tables.diff_rules import KeyUse
 
 
 class SurvivingKey(NamedTuple):
-    """A deleted key with the label that it had, and a place through which it still has access to these nodes."""
+    """An SSH key that was deleted in one place, with another `place` that still gives it access to `nodes`.
+
+    `label` is the name under which the report shows the key.
+    """
 
     fingerprint: str
     label: str
@@ -19,7 +26,10 @@ class SurvivingKey(NamedTuple):
 
 
 def find_surviving_keys(old: View, new: View) -> list[SurvivingKey]:
-    """Return each remaining place of each key that has lost a place on a node. Options and comments do not matter."""
+    """Return one item for each place that still lists a deleted key.
+
+    Keys are compared by fingerprint, so their options and comments do not matter.
+    """
     nodes_by_use: dict[tuple[str, str], list[str]] = {}
     deleted_labels: dict[str, str] = {}
     for node in new.nodes:

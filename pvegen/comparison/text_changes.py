@@ -1,4 +1,8 @@
-"""Shows how a description changes the texts that it brings to the nodes: source files and file contents."""
+"""Shows how a description changes the texts that it brings to the nodes: source files and file contents.
+
+A source file is a file beside the description, such as the one that `source` in [[file]] names. A `KeyChange` has
+either the old and the new value of a key (`was`, `now`), or an added `table`.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ def list_changed_lines(change: KeyChange) -> list[str]:
     elif is_summarized(change.was) or is_summarized(change.now):
         lines += _diff_lines(_split_lines(change.was), _split_lines(change.now))
 
+    # A table can declare a function that turns its values into further lines for this diff.
     if format_lines := find_diff_rules(change.path).format_lines:
         old_lines = format_lines(change.path, change.was)
         new_lines = format_lines(change.path, change.table or change.now)

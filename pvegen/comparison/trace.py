@@ -1,8 +1,23 @@
 """Traces lines of a built script back to the step, template and settings that produced them.
 
-Settings are the keys of the cluster description, and the properties (facts) of the OS and Proxmox VE version. No source
-map is stored. Instead, the script is rendered again with a different value for each setting. A line depends on every
-setting that changes it.
+`pvegen trace` prints the result. A setting is either a key of the cluster description, such as cluster.timezone, or an
+OS property, such as ssh.unit. The OS properties belong to the `Target`, the system that the nodes run. The code also
+calls them facts, and it calls a template a snippet.
+
+No source map is stored. Instead, the script is rendered again with a different value for each setting; such an altered
+input is a variant. If another time zone changes line 200, then line 200 depends on cluster.timezone.
+
+A script has this layout. Its lines are numbered from 1.
+
+1. The header: the checksum, the help text and a self-check.
+2. The body, from the line `node=...` on: the node's variables, and one shell function for each step. A comment above
+   each function states the step's purpose (`why`).
+3. The shared code: library functions that contain no data of the node, and are not traced to settings.
+4. The last line, which calls `main`.
+
+The header and the body are the node's own lines. The main template, script.sh, produces them and the last line; it
+inserts the output of each step's template. `script.origins` says at which line each template's output starts, as in
+[(1, "script.sh"), (190, "node/names.step.sh"), (204, "script.sh"), ...].
 """
 
 from __future__ import annotations
@@ -31,17 +46,22 @@ from pvegen.shell.source_marks import SourceLine, match_lines_to_template_positi
 from pvegen.targets import Target, Targets
 from pvegen.targets.validation import SHAPE
 
+# The first line of a shell function, such as "want_file() {".
 _FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
 
 ChangedLines = dict[int, bool]
-"""Maps a line's number to True if a setting determines its text, and to False if only its presence."""
+"""The script lines that one setting affects, by line number.
+
+{200: True, 201: False} means that another value rewrites line 200, and that line 201 is missing with another value.
+"""
 
 
 class Influence(NamedTuple):
     """A description key or OS property that affects some lines of a script.
 
-    `sets` is True if it determines the text of these lines, and False if it only determines whether they are present.
-    `leaf` is the key, and None for an OS property.
+    - `name`: its name for users, such as "node[pve2].address" or "ssh.unit".
+    - `sets`: True if the setting determines the text of these lines, and False if only whether they are present.
+    - `leaf`: the path, declaration and value of a description key. It is None for an OS property.
     """
 
     name: str
@@ -146,14 +166,18 @@ class Tracer:
         if not name:
             return None
 
-        # A custom script.sh may have comments of its own there.
+        # A user's own script.sh may put other comments there, so all words of the line must occur in the purpose.
         _, why = self._renderer.describe_step(self._plan, name)
         if not set(self.lines[line - 1].removeprefix("#").split()) <= set(why.split()):
             return None
         return next(step for step in self._plan.steps if step.name == name)
 
     def _find_source_of_purpose(self, step: Step) -> tuple[str, int]:
-        """Returns the file that has a step's `why`, and the line number, which is 0 in a custom file."""
+        """Returns the file and the line number that define a step's purpose.
+
+        That is the line `why = "..."` of the step's metadata file. If the user overrides the text in a custom snippets
+        folder, the result is the user's file, with the line number 0.
+        """
         if custom_file := self._renderer.messages.find_custom_file(f"step.{step.snippet}.why"):
             return custom_file, 0
         file = find_builtin_path(f"steps/{step.snippet}.toml")
@@ -180,6 +204,7 @@ class Tracer:
         The file may be one that another template includes. The line number is 0 if unknown. All lines of a multi-line
         value are attributed to the template line that inserts the value.
         """
+        # Library files are no templates: their functions are copied into the script unchanged.
         if get_kind(snippet) == "library":
             return snippet, library.find_source_line(snippet, self.lines, line - 1)
         file = snippet if is_shared_snippet(snippet) else "script.sh"
@@ -189,7 +214,11 @@ class Tracer:
         return (found.snippet, found.number) if found else (snippet, 0)
 
     def _map_source_lines(self, file: str) -> dict[int, SourceLine]:
-        """Maps line numbers of the script to template lines, for one shared file or for the node-specific code."""
+        """Maps line numbers of the script to template lines, for one shared file or for the node-specific code.
+
+        The template `file` is rendered again, with a tag on each output line that names its template line. That output
+        is then matched with the script's lines by text.
+        """
         if file == "script.sh":
             last = len(self.lines) - 1  # the call of main, after the shared code
             numbers = [*range(1, len(self._own_lines) + 1), last]
@@ -201,12 +230,12 @@ class Tracer:
             texts = self.lines[start - 1 : end - 1]
         try:
             printed = self._renderer.render_with_source_positions(self._plan, file)
-        except SnippetError:  # a custom snippet processes its text in a way that breaks the marks
+        except SnippetError:  # a user's template processes its output in a way that breaks the tags
             return {}
         return dict(zip(numbers, match_lines_to_template_positions(texts, printed), strict=False))
 
     def _find_settings_affecting_lines(self, first: int, last: int) -> list[Influence]:
-        if first > len(self._own_lines):  # the runtime, and the last line
+        if first > len(self._own_lines):  # the shared code, or the last line
             return []
 
         influences = []
@@ -223,6 +252,7 @@ class Tracer:
     def _map_description_keys_to_script_lines(self) -> Iterator[tuple[Influence, ChangedLines]]:
         description = self._view.description
         for leaf in vary.list_leaf_keys(description):
+            # Only the target's name is altered here. Its properties are traced one by one, in another method.
             if leaf.path == ("cluster", "target"):
                 renamed_target = Target("another", self._target.title, self._target.data)
                 variants = [(vary.copy_with_value(description, leaf.path, "another"), renamed_target)]
@@ -244,7 +274,7 @@ class Tracer:
         description = self._view.description
         retitled = Target(self._target.name, self._target.title + "x", self._target.data)
         yield Influence("title", sets=False), self._find_lines_changed_by_variants([(description, retitled)])
-        for section, keys in SHAPE.items():
+        for section, keys in SHAPE.items():  # the names of all OS properties, by section
             for key in keys:
                 variants = (
                     (description, changed) for changed in vary.generate_os_property_variants(self._target, section, key)
@@ -270,7 +300,10 @@ class Tracer:
 def format_settings_behind_lint_finding(
     views: list[View], node: str, line: int, site: str | os.PathLike[str] | None, targets: Targets
 ) -> str:
-    """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none."""
+    """Returns a note to append to a ShellCheck finding, naming the settings that produced the line, or "" if none.
+
+    `views` are the clusters of the build, and `site` is the user's folder of custom templates, if any.
+    """
     view = next(view for view in views if view.node(node))
     index = next(candidate.index for candidate in view.nodes if candidate.name == node)
     tracer = Tracer(view, index, targets.load(view.description.cluster.target), Renderer(site))

@@ -1,6 +1,10 @@
 """Creates copies of a cluster description, or of the OS properties, in which a single value is altered.
 
 Rendering such a copy shows which script lines the value affects, so no list of these effects has to be maintained.
+
+The OS properties are the data of a `Target`, such as the name of the SSH unit. A path names a key, as in
+("node", 0, "mtu"). In a key's declaration, `kind` is its value type or the class of its table, and `many` marks an
+array of tables.
 """
 
 from __future__ import annotations
@@ -19,6 +23,7 @@ from pvegen.targets import Target, validation
 
 # How many characters of an example are changed, one at a time, to find another valid value.
 _MAX_CHANGED_CHARACTERS = 40
+# A word in double quotes or backticks in a key's documentation, such as "keep". It may be a valid value.
 _QUOTED = re.compile(r'["`]([^"`\s]+)["`]')
 
 

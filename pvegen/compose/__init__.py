@@ -2,6 +2,10 @@
 
 All decisions are made here; the snippets only render them as shell. The result is plain data (strings, numbers, lists,
 dicts), so that it can be shown, compared and tested.
+
+A snippet is a shell template. `Step("root-login", "root_login", values)` has the step's name, that of its snippet, and
+the snippet's variables. `view` is the description with its derived values, and `target` has the properties of the
+system that the nodes run.
 """
 
 from __future__ import annotations
@@ -51,7 +55,7 @@ def _plan_steps(view: View, target: Target, node: NodeView) -> list[Step]:
         steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
     if target.rrdcached["sysconfig"]:
         steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
-    if target.corosync["stub"]:
+    if target.corosync["stub"]:  # the corosync package installs an example corosync.conf
         steps.append(Step("stub", "stub", {}))
     steps.append(Step("services", "services", host.plan_systemd_services_step(view, target, node)))
 
@@ -88,16 +92,17 @@ def _plan_script_values(view: View, target: Target, node: NodeView, steps: list[
         "cluster": description.cluster.name,
         "target": target.name,
         "manager": target.network["manager"] if node.managed_interfaces else NO_NETWORK,
-        "has_host_code": view.has_host_code,
-        "undoes_deletions": view.undoes_deletions,
+        "has_host_code": view.has_host_code,  # include the functions that undo tables such as [[file]]
+        "undoes_deletions": view.undoes_deletions,  # also undo deleted cluster-wide settings (`format = 3`)
         "title": target.title,
         "is_cluster": view.is_cluster,
-        "creates": node.creates,
-        "member": node.member or "",
+        "creates": node.creates,  # this node creates the cluster
+        "member": node.member or "",  # the node through which it joins
         "trust": description.ssh.trust,
         "has_trust": needs_ssh_trust(view),
-        "fingerprints": view.is_cluster and joins_through_api(view),
+        "fingerprints": view.is_cluster and joins_through_api(view),  # offer the action `fingerprint`
         "by_api": view.is_cluster and joins_through_api(view) and not node.creates,
+        # Offer the action `admit`, which lets joining nodes log in with root's password for a while.
         "admits": bool(node.joined_by) and description.ssh.trust == "password" and not joins_through_api(view),
         "secrets": " ".join(name for names in secrets.values() for name in names),
         "has_acme_plugins": bool(secrets["acme-plugins"]),
@@ -109,13 +114,13 @@ def _plan_script_values(view: View, target: Target, node: NodeView, steps: list[
         "has_subscription": bool(secrets["subscription"]),
         "certified_joiners": " ".join(list_joiners_with_certificates(view)) if node.creates else "",
         "certificate_nodes": " ".join(list_certificate_nodes(view)),
-        "watches": any(step.name == "watch" for step in steps),
-        "has_copies": any(step.name == "copy" for step in steps),
+        "watches": any(step.name == "watch" for step in steps),  # scheduled drift detection
+        "has_copies": any(step.name == "copy" for step in steps),  # scheduled backups of /etc/pve
         "others": " ".join(f"{other.name}={other.host or other.name}" for other in view.nodes if other is not node),
         "open_minutes": description.ssh.open_minutes,
         "ssh_dir": target.ssh["config"],
         "ssh_unit": target.ssh["unit"],
-        "root_by_key": target.ssh["root_by_key"],
+        "root_by_key": target.ssh["root_by_key"],  # this sshd's spelling of "prohibit-password"
         "packages_by": target.release["package_manager"],
         "units": " ".join(dict.fromkeys(_list_systemd_units(target))),
         "limits": {name: getattr(limits, name) for name in limits.KEYS},

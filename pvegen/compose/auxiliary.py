@@ -12,7 +12,10 @@ QDEVICE_HOST, DEAD_CLUSTER = "qdevice_host.sh", "dead_cluster.sh"
 
 
 def has_recovery_script(view: View) -> bool:
-    """Return whether dead_cluster.sh is built. A single node without scheduled copies has nothing to restore."""
+    """Return whether dead_cluster.sh is built. A single node without scheduled copies has nothing to restore.
+
+    That script is for disaster recovery. Scheduled copies are the backups of /etc/pve that [copies] configures.
+    """
     return view.is_cluster or _has_scheduled_copies(view)
 
 

@@ -1,4 +1,7 @@
-"""Lists the cluster-wide objects of a build, so that a later script can name those that it has dropped."""
+"""Lists the described cluster-wide objects for the first node's script.
+
+By comparing this list with that of an earlier build, a script finds the objects that were deleted from the description.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +17,13 @@ from pvegen.tables.declaration import load_declaration
 def list_described_object_lines(view: View) -> list[str]:
     """Return the lines that the shell function `judge_dropped_objects` compares.
 
-    Each is the name of an object, or "all PREFIX" for a list that is described completely: apply removes the other
-    objects whose names have this prefix. "except PATTERN" hands objects over to another tool.
-    There are no commands, because only [exclusive] brings any into a script.
+    A line has one of three forms:
+
+    - "user/anna@pve": this object is described.
+    - "all user/anna@pve/group/": all objects with this prefix are described, and apply removes any others.
+    - "except user/*@ldap": the matching objects are left to another tool.
+
+    The lines have only names, and no commands that remove the objects.
     """
     lines = [*_list_object_lines(view), *_list_membership_lines(view.description)]
     for table in view.tables:

@@ -39,7 +39,12 @@ def plan_installation_script(view: View, target: Target) -> dict[str, dict[str, 
 
 
 def _format_node(node: NodeView) -> str:
-    """Return the node's line for the shell function list_described_nodes. An unknown field is "-"."""
+    """Return the node's line for the shell function list_described_nodes. An unknown field is "-".
+
+    The fields are NAME FQDN ADDRESS HOSTS_ADDRESS MAC MACHINE_ID PREFIX_LENGTH GATEWAY MAIN_NICS ALL_NICS, as in
+
+        pve1 pve1.example.org 10.0.0.11 10.0.0.11 - - 24 10.0.0.1 eno1 eno1,eno2
+    """
     address = node.main.address.ip if node.main.address else node.host
     identity = (node.name, node.fqdn, address, node.host or address, node.node.mac, node.node.machine_id)
     prefix = node.main.address.network.prefixlen if node.main.address else None

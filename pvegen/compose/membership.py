@@ -1,4 +1,11 @@
-"""The steps that make a node a member: ssh, trust, creating the cluster or joining it."""
+"""The steps that make a node a member: ssh, trust, creating the cluster or joining it.
+
+A `Step` has its name, the name of its shell template, and the values for that template. Trust is root's SSH access from
+node to node. `node.member` is the node through which a node joins, and `node.node` is its [[node]] table.
+
+`target` describes the nodes' Proxmox VE version. For example, `target.pvecm["link"]` is the option for a corosync link,
+such as "--ring{}_addr". A value whose name ends in "_from" is the first package version that supports a feature.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,10 @@
 
 The main interface has the node's address. Its kind is EXISTING if the description leaves it unmanaged.
 An interface's lowers are its ports, or the parent of a VLAN. With `keep`, it keeps the address that it has on the node.
+
+A `Step` has its name, the name of its shell template, and the values for that template. The step that configures the
+interfaces is always called "bridge". The network manager is ifupdown2, or etcnet on older versions of ALT Linux.
+"A node without `nic`" has no such key in the description, so its main interface is unmanaged.
 """
 
 from __future__ import annotations
@@ -40,7 +44,8 @@ def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]
     steps = [] if node.manages_main_bridge else [plan_existing_address_check(target, node)]
     if node.managed_interfaces:
         steps.append(replace_step_macs_with_nic_placeholders(node, plan_network(view, target, node)))
-    # The copy is written as a whole, so it would lose a main bridge that is not described.
+    # Old Proxmox VE versions on etcnet need a copy of the settings in /etc/network/interfaces. The copy is written as a
+    # whole, so it would lose a main bridge that is not described.
     if target.network["mirror_interfaces_before"] and node.manages_main_bridge:
         steps.append(replace_step_macs_with_nic_placeholders(node, plan_etcnet_to_interfaces_copy(view, target, node)))
     if view.description.network.nameservers and not node.manages_main_bridge:
@@ -70,6 +75,7 @@ def plan_existing_address_check(target: Target, node: NodeView) -> Step:
     keyed += [(address, "addresses") for address in main.addresses]
     addresses = [[str(address), key] for address, key in keyed if address]
     # The step that configures interfaces enables the network service itself.
+    # "rivals" are the units of other network managers, such as NetworkManager.
     units = [] if node.managed_interfaces else [*target.network["boot_units"], *target.network["rivals"]]
     return Step("address", "address", {"address": str(main.address), "addresses": addresses, "boot_units": units})
 
@@ -93,6 +99,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
 
 def _plan_interface_values(target: Target, node: NodeView) -> dict[str, Any]:
     return {
+        # Whether an interface gets described addresses in addition to the one that it keeps.
         "beside_kept": any(interface.keep and interface.all_addresses for interface in node.interfaces),
         "nics": _list_physical_nics(node),
         "uppers": " ".join(_list_names(node, "bridge", "bond")),

@@ -1,4 +1,9 @@
-"""The steps that concern a single node: host identity, time, host names and services."""
+"""The steps that concern a single node: host identity, time, host names and services.
+
+A `Step` has its name, the name of its shell template, and the values for that template. `target` has the properties of
+the system that the nodes run. `node.node` is the [[node]] table as written, and `node.host` is the address that the
+node's name resolves to, or "" if it is unknown. A named node is one that `servers` in [time] lists as a time server.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +21,9 @@ from pvegen.script import Step
 from pvegen.targets import Target
 
 EPOCH = date(1970, 1, 1)
-# With "local", the kernel never sets the hardware clock, so chronyd must. Without "rtconutc" and /etc/adjtime it would
-# write the local time (setup_config in chrony's rtc_linux.c). "LOCAL" in that file still has priority.
+# If chrony serves its own clock (the directive "local"), the kernel never sets the hardware clock, so chronyd must.
+# Without "rtconutc" and /etc/adjtime, chronyd would write the local time (setup_config in chrony's rtc_linux.c).
+# "LOCAL" in /etc/adjtime still has priority.
 RTC_DIRECTIVES = ("rtcfile /var/lib/chrony/rtc", "rtcautotrim 1", "rtconutc")
 
 
@@ -29,10 +35,11 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "packages": target.release["packages"],
         # Another network manager is a problem only if the script configures interfaces.
         "rivals": target.network["rivals"] if node.managed_interfaces else [],
-        "written": ["/etc", "/root", "/var/lib", "/var/log"],
+        "written": ["/etc", "/root", "/var/lib", "/var/log"],  # these need free space
         "mac": node.node.mac,
         "mac_nics": network.replace_macs_with_nic_names(list_main_nics(node), network.list_nic_macs(node)),
         "machine_id": node.node.machine_id,
+        # The checksum of the cluster-wide settings, on which all nodes must agree, and the node that applies them.
         "cluster_build": [compute_cluster_build(view, target), view.nodes[0].name] if view.is_cluster else [],
         "lists_objects": node is view.nodes[0],
         "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],
@@ -55,7 +62,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "chrony_unit": chrony_unit,
         "chrony_config": target.time["config"].get(chrony_unit, ""),
         "serving_text": _format_serving_lines(view, node),
-        "released": (released - EPOCH).days * 86400,
+        "released": (released - EPOCH).days * 86400,  # a clock before the release date must be wrong
         "released_day": released.isoformat(),
     }
     # If the description has no time zone, the node's time zone is left unchanged.
@@ -116,7 +123,7 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
         "kept": node.node.address == "keep",
         "hosts": view.description.cluster.names == "hosts",
         "text": "".join(lines.values()),
-        # The tab distinguishes these lines from those of nodes, for new_hosts and for the import.
+        # By the tab, the shell function new_hosts and `pvegen import` distinguish these lines from those of nodes.
         "extra": "".join(line.replace(" ", "\t", 1) + "\n" for line in view.description.network.extra_hosts),
         "further": " ".join(
             f"{member.name}={address}" for member in with_address for address in member.sibling_addresses
@@ -161,7 +168,11 @@ def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _get_time_role(view: View, node: NodeView) -> str:
-    """Return the node's role for the shell function expect_time_source."""
+    """Return the node's role for the shell function expect_time_source.
+
+    A "server" serves its own clock, a "relay" passes on the time of an external source, and a "client" is not listed as
+    a time server.
+    """
     if not view.description.time.servers:
         return "undescribed"
     if node not in time_servers.list_named_nodes(view):

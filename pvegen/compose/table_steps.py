@@ -1,6 +1,10 @@
 """Collects the steps and the secrets that the description's tables, such as [[storage]], add to a node's script.
 
-A stage is a fixed position among the built-in steps. Each planner of a table returns steps for one stage.
+A stage is a fixed position among the built-in steps. For example, "packages" comes before the services of Proxmox VE
+start, and "cluster" after the node has joined. Each table declares planners: functions that return its steps for one
+stage. Within a stage, the steps follow the order of `TABLES`. `view.tables` are the tables that the description uses.
+
+A site step is the user's own shell code, from a [[step]] table.
 """
 
 from __future__ import annotations

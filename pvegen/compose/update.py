@@ -1,4 +1,8 @@
-"""Template values for update.sh, which updates the nodes of a cluster one at a time."""
+"""Template values for update.sh, which updates the nodes of a cluster one at a time.
+
+A target is a combination of OS and Proxmox VE version, such as "pve-9". Its "series" are its major versions of Proxmox
+VE, and its "suite" is the release name in APT repositories, such as "trixie".
+"""
 
 from __future__ import annotations
 

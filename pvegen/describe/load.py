@@ -170,9 +170,11 @@ def validate_description(
 
 
 def _keep_empty_host_table(description: Description, data: dict[str, Any]) -> Description:
-    """In format 2, scripts can undo host tables such as [kernel] only if the description has one, even an empty one.
+    """Return the description with an empty [sysctl] added, if all its host tables are written but empty.
 
-    The model distinguishes an empty table from an omitted one only for [sysctl], so that stands for all of them.
+    Host tables, such as [kernel], configure a node's operating system. With the line `format = 2`, the scripts can undo
+    their settings only if the description has such a table, even an empty one. The model distinguishes an empty table
+    from an omitted one only for [sysctl], so [sysctl] stands for all of them.
     """
     if description.format != 2 or has_host_table(description):
         return description

@@ -1,5 +1,7 @@
 """Finds the commands, variables and functions in the POSIX shell script of a [[step]].
 
+A [[step]] table of the description names a user's own script, which becomes the body of a function in a node script.
+
 This is no validator; ShellCheck reports wrong syntax. It detects only the faults that would let a script's text run
 outside the function that encloses it: an unclosed quote or here-document, and unbalanced braces.
 """
@@ -14,7 +16,9 @@ MAX_NESTING = 50
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 _ASSIGNMENT = re.compile(rf"({_NAME.pattern})=")
+# The start of a here-document, such as <<END or <<-'END'. "word" is the delimiter with its quotes.
 _HEREDOC = re.compile(r"""[0-9]?<<(?P<strips_tabs>-?)[ \t]*(?P<word>(?:[^\s;&|<>()'"]|'[^'\n]*'|"[^"\n]*")+)""")
+# A redirection operator without its target, such as >, >>, < or 2>&.
 _REDIRECTION = re.compile(r"[0-9]?(?:[<>]&|>[>|]?|<>?)[ \t]*")
 _EMPTY_PARENTHESES = re.compile(r"\([ \t]*\)")
 _BLANKS_OR_COMMENT = re.compile(r"[ \t]+|#.*")

@@ -16,7 +16,9 @@ from pvegen.document.positions import parse_syntax_tree, split_dotted_key
 from pvegen.document.source import Path
 from pvegen.document.toml import format_toml_value
 
+# Two or more spaces before a comment.
 _ALIGNED_COMMENT = re.compile(rb"  +(?=#)")
+# Comment lines that an empty line or the end of the text follows. They belong to the table above them.
 _COMMENTS_BEFORE_GAP = re.compile(rb"([ \t]*#.*\n)+(?=\n|\Z)")
 
 
@@ -61,7 +63,7 @@ class TomlEditor:
     def edit_tables(self, edits: Mapping[Path, Callable[[TomlEditor, Path], None]]) -> None:
         """Let functions edit the keys of tables in arrays. No table may contain another one.
 
-        Each function gets an editor with only its table, and the table's path in that.
+        Each function gets an editor whose text is only its table, and the path that the table has in this editor.
         """
         for path, edit in edits.items():
             if section := self._sections.get(_normalize(path)):
@@ -82,6 +84,8 @@ class TomlEditor:
         """Insert values or tables into arrays. A path ends with an index before any insertion.
 
         A missing array is created. No array may contain another one.
+
+        For example, {("time", "servers", 0): ["a", "b"]} inserts two servers before the first one.
         """
         new_keys = {}
         for path, values in items.items():
@@ -110,9 +114,9 @@ class TomlEditor:
         self._commit()
 
     def move_items(self, sources: Mapping[Path, Path]) -> None:
-        """Permute tables of an array, with their comments. `sources` has the present path of each place's table.
+        """Reorder the tables of an array, with their comments. The tables must have no nested tables.
 
-        They must have no nested tables.
+        `sources` maps each new position to the present one: {("a", 0): ("a", 1), ("a", 1): ("a", 0)} swaps two tables.
         """
         spans = {path: self._list_movable_spans(_normalize(path)) for path in sources}
         # Comments move only if every table has a place for them.

@@ -16,6 +16,8 @@ from typing import Any
 
 _ACCEPTS_TOML_1_1 = sys.version_info >= (3, 15)
 # Compiled on first use, because only newer Python versions need it.
+# One TOML token. Line by line, the alternatives are: a comment; a string in double quotes; a string in single quotes; a
+# bracket; a line break or a comma; a time without seconds, such as 07:32; any other word.
 _TOKEN = r'''
     (?P<comment>\#[^\n]*)
     | (?P<text>"""(?:[^"\\]|\\.|"(?!""))*"{3,5} | "(?!"")(?:[^"\\\n]|\\.)*")

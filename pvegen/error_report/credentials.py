@@ -1,4 +1,8 @@
-"""Keeps the credentials that were written into a description out of its error reports, which end up in CI logs."""
+"""Keeps the credentials that were written into a description out of its error reports, which end up in CI logs.
+
+For example, the line `password = "abc"` is shown as `password = "***"`. The same text is masked in the diagnostic's
+`facts`, the values for the placeholders of its message. In each pattern here, group 1 is the credential.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +18,7 @@ from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.harmless import load_declaration
 
 # The user and password in a URL, which may contain "/"; the query of a URL; a password among mount options.
+# Examples, with the masked text in capitals: https://USER:PASSWORD@host, https://host/?TOKEN=X, password=SECRET.
 _INSIDE_VALUE = (r"://([^\s\"]{1,1000})@", r"://[^\s\"'?]{0,1000}\?([^\s\"']+)", r"\bpass(?:word)?2?=([^\"']+)")
 # The rest of a line, without the brackets and quotes around it.
 _REST = r"[\s\[\"']*([^\s\[\"'](?:.*[^\]\"',\s])?)"

@@ -1,4 +1,8 @@
-"""Finds and parses the message files. `catalogue.py` describes their contents."""
+"""Finds and parses the message files. `catalogue.py` describes their contents.
+
+The files are in one folder for each language, such as en/. A topic is a section of messages, such as [build]. The
+packages in pvegen/tables, which each implement tables of the description, add their own errors.toml and messages.toml.
+"""
 
 from __future__ import annotations
 

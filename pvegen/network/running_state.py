@@ -1,4 +1,9 @@
-"""The expected running state of a node's network, as the commands that would establish it."""
+"""The expected running state of a node's network, as the commands that would establish it.
+
+An example is "ip link set eno1 master vmbr0". An interface's `lowers` are its ports or its VLAN parent, and its `ways`
+are its static routes. `stated` has the keys that the description sets explicitly. With `keep`, the interface keeps the
+address that it has on the node.
+"""
 
 from __future__ import annotations
 

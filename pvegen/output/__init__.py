@@ -79,9 +79,10 @@ def _is_up_to_date(place: Path, folder: Folder) -> bool:
 
 
 def _remove_abandoned_folders(output: Path) -> None:
-    """Removes the uncommitted files of the clusters that this branch lacks."""
+    """Removes the folders of clusters that the current git branch lacks, in which only ignored built files remain."""
     for place in filter(is_abandoned_folder, sorted(output.iterdir())):
-        # If the build is killed, the rest must not stay in place without its record.
+        # The folder's .gitignore proves that a build wrote these files. The folder is moved away as a whole, so that a
+        # killed build cannot leave some of them without that proof.
         with tempfile.TemporaryDirectory(prefix=lock.PREFIX, dir=output) as staging:
             os.rename(place, Path(staging, "abandoned"))
 

@@ -1,10 +1,15 @@
 """Decides which built files a pull request shows, and renders the files that tell git about it.
 
-pvegen's own code is trusted like a package, so it is collapsed. `parts/VERSION` stands for it, like a lock file.
-Each node's own parts stay visible, and so does any other code that contains text of the site's snippets.
-With `commit_scripts = false`, only the visible files are committed, and nothing is collapsed.
+Each node script is also stored as several files in parts/ (see parts.py). A built file is in one of three groups:
 
-A collapsed file is marked as generated, so that GitHub and GitLab fold its diff. parts.py splits scripts into parts.
+- Visible: a node's own parts, such as parts/node-pve1.sh, and any code that the user's custom templates (the site's
+  snippets) have changed. Reviewers read these.
+- pvegen's own code: the shared parts, and helper scripts such as update.sh. It is trusted like a package. parts/VERSION
+  has the version and the checksum of the shared parts, like a lock file.
+- Repeating: files whose content is also in other files, such as the assembled pve1.sh.
+
+The last two groups are collapsed: .gitattributes marks them as generated, so that GitHub and GitLab fold their diffs.
+With `commit_scripts = false` in the description, they are not committed at all.
 """
 
 from __future__ import annotations
@@ -22,6 +27,7 @@ HELPER_SCRIPTS = ("all_nodes.sh", "dead_cluster.sh", "install_pve.sh", "qdevice_
 
 _OWN_PARTS = (f"{PARTS}/title-", f"{PARTS}/node-")
 _COLLAPSE, _SHOW = "linguist-generated gitlab-generated", "-linguist-generated -gitlab-generated"
+# Any number of lines such as "/update.sh -linguist-generated -gitlab-generated".
 _SHOW_RULES = re.compile(rf"(?:/[\w./-]+ {_SHOW}\n)*".encode())
 
 SHOW_EVERYTHING = GIT_FILE_HEADER + f"* -text diff {_SHOW}\n".encode()

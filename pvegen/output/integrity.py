@@ -1,8 +1,9 @@
 """Checks a cluster's output folder without its description, such as the folder that a renamed cluster leaves behind.
 
-Reviewers do not see collapsed files, so each of them must follow from the visible ones: the manifest,
-the nodes' own parts, and the checksum of the shared parts.
-A script is the concatenation of the parts that `parts/<node>.list` names.
+A script such as pve1.sh is also stored in parts: it is the concatenation of the files that parts/pve1.list names. A
+pull request shows the manifest, the nodes' own parts, and the checksum of the shared parts in parts/VERSION. It
+collapses the other code, so an edit there could go unnoticed. Each collapsed file must therefore match the visible
+ones.
 """
 
 from __future__ import annotations

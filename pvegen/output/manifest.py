@@ -153,7 +153,7 @@ def _convert_table(table: Any, convert_map: Callable[[dict[str, Any]], Any]) -> 
         if value == () and table.KEYS[name].default is not None:
             continue
         plain_value = convert_to_plain_data(value, convert_map)
-        # An empty map, such as [sysctl] or [values], is kept: it counts as a host table.
+        # An empty map, such as [sysctl] or [values], is kept: it can decide whether scripts get their undo functions.
         if plain_value != {} or value == {}:
             plain_table[name] = plain_value
     return plain_table

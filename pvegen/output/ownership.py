@@ -1,7 +1,14 @@
 """Determines where the files in the output folder come from: a build, git, or the user.
 
-A build replaces whole folders, so it must recognize every file that it would delete. `output` has one folder for each
-cluster, called `place` here. Local files are built files that are kept out of git (see uncommitted.py).
+A build replaces whole folders, so it must recognize every file that it would delete. `output`, such as dist/, has one
+folder for each cluster, called `place` here. A `Folder` has the files that the new build will write there.
+
+An earlier build has listed its files in three ways:
+
+- manifest.toml names the scripts and the runbook.
+- parts/NODE.list names the parts, into which a node's script is split for code review.
+- With `commit_scripts = false`, .gitignore has the name and checksum of each built file that is kept out of git. These
+  are the local files, and such a .gitignore is called the record (see uncommitted.py).
 """
 
 from __future__ import annotations

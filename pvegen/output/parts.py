@@ -2,6 +2,10 @@
 
 A node script is the concatenation of the files that `parts/<node>.list` names. Reviewers read its own parts.
 None of these files is listed in the manifest or in SHA256SUMS, and no node needs them.
+
+In order, these are title-pve1.sh, runtime-start.sh (the help and the self-check), node-pve1.sh (the node's variables
+and steps), a chapter-NAME.sh for each optional shell module, and the runtime-*.sh files of the common shell library.
+Only the title and the node file are the node's own parts.
 """
 
 from __future__ import annotations

@@ -3,6 +3,11 @@
 Git does not update them, so after a pull or a change of branch they can belong to another build than the manifest.
 The folder's .gitignore therefore records each one with its checksum. It also ignores itself, so that it stays with the
 files that it describes, even on a branch without that node or cluster.
+
+Such a .gitignore is called the record. It has two lines for each file:
+
+    # SHA256
+    /pve1.sh
 """
 
 from __future__ import annotations

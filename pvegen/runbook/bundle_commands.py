@@ -1,4 +1,8 @@
-"""The console commands that open and apply a bundle. All printed instructions take them from here."""
+"""The console commands that open and apply a bundle. All printed instructions take them from here.
+
+A bundle is the archive CLUSTER.tar, which carries the scripts to air-gapped nodes on a medium such as a USB drive. The
+launcher is the command `pvegen-bundle`, which runs a signed bundle. Nodes have it if the description lists signers.
+"""
 
 from __future__ import annotations
 

@@ -16,7 +16,10 @@ from pvegen.tables.storage.derivation import get_storage_server
 
 
 def list_prompted_secrets(script: Script) -> Iterator[str]:
-    """Yield the names of the secrets that the first `apply --ask` on a node prompts for."""
+    """Yield the names of the secrets that the first `apply --ask` on a node prompts for.
+
+    Examples are "subscription" and "storage/nas". The names are read from the template values of the script's steps.
+    """
     steps = {step.name: step.values for step in script.steps}
     for name in script.values["secrets"].split():
         if name in ("subscription", "certificate") or name.startswith("file/"):
@@ -37,7 +40,8 @@ def list_prompted_secrets(script: Script) -> Iterator[str]:
     yield from (f"user/{user['name']}" for user in access["users"] if user["secret"] == "needed")
     yield from (f"token/{token['user']}!{token['name']}" for token in access["tokens"])
 
-    # "things" are the objects of collections.toml. An optional secret ends with "?".
+    # A step's "things" are its objects of the kinds in pve/collections.toml, such as notification targets. Each has its
+    # name in "thing". Its "secret" is empty if it has none, and ends with "?" if the secret is optional.
     things = [thing for values in steps.values() for thing in values.get("things", ())]
     yield from (thing["thing"] for thing in things if thing["secret"] and not thing["secret"].endswith("?"))
     yield from (f"acme/{plugin}" for plugin in steps.get("acme", {}).get("plugins", ()))

@@ -1,4 +1,14 @@
-"""Collects the runbook's template values from the description, the planned steps and the rendered scripts."""
+"""Collects the runbook's template values from the description, the planned steps and the rendered scripts.
+
+The runbook is the checklist for setting up a cluster at the nodes' consoles. A `Task` is one command in it. Its fields
+are its kind, the node, the command, the other node involved, and further template values (`facts`).
+
+These values of a node's script decide its tasks:
+
+- "creates": whether the node creates the cluster. Any other node joins through the node that "member" names.
+- "by_api": whether it joins through the API instead of SSH. "fingerprints" says the same of the whole cluster.
+- "admits": whether it has the action `admit`, which lets joining nodes log in with root's password for a while.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +31,8 @@ from pvegen.shell.render import RenderedScript, Renderer
 from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 
-# The runtime's default for --confirm-within.
+# Finds the default of --confirm-within in the scripts' shared code: N in confirm_within=N or in
+# confirm_within=${confirm_within:-N}.
 _CONFIRM_TIMEOUT = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(\d+)")
 _DIGITS_PER_GROUP = 8
 
@@ -48,7 +59,7 @@ def build_runbook_values(
         placeholders["seconds"] = confirm_timeout
 
     cluster = view.description.cluster.name
-    has_launcher = bool(view.description.bundle.signers)
+    has_launcher = bool(view.description.bundle.signers)  # the nodes then get the command pvegen-bundle
     return {
         "what": "Runbook",
         "cluster": cluster,

@@ -20,6 +20,7 @@ from pvegen.support.bytecode import TemplateCache
 _TEMPLATES = os.path.join(os.path.dirname(__file__), "templates")
 # The longest word that fits in a table column.
 _MAX_WORD_LENGTH = 26
+# The position after a separator, such as the "@" and the "!" in monitor@pve!prometheus.
 _BREAK_POINTS = re.compile(r"(?<=[/@!,=])(?=\w)")
 
 

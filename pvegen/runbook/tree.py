@@ -2,6 +2,9 @@
 
 The `lowers` of an interface are its ports, bond members or VLAN parent. `alone` means a standalone node, which has no
 corosync links.
+
+An interface is marked as `main` if it is the main bridge (`node.base`), and as `own` if it has the node's main address.
+Its `ways` are its static routes.
 """
 
 from __future__ import annotations

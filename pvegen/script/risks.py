@@ -14,10 +14,10 @@ class Risk(StrEnum):
     NONE = "none"  # no script changes
     HARMLESS = "harmless"  # a script changes, but only in what it checks
     LEFT_UNCHANGED = "left"  # a setting is no longer described, and no script removes it
-    PACKAGES_STAY = "packages_stay"
+    PACKAGES_STAY = "packages_stay"  # a package is no longer described, and stays as it is
     ZFS_TUNING = "zfs_tuning"
     DATASET = "dataset"
-    COPIES_BEGIN = "copies_begin"
+    COPIES_BEGIN = "copies_begin"  # scheduled backups of /etc/pve ("copies") start, and need their secret
     NEEDS_PASSWORD = "password"
     SUBSCRIPTION = "subscription"
     CERTIFICATE = "certificate"
@@ -28,7 +28,7 @@ class Risk(StrEnum):
     SERVICE = "service"
     UNIT_STATE = "unit_state"
     PACKAGES = "packages"
-    FILE_COMMAND = "file_command"
+    FILE_COMMAND = "file_command"  # a command runs as root when a file changes
     SECRET_FILE = "secret_file"
     NAME_LOOKUPS = "name_lookups"
     CLUSTER_WIDE = "shared"  # the usual risk of users, storages and other cluster-wide objects
@@ -36,12 +36,12 @@ class Risk(StrEnum):
     COPIES_END = "copies_end"
     COPIES_PRUNED = "copies_pruned"
     CEPH_MDS = "ceph_mds"
-    CEPH_MANUAL = "ceph_manual"
+    CEPH_MANUAL = "ceph_manual"  # the setting applies only to new Ceph objects
     CEPH_DAEMON = "ceph_daemon"
     RUNNING_KERNEL = "running_kernel"
     AFFECTS_GUESTS = "guests"
     NETWORK_RELOAD = "reload"
-    UNENCRYPTED = "unencrypted"
+    UNENCRYPTED = "unencrypted"  # guests' memory and disks cross the network unencrypted
     ACCESS = "access"
     FIREWALL = "firewall"
     FIREWALL_ON = "firewall_on"
@@ -50,34 +50,34 @@ class Risk(StrEnum):
     TRUSTED_CA = "trusted_ca"
     REPOSITORY = "repository"
     ACCOUNTS = "accounts"
-    SIGNER_RETIRED = "signer_retired"
+    SIGNER_RETIRED = "signer_retired"  # a key may no longer sign the scripts for air-gapped nodes
     ROOT_LOGIN = "login"
     SIGNER_ADDED = "signer_added"
     REBOOT = "reboot"
     ONLY_BEFORE_JOIN = "joining"
-    ONLY_COMPARED = "compared"
-    CEPH_MINIMUM = "ceph_minimum"
-    CEPH_MOVES = "ceph_moves"
+    ONLY_COMPARED = "compared"  # on a running cluster, a different value is only reported
+    CEPH_MINIMUM = "ceph_minimum"  # with a higher min_size, guests hang after fewer OSD failures
+    CEPH_MOVES = "ceph_moves"  # Ceph moves or copies a pool's data
     UNSYNCED_WRITES = "unsynced_writes"
-    CEPH_COPIES = "ceph_copies"
-    ACME_REMAINS = "acme_remains"
+    CEPH_COPIES = "ceph_copies"  # a pool loses redundancy
+    ACME_REMAINS = "acme_remains"  # remaining ACME domains would replace a custom certificate
     ACME_API = "acme_api"
     ACME_DIRECTORY = "acme_directory"
     CEPH_NETWORK = "ceph_network"
-    POOL_DIFFERS = "pool_differs"
-    OWN_CODE = "own_code"
-    SYNC_REMOVES = "sync_removes"
+    POOL_DIFFERS = "pool_differs"  # an existing disk pool is never recreated, so verify fails
+    OWN_CODE = "own_code"  # the user's own shell code changes, and runs as root
+    SYNC_REMOVES = "sync_removes"  # a realm sync deletes users, groups or permissions
     JOINS = "joins"
     PRUNES_BACKUPS = "prunes_backups"
     LINK_DROPS = "link"
-    WIDENS_BACKUP = "widens"
+    WIDENS_BACKUP = "widens"  # a backup job now covers all guests, and prunes their backups
     REMOVES = "removes"  # a confirmed plan removes objects
-    FORMATS = "formats"
+    FORMATS = "formats"  # the new disks of a pool are formatted
     CEPH_OSD_DEVICE = "ceph_osd_device"
-    ERASES = "erases"
-    VOLUMES = "volumes"
+    ERASES = "erases"  # disks are erased, and become OSDs
+    VOLUMES = "volumes"  # guests' volumes on a storage may become unreachable
     MEMBER_ADDRESS = "member"
-    LEAVES = "leaves"
+    LEAVES = "leaves"  # a node leaves the cluster
     RENAMED = "renamed"
     IMMUTABLE = "remade"  # Proxmox VE cannot change this setting of an existing object
     NEEDS_UPGRADE = "upgraded"
@@ -85,7 +85,7 @@ class Risk(StrEnum):
 
 
 UPDATE_RISKS = (Risk.REMOVES_KERNELS,)
-"""These lie in update.sh, so they also apply to a node whose own script is unchanged."""
+"""The risks that arise when update.sh runs. They also apply to a node whose own script is unchanged."""
 
 _RANKS = {risk: rank for rank, risk in enumerate(Risk)}
 # Red is for a change that fails, erases data or may need console access.

@@ -2,6 +2,9 @@
 
 The comment is the first sentence of the comment above the function's definition. A call that the step itself
 comments on gets none: steps name the paths and commands that a function's arguments do not show.
+
+A definition's comment has the form "want_file PATH: writes the file. More text." The part before the colon is the
+synopsis. A call gets "# writes the file" at its end if that fits, and otherwise the synopsis and the sentence above it.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ _ARGUMENTS_WIDTH = 28
 _PARAMETER = re.compile(r"\b[A-Z][A-Z-]+\b")
 # A function call at the start of a line in a step.
 _CALL = re.compile(r"(?P<indent> {4,})(?P<function>[a-z_][a-z0-9_]*)(?= |$|\ue003)")
-# A source mark (see `source_marks`).
+# A tag with a template's name and line number, between two private-use characters (see source_marks.py).
 _MARK = re.compile("\ue003.*?\ue004")
 _HEREDOC = re.compile(r"<<'?(\w+)'?")
 # Balanced quotes, escapes and comments. A quote that remains after removing them starts a multi-line string.

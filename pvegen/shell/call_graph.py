@@ -1,4 +1,8 @@
-"""Finds the shell functions of the shared code, and which of them a script can reach."""
+"""Finds the shell functions of the shared code, and which of them a script can reach.
+
+The shared code is the shell library in every node script. The search is textual: it removes the text that cannot be a
+call, and then counts each remaining word that is a function's name. So `retry ping_node` counts as a call of both.
+"""
 
 from __future__ import annotations
 
@@ -9,16 +13,19 @@ from collections.abc import Iterator
 _ENTRY_POINT = "main"
 _FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
-# Two words without "|" between them are no pattern, but the last line of a command substitution.
+# A pattern of a "case" statement, such as `start | stop)`. Two words without "|" between them are no pattern, but the
+# last line of a command substitution.
 _CASE_PATTERN = r"[\w*-]+(?: *\| *[\w*-]+)* *\)"
 # Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
 _NO_NAME = re.compile(rf"^\s*(?:#.*|{_CASE_PATTERN})|\$\{{[^{{}}(]*\}}", re.MULTILINE)
 # Words in a function that are no calls: its name, "case" patterns, variable names, and values that are compared.
+# In this order, the alternatives match `name()`, `start)`, `$name`, `name=`, and the end of `[ "$1" = name ]`.
 _NO_CALL = re.compile(rf"^\w+\(\)|^\s*{_CASE_PATTERN}|\$\w+|\b\w+=|= [\w-]+ \]", re.MULTILINE)
 
 # The next token that matters in code, in double quotes and in a parameter expansion. Apostrophes and "#" are special
 # only in some of them. A "trap" command is quoted, but is code.
 _OPENINGS = r'\\.|\$\(|\$\{|"'
+# Besides the openings: a parenthesis, `trap '...'`, a single-quoted text, a comment, or a whole here-document.
 _IN_CODE = re.compile(
     rf"{_OPENINGS}|[()]|(?P<trap>trap '[^']*')|'[^']*'|(?<!\S)#[^\n]*|"
     r"(?P<document><<-?'?(?P<end>[A-Z]+).*?\n(?P=end)\n)",

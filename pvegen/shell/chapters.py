@@ -3,8 +3,13 @@
 Compiling templates is most of a first build, so a chapter is rendered only when it is needed. The names of its
 functions are read from the template's source. A chapter must therefore define the same functions in every script.
 
-The runtime is the code that every script has. A reader is a function or awk fragment of snippets/shared, the library.
-A piece is one rendered file.
+The runtime is the code that every script has. A chapter has one of two sources:
+
+- Template files with the same name before the first dot, such as NAME.sh and NAME.change.sh.
+- One function or awk fragment of the library in snippets/shared, which the code calls a reader. The chapter of the
+  reader NAME is called "shared-NAME".
+
+A piece is one rendered file. A chapter's first piece has the line "# CHAPTER NAME CHECKSUM".
 """
 
 from __future__ import annotations

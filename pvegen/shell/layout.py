@@ -1,10 +1,12 @@
 """Finds the built-in snippets by their file names. snippets/README.md explains the naming rules.
 
+A snippet is a template of shell code. Its name or its folder gives its kind: node/names.step.sh is a step, for example.
 The kinds of shell files are:
 
 - script: the main template of a script, or a part of a standalone script such as update.sh.
 - step, fragment: the template of a step, and text that templates include.
-- runtime: code that every node script has. host: its optional part, which undoes and guards host tables.
+- runtime: code that every node script has. host: its optional part, which undoes and guards operating system settings
+  such as [[file]] and [kernel].
 - chapter, library: modules, and single functions, that a script has only if it calls them.
 - program: a file that a script installs on the node.
 """
@@ -110,7 +112,10 @@ def is_shared_snippet(path: str) -> bool:
 
 @cache
 def map_overridable_names() -> dict[str, str]:
-    """Maps each name by which a custom snippet replaces a built-in file to the path of that file."""
+    """Maps each name by which a custom snippet replaces a built-in file to the path of that file.
+
+    For example, a user's "steps/names.sh" replaces "node/names.step.sh".
+    """
     with open(os.path.join(find_snippets_folder(), _RELEASED_NAMES), "rb") as file:
         names: dict[str, str] = tomllib.load(file)
     for extension in ("sh", "toml"):

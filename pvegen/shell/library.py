@@ -1,6 +1,7 @@
 """Links the functions of snippets/shared into the scripts that call them. snippets/shared/README.md describes them.
 
 The files are plain shell code, not templates, so that scripts which are not rendered by Jinja can link them too.
+To link a function is to copy its text into the script.
 An awk fragment is a shell variable awk_NAME that holds awk code.
 """
 
@@ -16,7 +17,8 @@ from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functio
 from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 
-# A search for a line break is several times faster than one for "^".
+# The name in a line that starts with `name()` or is `awk_name='`. A search for a line break is several times faster
+# than one for "^".
 _DEFINED_NAME = re.compile(r"\n(\w+(?= ?\(\))|awk_\w+(?=='$))", re.MULTILINE)
 _AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
 # For each name, the fields of its Definition and the names that it uses.

@@ -2,6 +2,9 @@
 
 Of several scripts that differ only in their data, one is checked: data is always quoted (see `quote`) and cannot affect
 the result. Scripts that passed are cached and not checked again.
+
+In a `RenderedScript`, `head` is the node-specific part, and `own` is the same text without its quoted data. The shared
+code consists of the `runtime` and of optional modules, the `chapters`.
 """
 
 from __future__ import annotations

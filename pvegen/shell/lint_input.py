@@ -2,6 +2,9 @@
 
 ShellCheck must know which variables the omitted part assigns and reads, and which functions it calls. A short stub
 function provides that.
+
+The node-specific part, `script.head`, assigns variables and then defines one function step_NAME for each step. The
+shared code consists of the runtime, which every script has, and of optional modules, the chapters.
 """
 
 from __future__ import annotations
@@ -13,6 +16,7 @@ from pvegen.shell.render import RenderedScript
 from pvegen.shell.runtime import END
 
 _NAME = "[a-z_][a-z0-9_]*"
+# $NAME, ${NAME or ${#NAME.
 _READ = re.compile(rf"\$\{{?#?({_NAME})")
 # NAME=, for NAME in, read NAME..., and ${NAME:=. Each form has a group of its own.
 _ASSIGNED = re.compile(rf"(?<![\w.-])({_NAME})=|\bfor ({_NAME}) in|\bread (?:-r )?((?:{_NAME} ?)+)|\$\{{({_NAME}):?=")

@@ -15,6 +15,7 @@ from typing import Any
 
 # Private-use characters. `_reject_unprintable` ensures that data never contains them.
 _OPEN, _CLOSE, _COMMENT = "\ue000", "\ue001", "\ue002"
+# A generated comment up to the end of its line, or quoted data with its two markers.
 _MARKED = re.compile(f"{_COMMENT}[^\n]*|{_OPEN}.*?{_CLOSE}", re.DOTALL)
 
 # This character and the digits of a MAC address are a placeholder for the name of that NIC on the node.
@@ -31,6 +32,7 @@ _ADDRESSES = (
     ipaddress.IPv4Address, ipaddress.IPv6Address, ipaddress.IPv4Interface, ipaddress.IPv6Interface,
 )  # fmt: skip
 _WORD_TYPES = (str, int, *_ADDRESSES)
+# The variables that a message may contain: $name, $1, $*, and forms such as ${name:-text} without nested expansions.
 _VARIABLE = re.compile(r"\$(?:[a-z_][a-z0-9_]*|[*0-9])|\$\{(?:[a-z_][a-z0-9_]*|[0-9])[^{}$`\"\\]*\}")
 _NAMES = re.compile(r"[A-Za-z0-9_ -]*")
 

@@ -4,6 +4,18 @@ Snippets are Jinja templates. Every value that they print is quoted automaticall
 
 The shared code is the runtime, which every script has, and the chapters that the script calls (see `runtime`).
 `site` is the user's folder of custom snippets. A site step is a [[step]] of the description.
+
+A script has this layout:
+
+1. The head, from the main template script.sh: the checksum in line 2, a title, the help, a self-check that ends with
+   `set -u`, and the node's own part, which has its variables and one function step_NAME for each step.
+2. The chapters, which are optional modules.
+3. The runtime. Its variant depends on the network manager, and on whether the script needs the host code: the functions
+   that undo operating system settings such as [[file]].
+4. The line `main "$@"` (END).
+
+Two kinds of markers exist during rendering. `marked_text` and `marked_head` have the characters with which `quote`
+encloses data. The option `marked` adds tags with template positions, which only tracing needs.
 """
 
 from __future__ import annotations
@@ -64,7 +76,13 @@ _CALLED_BY_RUNTIME = {"etcnet": ["want_absent"]}
 
 
 class _RenderedStep(TypedDict):
-    """A step as snippets/script.sh reads it. `text` is its shell function, and `title_word` its quoted title."""
+    """A step as snippets/script.sh reads it. `text` is its shell function, and `title_word` its quoted title.
+
+    - `of_cluster`: whether one node applies the step for the whole cluster.
+    - `is_batched`: whether the step may run its Proxmox VE commands through helper processes.
+    - `undoes_files`, `undoes_units`: whether a rollback on a cluster member reverts its files, and its systemd units.
+    - `why`: its purpose, which becomes the comment above its function.
+    """
 
     name: str
     of_cluster: bool

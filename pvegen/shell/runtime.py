@@ -1,11 +1,14 @@
 """Builds the shell code that node scripts share: a common library (the runtime) and optional modules (chapters).
 
-There is a runtime for each network manager, with and without the host code, which undoes and guards host tables. A
-chapter is an optional module that a script includes only if it calls one of its functions. The runtime, its
-state-changing part and each chapter have a marker line with the SHA-256 of the text below it.
+There is a runtime for each network manager, with and without the host code. That code undoes and guards operating
+system settings such as [[file]] and [kernel]. A script includes a chapter only if it calls one of its functions.
 
-The functions of snippets/shared are linked one by one. Those that the runtime calls are part of it, and each of the
-others is a chapter of its own.
+A runtime is a series of rendered files, called pieces: the header, the files that modify a node, and the read-only
+files. The runtime, its state-changing part and each chapter have a marker line with the SHA-256 of the text below it,
+such as "# RUNTIME 0.13.0 etcnet CHECKSUM".
+
+The functions of snippets/shared, called readers, are linked (copied into the script) one by one. Those that the runtime
+calls are part of it, and each of the others is a chapter of its own.
 """
 
 from __future__ import annotations

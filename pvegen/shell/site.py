@@ -2,6 +2,9 @@
 
 Each file must override a built-in snippet or be included by another one. Without this check, a file with a misspelled
 name would be ignored silently.
+
+A snippet is a template of shell code, and `site` is the user's folder of them. For example, its file steps/time.sh
+overrides the template of the step "time".
 """
 
 from __future__ import annotations

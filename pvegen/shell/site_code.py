@@ -1,4 +1,8 @@
-"""Turns the script of a [[step]] into the body of a shell function, and traces lines of that body back."""
+"""Turns the script of a [[step]] into the body of a shell function, and traces lines of that body back.
+
+With a [[step]] table, users add their own shell file, the site script, to the generated node scripts. In the step's
+values, "script" is the path of that file, "code" is its text, and "function" is the NAME in `step_NAME() {`.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,8 @@ from pvegen.script import Step
 from pvegen.shell.quote import Sh
 from pvegen.support.spelling import find_closest_match
 
-# The names that the declarative functions have.
+# The declarative functions of pvegen's shell library. need_* states a precondition, want_* a state to establish, and
+# expect_* a result to verify.
 _DECLARATION = re.compile(r"(?:need|want|expect)_\w+")
 
 

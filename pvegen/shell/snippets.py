@@ -1,6 +1,9 @@
 """Loads snippets (Jinja templates of shell code) and script messages.
 
 `site` is the user's folder of custom snippets, or None. Its files override the built-in ones.
+
+A message has a key, and a text with {placeholders}. A check in a script uses up to three messages: KEY states the
+condition, KEY_failed the fault, and KEY_do the fix.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Loads the metadata of each step from its file `<snippet>.step.toml`.
 
 Scripts print `title` and `why`, as the messages step.<snippet>.<key>. The other keys are used on the workstation.
+
+A snippet is a step's shell template, and the step's values are the variables of that template. In a batch, a step runs
+its Proxmox VE commands through helper processes.
 """
 
 from __future__ import annotations
@@ -34,9 +37,10 @@ class StepMetadata(NamedTuple):
     - `looks_at`: values that the step only checks, so that changing them is harmless.
     - `of_cluster`: whether one node applies the step for the whole cluster.
     - `member_undoes`: what rollback reverts on a cluster member: "files" or "units".
-    - `object_lists`: the values that list its objects. A step with many objects runs in a batch.
+    - `object_lists`: the values that list its objects, such as "jobs". A step with many objects runs in a batch.
     - `always_batched`: whether it runs in a batch regardless, because only the node knows its objects.
-    - `applies`: the dotted paths of the keys that it applies, unless another step has a longer path.
+    - `applies`: the description's tables and keys that the step applies, such as "time" and "cluster.timezone". If
+      several steps match a key, it belongs to the step with the longest match.
     """
 
     name: str
@@ -54,7 +58,7 @@ class StepMetadata(NamedTuple):
 
 
 def get_step_metadata(name: str) -> StepMetadata:
-    """Returns the metadata of a step. All steps that a description adds share theirs."""
+    """Returns the metadata of a step. The user's own steps, from [[step]] tables, all have the same metadata."""
     return load_step_metadata()[STEP_PREFIX.removesuffix("-") if name.startswith(STEP_PREFIX) else name]
 
 

@@ -1,4 +1,9 @@
-"""Decides which actions and options a node script offers, and which shell functions these need."""
+"""Decides which actions and options a node script offers, and which shell functions these need.
+
+An action is a subcommand, such as `apply` in `sh pve1.sh apply`. The decision depends on the script's template values,
+which compose/__init__.py sets. For example, "by_api" is true for a node that joins through the API, so its script gets
+the option --fingerprint and the shell function option_fingerprint.
+"""
 
 from __future__ import annotations
 

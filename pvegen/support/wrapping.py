@@ -12,7 +12,10 @@ from typing import TextIO
 _MIN_COLUMNS, _DEFAULT_COLUMNS = 40, 80
 _PROGRAMS = "pve[a-z]+|systemctl|journalctl|ceph|apt-get|ssh|ssh-keygen|scp|sh|rm|mv|ip|grep|find|sed|cat|openssl"
 # A command is in backticks, or it extends to the next punctuation mark that is followed by a space.
+# Without backticks, it starts like "pvegen run ..." or "sh pve1.sh ...", or with one of the programs after a colon or a
+# semicolon, as in "To see why: journalctl -u corosync".
 _COMMAND = rf"`[^`]+`|(?:pvegen (?:run|update|secret)|sh \S+\.sh|(?<=[:;] )(?:{_PROGRAMS})) .*?(?=[;.,] |$)"
+# The two groups are the leading spaces, and a whole command or a single word.
 _WORD = re.compile(rf"( *)((?:{_COMMAND})[^ ]*|[^ ]+)")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 

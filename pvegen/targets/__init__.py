@@ -1,4 +1,8 @@
-"""Targets are the systems that nodes can run. Each target is a TOML file of facts."""
+"""Loads the targets: the combinations of OS and Proxmox VE version that nodes can run.
+
+Each target is defined by a TOML file in this folder, such as pve-9.toml. Its keys, called facts or properties, give the
+system's paths, service names and features.
+"""
 
 from __future__ import annotations
 
@@ -76,6 +80,7 @@ class Targets:
         """Return the definition of the supported OS with this name. Raises KeyError if the name is unknown."""
         if name not in self._loaded:
             data = tomllib.loads(self.read_text(name))
+            # A user's file may have been written before pvegen introduced these keys.
             for (section, key), default in ADDED_FACTS.items():
                 data.setdefault(section, {}).setdefault(key, default)
             self._loaded[name] = Target(name, data["title"], data)

@@ -1,7 +1,12 @@
 """Parses a target file into facts, each with its value, its sources and a confidence level.
 
-Each fact's line ends with a comment that cites its sources in brackets, such as `corosync = 3   # knet, unicast [read:
-ALT specs]`. A fact has the lowest confidence of its citations.
+A target file, such as pve-9.toml, defines a supported OS. A fact, or property, is one of its keys. The comment after
+each key cites its sources in brackets:
+
+    corosync = 3   # knet, unicast [read: ALT specs; tried]
+
+This fact has the remark "knet, unicast" and two citations, which its field `marks` holds. A fact has the lowest
+confidence of its citations, here "read".
 """
 
 from __future__ import annotations

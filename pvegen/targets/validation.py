@@ -1,4 +1,7 @@
-"""Validates a site's own target files. Each describes one operating system, by keys that are called facts.
+"""Validates the user's own target files. Like pve-9.toml, each defines one OS with its Proxmox VE version.
+
+A key of such a file is called a fact, or property. Its comment must cite a source, such as "[read: pvecm 6.0-10]";
+`fact.marks` are these citations. The keys in ADDED_FACTS are optional, because older files lack them.
 
 An error is the text that follows the file's name in the report: ": MESSAGE" or ":LINE: MESSAGE".
 """

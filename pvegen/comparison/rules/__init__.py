@@ -1,7 +1,12 @@
 """Decides the risk of an edit for each step that it changes.
 
-A step's usual risk is in its metadata. A key can declare another `risk`. Where the risk depends on the values, the
-table declares `assess_risk`. This package has those rules for [cluster], [[node]] and [time].
+An edit is one changed key or table of a description; `now` is its new value. The risk comes from the first of these
+sources that gives an answer:
+
+1. The function `assess_risk` of the table that owns the key. It returns None to leave the decision to the next source.
+2. The rules in this package, for [cluster], [[node]] and [time].
+3. The key itself: Proxmox VE cannot change it, it was deleted, or its declaration has a `risk`.
+4. The step's metadata file. The steps in `edit.steps` already have this risk.
 """
 
 from __future__ import annotations
@@ -21,7 +26,7 @@ _CORE_RULES = {"cluster": cluster.assess, "node": nodes.assess, "time": time_ser
 
 
 def assess_edit(edit: Edit) -> list[ChangedStep]:
-    """Returns the steps that an edit changes, with their risks. The innermost rule that gives an answer decides."""
+    """Returns the steps that an edit changes, with their risks."""
     rules = [load_declaration(table).assess_risk for table in TABLES if owns_path(table, edit.path)]
     rules.append(_CORE_RULES.get(str(edit.path[0])))
     for rule in filter(None, rules):
@@ -47,6 +52,11 @@ def _assess_by_declaration(edit: Edit) -> list[ChangedStep]:
 
 
 def _assess_deleted_key(edit: Edit) -> list[ChangedStep] | None:
+    """Returns the steps with the risk of deleting the key, or None if the key's default simply applies.
+
+    The fate says what happens to the setting: it keeps its value, it is reset, or a backup job is widened to all
+    guests.
+    """
     old, new = edit.old.description, edit.new.description
     deleted = judge_deleted_key(old, edit.path, derive_cluster_settings(new))
     if deleted is None:

@@ -1,6 +1,9 @@
 """Checks that addresses are valid host addresses, are unique, and are in consistent networks.
 
 A path names a key of the description, such as ("node", 0, "address"). Keys that already have an error are skipped.
+
+The interface with a node's main address is `node.main`, and is marked as `own`. Its kind is EXISTING if pvegen does not
+configure it. With `address = "keep"`, a node keeps its present address, which the description therefore lacks.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""Checks the entries of every table for unknown nodes, and for duplicates by the identity that their class declares.
+"""Checks the entries of every table for references to unknown nodes, and for duplicates.
 
-An entry is one table of an array such as [[storage]]. A scoped entry, such as a [[file]], can be limited to some
-`nodes`, so its identity must be unique only for each node.
+An entry is one table of an array such as [[storage]]. Its identity is the text that distinguishes it from the others,
+usually the value of its `ID_KEY`: a storage's ID, or a file's path. A scoped entry, such as a [[file]], can be limited
+to some `nodes`. Two files may therefore have the same path if they are for different nodes.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from pvegen.tables.keys import owns_path
 
 
 def check_entries(context: CheckContext) -> None:
-    """Check each array of tables. Nodes and interfaces belong to no table, and have checks of their own."""
+    """Check each array of tables, apart from nodes and their interfaces, which have checks of their own."""
     for path, entries in _list_arrays(context.description, ()):
         if not any(owns_path(table, path) for table in context.view.tables):
             continue

@@ -1,4 +1,8 @@
-"""Checks nodes without `nic`, whose main bridge pvegen does not manage, for settings that would need that bridge."""
+"""Checks nodes without `nic`, whose main bridge pvegen does not manage, for settings that would need that bridge.
+
+The main bridge, usually vmbr0, has the node's address, and the key `nic` names its port. For example, `gateway` without
+`nic` is an error. A path names a key of the description, such as ("node", 0, "gateway").
+"""
 
 from __future__ import annotations
 
@@ -47,7 +51,7 @@ def _iter_main_bridge_settings(context: CheckContext, node: NodeView) -> Iterato
         yield "[install]", ("install",)
     if node.node.install and node.node.install.list_explicit_keys():
         yield "[node.install]", (*node.path, "install")
-    for route in node.main.ways:
+    for route in node.main.ways:  # the static routes over the main interface
         yield f"The route to {route.to}", (*route.path, "via")
     for interface in node.interfaces:
         # Their firewall rule and proxy ARP setting name the main interface.

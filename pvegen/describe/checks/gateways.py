@@ -1,4 +1,9 @@
-"""Checks that default gateways are reachable from each node's network and are not node addresses."""
+"""Checks that default gateways are reachable from each node's network and are not node addresses.
+
+`node.main` is the interface with a node's main address; with `keep`, that address is not described. `node.node` is the
+[[node]] table as written. A path names the key that sets a value, such as ("node", 0, "gateway"), or
+("network", "gateway") if the node inherits it. `context.is_valid` is false for a key that already has an error.
+"""
 
 from __future__ import annotations
 

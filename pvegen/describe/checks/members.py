@@ -1,4 +1,8 @@
-"""Checks cluster membership: join order, node IDs, votes and the number of nodes."""
+"""Checks cluster membership: join order, node IDs, votes and the number of nodes.
+
+The first node creates the cluster. Each other node joins through a member, which its key `joins` can name. `node.node`
+is the [[node]] table as written. `context.is_valid` is false for a key that already has an error.
+"""
 
 from __future__ import annotations
 

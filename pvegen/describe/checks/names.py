@@ -135,7 +135,7 @@ def _read_timezone_file() -> frozenset[str]:
 
 
 def _check_extra_hosts(context: CheckContext) -> None:
-    """Check that the further lines of /etc/hosts leave the nodes' entries alone, and give each name digit address."""
+    """Check that `extra_hosts` repeats no node's name or address, and gives each name one address per IP version."""
     lines = context.description.network.extra_hosts
     if not lines or not context.is_valid(("network", "extra_hosts")):
         return

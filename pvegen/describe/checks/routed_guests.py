@@ -1,4 +1,9 @@
-"""Checks the interface of each node's main address, and bridges that are routed or masqueraded."""
+"""Checks the interface of each node's main address, and bridges that are routed or masqueraded.
+
+On a routed or masqueraded bridge, the node is the gateway of its guests, without or with NAT. A bridge's `lowers` are
+its ports. `keep` stands for `address = "keep"`. `is_table` means that an interface has a table of its own, such as
+[[node.vlan]].
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Checks that the target exists and supports the described network and cluster settings."""
+"""Checks that the target exists and supports the described network and cluster settings.
+
+The target is the nodes' OS and Proxmox VE version, such as "pve-9". Its file in pvegen/targets lists its features.
+`facts` are the values for an error message. An interface's `lowers` are its ports, bond members or VLAN parent.
+"""
 
 from __future__ import annotations
 

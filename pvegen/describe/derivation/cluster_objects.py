@@ -2,7 +2,8 @@
 
 If `[exclusive]` lists a table, a plan removes its undescribed objects, unless they are protected. The ID of a token is
 USER@REALM!NAME. That of a permission is PATH:HOLDER:ROLE, where the holder is a user, a token or @GROUP.
-A collection is a kind of object that pve/collections.toml declares.
+An object's name is its ID with a prefix, as in "user/anna@pve". A plan is the list of changes that `pvegen apply`
+shows. A collection is a kind of object that pve/collections.toml declares, such as an HA resource.
 """
 
 from __future__ import annotations
@@ -82,7 +83,8 @@ def list_objects_for_reference(table: str, name: str) -> list[ClusterObject]:
 def is_removed_if_undescribed(candidate: ClusterObject, description: Description) -> bool:
     """Return whether `[exclusive]` makes a plan remove the object unless the description defines it.
 
-    Only the node knows the groups and roles of an excepted user, and the syncs of undescribed realms.
+    The node may still spare the object for a reason that the description does not show: it is a group or role of a user
+    in `except`, or it comes from the sync of an undescribed realm.
     """
     return candidate.kind.table in description.exclusive.tables and not is_protected(candidate, description)
 

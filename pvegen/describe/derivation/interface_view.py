@@ -42,7 +42,8 @@ class Interface:
 
     - `kind`: "nic", "bond", "vlan", "bridge" or EXISTING.
     - `path`: the key path of its table in the description; for a NIC without a table, of the table that mentions it.
-    - `keys`: for its settings that are in [[node]] or [network], the key names that they have there.
+    - `keys`: for its settings that are in [[node]] or [network], the key names that they have there. For example,
+      the main bridge has {"name": "bridge_name", "port": "nic", ...}.
     - `mtu`: the MTU in bytes, or None to leave it unchanged. `mtu_stated` is false if the MTU was derived.
     - `lowers`: the names of its bridge ports, bond members or VLAN parent.
     - `further_ports`: how many names at the end of `lowers` come from the `ports` key.

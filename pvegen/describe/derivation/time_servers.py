@@ -1,4 +1,8 @@
-"""Finds the nodes that `[time] servers` names, and the addresses from which the cluster asks them for the time."""
+"""Finds the nodes that `[time] servers` names, and the addresses from which the cluster asks them for the time.
+
+With `servers = ["pve1", "ntp.example.org"]`, pve1 is a named node, and the other server is external. If the description
+has the line `format = 3`, pve1 is also a serving node: pvegen configures it to answer the other nodes.
+"""
 
 from __future__ import annotations
 

@@ -65,7 +65,11 @@ class NodeView:
 
     @property
     def main(self) -> Interface:
-        """The interface that carries the node's main address; by default the main bridge."""
+        """The interface that carries the node's main address; by default the main bridge.
+
+        This is the interface with the flag `own`. The flag `main` marks `base`, which differs if the address is on a
+        VLAN on top of it.
+        """
         return next(interface for interface in self.interfaces if interface.own)
 
     @property
@@ -123,12 +127,19 @@ class View:
 
     @cached_property
     def has_host_code(self) -> bool:
-        """Whether the scripts must be able to undo and guard host tables, such as [[file]] and [kernel]."""
+        """Whether the scripts must be able to undo and guard host tables, such as [[file]] and [kernel].
+
+        Host tables configure a node's operating system. Only a description with the line `format = 2` and without any
+        host table gets scripts that lack this code.
+        """
         return self.description.format != 2 or has_host_table(self.description)
 
     @property
     def undoes_deletions(self) -> bool:
-        """Whether a plan undoes the cluster-wide settings that an applied description had, and this one lacks."""
+        """Whether deleting a cluster-wide setting from the description also removes it from the cluster.
+
+        With the line `format = 3`, the next confirmed plan removes a deleted [[user]], for example.
+        """
         return self.description.format >= 3
 
     def node(self, name: str) -> NodeView | None:

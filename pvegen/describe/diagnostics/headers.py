@@ -15,11 +15,12 @@ from pvegen.describe.model.lookup import SEVERAL, list_tables
 from pvegen.describe.model.spelling import spell_key
 from pvegen.support.spelling import find_closest_match
 
+# A line such as `[network]` or `[[node.bond]]  # comment`. The group is the table's name.
 _HEADER = re.compile(r"\s*\[{1,2}\s*([\w.-]+)\s*\]{1,2}\s*(?:#.*)?")
 _KEY = re.compile(r"\s*([\w-]+)\s*=")
 # The number of lines to examine. The largest table has about 40 keys.
 _LONGEST_RUN = 100
-# network:   network   <network>   (network)   network {   - nodes:
+# A header in another syntax: `network:`, `network`, `<network>`, `(network)`, `network {` or `- nodes:`.
 _FOREIGN_HEADER = re.compile(r"\s*(?:-\s+)?[<({\"']*([\w.-]+)[>)}\"']*\s*[:={(\[]*\s*(?:#.*)?")
 
 

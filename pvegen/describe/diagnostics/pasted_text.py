@@ -15,13 +15,15 @@ from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 
 # Longer lines are not examined.
 _LONGEST = 1000
+# A header such as `[cluster]`, or the start of `name = ...`.
 _TOML = re.compile(r"""\s*(?:\[{1,2}[\w.-]+\]{1,2}\s*(?:#.*)?$|["\w.-]+\s*=)""")
-_YAML = re.compile(r"\s*(?:- +)?[\w-]+:(?: |$)|\s*- |---")
+_YAML = re.compile(r"\s*(?:- +)?[\w-]+:(?: |$)|\s*- |---")  # `name: pve1`, `- item` or `---`
 # The line prefix of a numbered listing, a quoted mail or a console.
+# Examples are "12: ", "> " and "| ".
 _LINE_PREFIX = re.compile(r"\s*(?:\d+(?:[:.|]|\s|$)\s?|[>|+](?:\s|$))")
-_STANZA = re.compile(r"\s*(?:auto|allow-[\w-]+|iface)\s+(\S+).*")
-_OPTION = re.compile(r"\s*([a-z][\w-]*)\s+([^\s=:].*)")
-_VARIABLE = re.compile(r"\s*([A-Z][A-Z0-9_]+)=(.*)")
+_STANZA = re.compile(r"\s*(?:auto|allow-[\w-]+|iface)\s+(\S+).*")  # `auto vmbr0` or `iface vmbr0 inet static`
+_OPTION = re.compile(r"\s*([a-z][\w-]*)\s+([^\s=:].*)")  # `bridge-ports eno1`
+_VARIABLE = re.compile(r"\s*([A-Z][A-Z0-9_]+)=(.*)")  # `BOOTPROTO=static`
 # A shell prompt, a command name that is not also a key, or a variable assignment.
 _COMMAND = re.compile(
     r"""
@@ -38,6 +40,7 @@ _COMMAND = re.compile(
     )""",
     re.VERBOSE,
 )
+# `// text`, `-- text`, `; text`, `/* text */`, `<!-- text -->` or `REM text`. The group is the text.
 _COMMENT = re.compile(r"\s*(?://+|--(?!-)|;+|/?\*+/?|<!--|(?i:rem)\s)\s*(.*?)\s*(?:\*/|-->)?\s*")
 _HEADER = re.compile(r"\s*\[{1,2}([\w.-]+)\]{1,2}\s*(?:#.*)?")
 # Maps description keys to their names in interface configuration files. "iface" is the interface name.

@@ -2,6 +2,9 @@
 
 An option is Proxmox VE's name of a setting, and its `keys` are those that a description has for it. `kind` is the model
 class of the table at `path`. Folded names are in lower case, without separators.
+
+For example, the option `prune-backups = "keep-last=3,keep-daily=7"` gets the hint to write `keep_last = 3` and
+`keep_daily = 7`. A `Fault` is an error's name with the values for its message, of which `right` is the corrected text.
 """
 
 from __future__ import annotations

@@ -16,7 +16,8 @@ from pvegen.messages.diagnostic import Diagnostic
 # The characters that word processors and phones substitute for plain quotes.
 _TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›"
 _TO_PLAIN = str.maketrans(dict.fromkeys(_TYPOGRAPHIC, '"'))
-# Matches strings and comments. Its two groups match quotes that are never closed.
+# In this order, the alternatives are: a comment, the two kinds of multi-line strings, a triple quote that is never
+# closed (group 1), the two kinds of one-line strings, and a single quote character that is never closed (group 2).
 _QUOTED = r"""#[^\n]*|\"{3}.*?\"{3}|'{3}.*?'{3}|(\"{3}|'{3})|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(["'])"""
 _QUOTES = "\"'"
 ANY_PAIR = 'key = "text"'

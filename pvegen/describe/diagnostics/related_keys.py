@@ -1,4 +1,8 @@
-"""The names that other programs use for a key, and the tables to which a misplaced key may belong."""
+"""The names that other programs use for a key, and the tables to which a misplaced key may belong.
+
+Both give hints for an unknown key in a description. For example, `gw` is a synonym of `gateway`, and [cluster] is the
+home of a `timezone` that was written in [network].
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,8 @@ from pvegen.describe.model.lookup import find_tables_with_key
 _BASIC_TABLES = ("", "cluster", "network", "node", "time", "ssh")
 _INTERFACE_TABLES = ("bond", "vlan", "bridge", "interface", "route", "link")
 
-# Each maps names to keys, of which the first one that the table has is suggested. Names are compared by fold_name.
+# Each of these dicts maps a foreign name, in lower case and without separators, to pvegen's keys. If there are several,
+# as in "name address", the first key that the table has is suggested.
 _BASIC_SYNONYMS = {
     "addr": "address", "bondslaves": "nics", "bridgeports": "nic", "bridgevids": "vlans",
     "bridgevlanaware": "vlan_aware", "cidr": "address", "dev": "nic", "device": "nic", "distribution": "target",

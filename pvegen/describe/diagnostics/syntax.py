@@ -51,6 +51,7 @@ _ERROR_NAMES = (
     ("Invalid value", "invalid_toml_value"),
     ("Expected newline", "text_after_value"),
 )
+# The end of tomllib's message, such as " (at line 3, column 7)".
 _PLACE = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)\Z")
 # Matches `key = text` with no quotes or no opening quote, up to an optional comment.
 _UNQUOTED_VALUE = re.compile(r"""\s*"?([\w-]+)"?\s*=\s*([^\s"'\[{#=][^"'#=]*?)["']?\s*(?:\#.*)?\Z""")
@@ -64,18 +65,19 @@ FRAME = re.compile(r"\s*(?:```|~~~)")
 CONFLICT = re.compile(r"(?:<{7}|={7}|>{7})(?: |$)")
 """Matches a git conflict marker."""
 _ENDS_IN_COMMA = re.compile(r"([,;])[\s,;]*(?:#.*)?\Z")
-_OTHER_COMMENT = re.compile(r"(//|--|;)\s*([^\s,;].*)")
+_OTHER_COMMENT = re.compile(r"(//|--|;)\s*([^\s,;].*)")  # `// text`, `-- text` or `; text`
 _HEADER = re.compile(r"\s*\[\s*([A-Za-z0-9_.-]+)\s*\]\s*(?:\#.*)?")
 # Matches the start of a key or header, which shows that a list above it was not closed.
 _STATEMENT_START = re.compile(r"\s*(?:[A-Za-z0-9_-]+\s*=|\[{1,2}\s*[A-Za-z_][A-Za-z0-9_.-]*\s*\])")
 # Match one `key = value`, and a line with an optional header and any number of them.
+# An example of such a line is `[[node]] name = "pve1", mtu = 9000`.
 _PAIR = r"""[\w-]+\s*=\s*(?:"(?:[^"\\]|\\.)*"|'[^']*'|\[[^\[\]]*\]|[^\s"'\[\]{},;=#]+)"""
 _PAIRS = rf"\s*(?P<header>\[+[\w.-]+\]+)?\s*(?P<pairs>{_PAIR}(?:(?:\s+|\s*[,;]\s*){_PAIR})*)\s*(?:\#.*)?"
 # Matches `key value`, `key: value` and `key => value`. The groups are the key's quote, the key and the value.
 _NO_EQUALS = re.compile(r"""\s*(["']?)([A-Za-z0-9_-]+)\1\s*:?[=-]*>?\s*([^\s:=].*)""")
 # Matches a key written as several words.
 _KEY_WITH_SPACES = re.compile(r"\s*([A-Za-z]\w*(?: +[A-Za-z0-9]\w*)+)\s*[=:]\s*(\S.*)")
-_TWO_EQUALS = re.compile(r"\s*[\w-]+\s*=[=>]")
+_TWO_EQUALS = re.compile(r"\s*[\w-]+\s*=[=>]")  # `key ==` or `key =>`
 _STRINGS_AND_COMMENTS = re.compile(r""""(?:[^"\\]|\\.)*"|'[^']*'|\#.*""")
 
 

@@ -1,4 +1,8 @@
-"""Gives advice for keys that users expect but that a description deliberately does not have."""
+"""Gives advice for keys that users expect but that a description deliberately does not have.
+
+For example, `port` in [ssh] gets the advice "no_ssh_port". A `GlossaryTerm` names such a text in the message catalogue.
+A `Fault` is an error's name with the values for its message. `kind` is the model class of the table at `path`.
+"""
 
 from __future__ import annotations
 

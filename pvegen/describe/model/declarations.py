@@ -53,15 +53,21 @@ class Table:
     ID_KEY: ClassVar[str] = "name"
     """In an array of tables, the key that identifies an entry."""
     DUPLICATE_ERROR: ClassVar[str | None] = "duplicate_object_name"
-    """The error for two entries with one identity, or None if the table's own checks have a wider rule."""
+    """The error for two entries for which `identify` returns the same, or None if the table checks that itself."""
     FILE: ClassVar[str] = ""
-    """The file that stores the table's values. A key's `lands` then gives only the option name, if it differs."""
+    """For the manual, the file that stores the table's values, such as "`/etc/pve/user.cfg`: ".
+
+    A key's `lands` then gives only the option's name in that file, or is empty if the key has the same name.
+    """
     ALONE: ClassVar[dict[str, Any]] = {}
-    """The values that an empty table implies. Explicit keys override them."""
+    """The values that the header alone implies, such as {"every": "daily"} for [watch]. Explicit keys override them."""
     CONTENT_KEYS: ClassVar[tuple[str, ...]] = ()
-    """The keys that hold the content of a file. The record of an apply has only their checksums."""
+    """The keys that hold the content of a file, such as `content` in [[file]].
+
+    Where pvegen stores the applied values for a later comparison, it stores only the checksums of these.
+    """
     OPTIONS: ClassVar[dict[str, Key]] = {}
-    """Further keys, which are generated from data. They follow the table's own."""
+    """Further keys, which are generated from data such as pve/options.toml. In KEYS, they follow the declared keys."""
 
     def __init_subclass__(cls) -> None:
         declared = {name: value for name, value in vars(cls).items() if isinstance(value, Key)}
@@ -92,7 +98,7 @@ class Table:
         return next((declared for declared in cls.KEYS if spell_key(declared) == spell_key(name)), None)
 
     def identify(self) -> str:
-        """Return the identity of an entry in its array, or "" if it has none."""
+        """Return the text that distinguishes this entry from the others in its array, such as a user's name, or ""."""
         value = getattr(self, self.ID_KEY, None)
         return "" if value is None else str(value)
 

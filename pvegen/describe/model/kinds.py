@@ -262,7 +262,10 @@ def _explain_invalid_address(value: str, version: int, needs_prefix: bool) -> In
 
 
 def _parse_address_with_netmask(value: str) -> ipaddress.IPv4Interface | None:
-    """Parse an IPv4 address followed by a netmask or a detached prefix length. Return None if that fails."""
+    """Parse an IPv4 address followed by a netmask or a detached prefix length. Return None if that fails.
+
+    Examples are "10.0.0.1/255.255.255.0", "10.0.0.1 netmask 255.255.255.0" and "10.0.0.1 /24".
+    """
     match = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
     try:
         return ipaddress.IPv4Interface(f"{match[1]}/{match[2]}") if match else None

@@ -311,6 +311,7 @@ CALENDAR = make_regex_value_type(
 
 # ------------------------------------------------------------ APT repositories
 
+# A URL such as http://mirror.example.org:8080/debian or file:///mnt/debian, without "." or ".." in its path.
 _MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
 CEPH_RELEASE = make_regex_value_type("Ceph release, such as squid", "[a-z]{3,20}", "invalid_apt_repository", 20)

@@ -1,4 +1,7 @@
-"""The kinds of values by the names that `pvegen/pve/collections.toml` and `options.toml` use for them."""
+"""The kinds of values by the names that `pvegen/pve/collections.toml` and `options.toml` use for them.
+
+Those files declare keys of the description as data. A `Kind` is a value type, with its parser and its JSON Schema.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +81,11 @@ def _make_number_choice_type(numbers: list[int]) -> Kind:
 
 
 def resolve_kind(text: str) -> Kind | ListOf:
-    """Return the value type that a name such as "list node" or "number 1 10" stands for."""
+    """Return the value type that a name such as "list node" or "number 1 10" stands for.
+
+    The forms are "list TYPE" and "many TYPE" for a list, "number 1 10" and "decimal 0 1" for a range, "numbers 1 2 4"
+    and "stop|suspend" for a choice, and the names in _KINDS.
+    """
     first, _, rest = text.partition(" ")
     if first in ("list", "many"):
         item = resolve_kind(rest)

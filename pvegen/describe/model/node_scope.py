@@ -1,4 +1,8 @@
-"""The `nodes` key, which limits an entry of a host table such as [[file]] to some nodes."""
+"""The `nodes` key, which limits an entry of a host table such as [[file]] to some nodes.
+
+Host tables configure a node's operating system. If two [[file]] entries have the path /etc/motd, and one of them has
+`nodes = ["pve1"]`, then pve1 gets that entry, and all other nodes get the one without `nodes`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Placeholders for missing or invalid values, which let the checks continue after an error."""
+"""Placeholders for missing or invalid values, which let the checks continue after an error.
+
+In a key's declaration, `kind` is its value type or the class of its table, and `many` marks an array of tables.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,10 @@ BROKEN = datetime.datetime(1, 1, 1, 0, 0, 0, 1, tzinfo=datetime.UTC)
 """Replaces a value with a syntax error. That error is already reported, so the value causes no others."""
 
 AGAIN = "\ue000"
-"""The name prefix for the repetition of a table that can appear only once. Its keys are checked and dropped."""
+"""A prefix that renames a wrongly repeated table, such as a second [cluster], so that the text parses as TOML.
+
+The keys of the renamed table are checked, and then dropped.
+"""
 
 
 def make_placeholder_value(key: Key, path: Path) -> Any:

@@ -62,6 +62,7 @@ def reject_private_key(data: bytes) -> None:
         raise InvalidValue("private_key_in_file")
 
 
+# One component of a path, other than "..".
 _NAME = r"(?!\.\.(?:/|$))[A-Za-z0-9_@+=,.-]{1,100}"
 SOURCE_FILE = make_regex_value_type(
     "path of a file in the description's folder",

@@ -5,7 +5,10 @@ reporting follow-up errors for it.
 
 A path names a key, such as ("node", 0, "address"). A key's `kind` is its value type, or the class of its table. If a
 key is converted under another name than it has in the text, a path alias lets later errors point to the text.
-The recovery from syntax errors leaves two marks: the value BROKEN, and the name prefix AGAIN for a repeated table.
+`facts` are the values for the placeholders of an error message.
+
+The data may come from a text whose syntax errors recovery.py has repaired and reported. An unreadable value is then
+BROKEN, and the name of a wrongly repeated table, such as a second [cluster], starts with the character AGAIN.
 """
 
 from __future__ import annotations

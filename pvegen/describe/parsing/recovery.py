@@ -25,9 +25,11 @@ from pvegen.messages.diagnostic import Diagnostic, VerbatimText
 # Each repair parses the whole text again, so limit the number of repairs and the total characters parsed.
 _MAX_REPAIRS = 150
 _MAX_CHARACTERS_PARSED = 64 * 1024 * 1024
+# The start of `key = ...`, `"key" = ...` or `key: ...`.
 _PAIR = re.compile(r"""\s*([A-Za-z0-9_-]+|"[\w-]+")\s*[=:]""")
+# A header whose closing brackets may be missing, such as `[[node]]` or `[network`.
 _HEADER = re.compile(r"\s*(?P<brackets>\[{1,2})\s*(?P<name>[A-Za-z0-9_.-]+)[\s\]]*(?:#.*)?")
-_NO_EQUALS = re.compile(r"\s*([A-Za-z0-9_-]+)\s*:?\s*(\S.*)")
+_NO_EQUALS = re.compile(r"\s*([A-Za-z0-9_-]+)\s*:?\s*(\S.*)")  # `key value` or `key: value`
 # A key with non-ASCII letters, which TOML accepts only in quotes.
 _FOREIGN_KEY = re.compile(r"(\s*)(\w[\w-]*)( *)=( *)(?=\S)")
 _SINGLE_LINE_ERRORS = frozenset(
@@ -317,7 +319,7 @@ def _disambiguate_repeated_tables(lines: list[str], row: int, name: str) -> dict
     if name in SEVERAL:
         return dict.fromkeys(same_rows, f"[[{name}]]")
 
-    # Each repetition gets one more mark, which makes its name unique.
+    # The name gets a prefix of private-use characters, by which the converter recognizes a repeated table.
     marks = AGAIN * (same_rows.index(row) + 1)
     parents, dot, last_part = name.rpartition(".")
     return {row: f'[{parents}{dot}"{marks}{last_part}"]'}

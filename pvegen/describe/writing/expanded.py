@@ -1,6 +1,6 @@
 """Expands a description with all derived values, for `pvegen show`. The result builds the same scripts.
 
-Facts that have no key, such as the run order and the /etc/hosts entries, become comments.
+Results that have no key, such as the run order and the /etc/hosts entries, become comments.
 
 An interface's `lowers` are its ports, members or parent; the last `further_ports` of them come from the key `ports`.
 A node's `base` is its main bridge or the interface in its place, and `main` is the interface with its address.
@@ -66,7 +66,7 @@ def expand_description(view: View, targets: Targets | None = None) -> ExpandedDe
     expanded.add_comment((), "stays")
     for name in description.KEYS:
         data = expanders[name]() if name in expanders else _dump_explicit_values(getattr(description, name))
-        # An empty [sysctl] or [values] is a host table.
+        # An empty [sysctl] or [values] is kept: with `format = 2`, it decides whether scripts get their undo functions.
         if data or name == "time" or getattr(description, name) == {}:
             expanded.data[name] = data
     return expanded

@@ -3,7 +3,8 @@
 `CHANGE.md` and `change.html` are rendered from `templates/change.j2`. The accompanying `change.sh` inspects the running
 cluster to find out which step is due.
 
-A part is one manual operation, such as the removal of a node. parts.py lists their kinds.
+A part is one manual operation, such as the removal of a node. parts.py lists their kinds; "comes", for
+example, is the join of a node. A part's `facts` are the values for its text, such as the node's name.
 """
 
 from __future__ import annotations
@@ -65,6 +66,7 @@ def render_change_runbook(
     steps_by_part = {id(part): steps for part, steps in zip(scripted_parts, step_lists, strict=True)}
 
     cluster = new.description.cluster.name
+    # The objects that only the old description has. Their fate says whether apply removes them, or whether they stay.
     dropped = list_dropped_objects(old, new)
     values = {
         "what": "Change runbook",
@@ -104,7 +106,8 @@ def _build_console_values(old: View, new: View, scripts: Sequence[Script]) -> di
     """Return the template values for the commands that open and apply the bundle, and that join a node."""
     cluster = new.description.cluster.name
     by_node = {script.node: script for script in scripts}
-    # The members accept only the signers that they already know.
+    # The launcher is the command pvegen-bundle, which runs a signed archive of the scripts. It accepts only the signers
+    # that the members already know.
     has_launcher = not set(old.description.bundle.signers).isdisjoint(new.description.bundle.signers)
     return {
         "has_launcher": has_launcher,

@@ -2,6 +2,13 @@
 
 An old member stays, is gone for good, or is rejoining: it leaves and joins again, because it gets a new machine or has
 moved to another address.
+
+For example, deleting the node pve3 from a cluster of three gives
+
+    Part("leaves", {"node": "pve3", "by": "pve1", "left": 2, "back": False, ...})
+
+templates/change.j2 turns each part into instructions, and steps.py into the numbered steps of `change.sh`. A dropped
+object, such as a user, is in the old description only. It needs a manual step if no script removes it (`Fate.STAYS`).
 """
 
 from __future__ import annotations
@@ -47,7 +54,11 @@ class Part(NamedTuple):
 
 
 class LinkChange(NamedTuple):
-    """The addition or removal of one corosync link. `rows` has "NODE NUMBER=ADDRESS..." as they are afterwards."""
+    """The addition or removal of one corosync link.
+
+    - `addresses`: each node's address on an added link.
+    - `rows`: each node's links after this change, such as "pve1 0=10.0.0.1 1=10.1.0.1".
+    """
 
     number: int
     adds: bool

@@ -1,4 +1,8 @@
-"""Derives a change by comparing the running cluster's members and links with a description."""
+"""Derives a change by comparing the running cluster's members and links with a description.
+
+The result is a list of manual operations (`Part`), such as the removal of a node. Each has a kind, and the values for
+its instructions, in which "by" is the member that runs the commands. parts.py lists the kinds.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +81,7 @@ def compare_with_running_cluster(
     qdevice_host = re.search(r"^\s*host:\s*(\S+)", configuration, re.MULTILINE)
     joining = sorted({*fresh, *rejoining})
     if qdevice_host and joining:
+        # This operation removes the QDevice, so that the nodes can join.
         parts.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
     elif qdevice_host and plan_qdevice_step(new):
         parts += plan_qdevice_change(qdevice_host[1], new, stay, parts)

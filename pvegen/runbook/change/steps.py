@@ -1,6 +1,20 @@
 """Turns the manual operations of a cluster change into numbered steps, and renders `change.sh` to run them.
 
-parts.py defines the kinds of operations (parts). In their facts, "by" is the member that runs the commands.
+An operation (`Part`, see parts.py) has a kind, and a dict of values called `facts`. In these, "by" is the member that
+runs the commands, and "back" says that a leaving node joins again later.
+
+A step has a kind of its own, which names its file in `shell/`. An operation expands to these steps, in order:
+
+- A node leaves: empty (move its guests away), no_device (remove the QDevice), off (power it off), out (remove it from
+  the cluster), clean (delete its files), no_ceph (remove it from Ceph), named (delete references to it).
+- A node joins: no_device, join.
+- Addresses change: prepare (admit the new one in the firewall), freeze (suspend HA), readdress, thaw (resume HA),
+  retire (clean up the entries for the old one).
+- Corosync links change: reach (all nodes have their new addresses), freeze, links (add or remove one), thaw.
+- The QDevice is set up or removed: device.
+- An object, such as a storage, is removed: gone.
+
+Each step becomes one line of the script, such as `step 4 3 pve1 'pve3 is removed from the cluster' out pve3`.
 """
 
 from __future__ import annotations
