@@ -1,6 +1,12 @@
 
 # --- Whether sshd accepts the described keys.
 # A blocker is an sshd setting, or a state of the account, that prevents a login.
+{!# OWNER is root or an account. Match blocks make sshd's settings depend on the client, so they are read for
+    several sample connections. expect_key_logins sets these variables, and list_key_blockers uses the first and the
+    last:
+      $owner_settings  for each sample, "connection ADDRESS LOCAL-PORT" and then lines like "pubkeyauthentication yes"
+      $owner_sources   "KIND PATH" for each key file; "unseen SETTING" for a key source that no script can read
+      $owner_keys      "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each key in those files #!}
 
 # expect_key_logins OWNER [FINGERPRINT...]: in verify, tests that nothing keeps these keys from logging in. A setting
 # that blocks them only for some clients gets a note. A key that is missing has already been reported.
@@ -37,6 +43,8 @@ expect_key_logins() {
     done
 }
 
+{!# list_sshd_connections prints "HOST ADDRESS LOCAL-ADDRESS LOCAL-PORT" for each sample connection. 0.0.0.0 stands
+    for an unknown address. A sample with a host name, or with another local address or port, counts as working. #!}
 # list_general_blockers NAME: prints the sshd settings that block the user's key logins, if some do from every address.
 # A second factor blocks nothing. Match lines about anything but users and addresses are not judged.
 list_general_blockers() {

@@ -1,6 +1,9 @@
 # --- The authorized_keys files of an OWNER, which is root or an account.
 # A file is the cluster's (root's in /etc/pve), the owner's own, or shared with other users. A key's record is
 # "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]".
+{!# list_key_sources prints "cluster|own|shared PATH" for each file that sshd reads, and "unseen SETTING" for a key
+    source that no script can read. run_as_account runs shell text as the account's user. An entry is an undo
+    record. #!}
 
 # can_edit_key_file OWNER PATH: returns whether the file can be read and replaced. An account's user controls that, and
 # must not be able to stop the run.
@@ -154,6 +157,7 @@ note_unseen_sources() {
     for_each_line note_unseen_source "$(printf '%s\n' "$1" | sed -n 's/^unseen //p')"
 }
 
+{!# $tap has the output of the run so far. #!}
 # note_unseen_source SETTING: names one such source.
 note_unseen_source() {
     set -- {{ m("key.unseen", found=v("$1")) }}

@@ -1,6 +1,9 @@
 # ---------------------------------------------------------------------------
 # SSH logins without passwords. The block is global, so the Match block of "admit" overrides it.
 # CHAPTER password-login {{ digest }}
+{!# The block is our marked section of sshd_config. The undo record "unit" names the sshd service that must reload
+    it. SETTINGS are sshd's effective settings, such as "passwordauthentication no". Where they cover several sample
+    connections, each part starts with "connection ADDRESS PORT". The address 0.0.0.0 stands for an unknown client. #!}
 
 # want_no_password_login UNIT: ensures that sshd accepts no passwords, unless the administrator may depend on them.
 want_no_password_login() {
@@ -80,6 +83,7 @@ can_log_in_again_by_key() {
     return 1
 }
 
+{!# An SSH login is "ssh NAME METHOD [FINGERPRINT...]". METHOD is "relayed" for root's key login from another node. #!}
 # are_key_logins <RECORDS: returns whether each SSH login of print_login can be repeated with a key alone. all_nodes.sh
 # passes its own login in $PVEGEN_LOGIN.
 are_key_logins() {
@@ -101,6 +105,7 @@ is_key_sufficient() {
         ! printf '%s\n' "$1" 2>/dev/null | grep -q -e '^authenticationmethods .'
 }
 
+{!# expand_key_settings prints "KIND PATH". The kind "unseen" is a key source that no script can read. #!}
 # is_key_in_use ACCOUNT FINGERPRINT SSHD-SETTINGS: returns whether sshd finds this key of the account.
 is_key_in_use() {
     if printf '%s\n' "$3" 2>/dev/null | grep -q -e '^authorizedkeyscommand /'; then return 0; fi

@@ -1,3 +1,6 @@
+{!# These are the state-changing functions that close accounts. A closed account has the expiry day 1, in field 8 of
+    its shadow record. Its entry, the undo record, is "found" if the account existed before our first change.
+    Lingering means that logind runs the user's services without a login. #!}
 # close_account NAME: expires the account, which ends all logins (a locked password would still allow keys), and takes
 # its sudo rule, sudo groups, lingering and keys. The caller reports keys that cannot be removed.
 close_account() {

@@ -143,6 +143,7 @@ list_uncleared_key_files() {
     done
 }
 
+{!# The input has lines like "/proc/812/status:Name:<tab>bash" and "/proc/812/cgroup:0::/user.slice/...". #!}
 # list_account_processes NAME: prints "PID PROGRAM [session-N]" for the account's processes, and for those that it has
 # started with sudo, which stay in its slice. A privileged container has its own users with the same UIDs.
 list_account_processes() {

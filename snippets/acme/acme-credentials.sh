@@ -2,6 +2,8 @@
 # The credentials of ACME DNS plugins. They are read from a file, and reach Proxmox VE on standard input.
 # In the command "secret", $secret is the name that it was given, and $data_file its option --data-file.
 # CHAPTER acme-credentials {{ digest }}
+{!# The file has lines NAME=VALUE. read_secret_file reads it into $file_text, or sets $wrong to the fault and
+    $wrong_do to the fix. The advice names this script ($again), or the node that creates the plugins ($maker). #!}
 
 # want_acme_credentials ID: ensures that the DNS plugin has credentials. Only "secret acme/ID" sets them.
 want_acme_credentials() {

@@ -1,6 +1,9 @@
 # ---------------------------------------------------------------------------
 # A node's ACME account and domains. Proxmox VE locks a node's configuration only locally, so each node writes its own.
 # CHAPTER acme-domains {{ digest }}
+{!# The configuration has lines like "acme: account=default" and "acmedomain0: pve1.example.com,plugin=dns".
+    $acme_lines has the described lines. $acme_settings and $stored_settings are the normalized forms of the
+    described and the present ones. $web_certificate is the path of the web interface's custom certificate. #!}
 
 # want_acme_domains <<END: ensures that the node has exactly these ACME settings, which are lines of its configuration
 # file. Sets $acme_settings to their normalized form, and $has_acme_settings if the node has them or check lists them.

@@ -3,6 +3,10 @@
 # is always kept. The daily job of $acme_timer renews it.
 # want_acme_domains has set $acme_settings, and has left $has_acme_settings empty if the node cannot get them.
 # CHAPTER acme-orders {{ digest }}
+{!# $acme_settings has lines like "account=default" and "domain=pve1.example.com,plugin=dns". An "own" certificate
+    is one that the administrator has installed without ACME. $maker is the node that creates the accounts and
+    plugins. Before a join, the need for an order is unknown, so "conditionally" only lists it in the plan as
+    possible. #!}
 
 # want_acme_certificate ADDRESS [DIRECTORY]: ensures that the web interface presents a valid certificate for the domains
 # of the preceding want_acme_domains. It is ordered only if their account belongs to DIRECTORY.

@@ -2,6 +2,7 @@
 # ACME accounts and DNS plugins, as stored in /etc/pve/priv/acme. Only apply contacts an ACME server.
 # CHAPTER acme {{ digest }}
 
+{!# flatten_json prints one line for each value, such as "/account/contact/0 mailto:admin@example.com". #!}
 # read_acme_account NAME: sets $account_directory, $account_contacts (separated by commas) and $account_url. The URL is
 # empty unless the server has registered the account (__new_account in PVE::ACME). The private key is skipped.
 read_acme_account() {

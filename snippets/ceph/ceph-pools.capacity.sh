@@ -1,5 +1,8 @@
 # --- Whether Ceph can hold a pool with its new settings. Each function that fails sets $pool_obstacle to the advice.
 # The pool is $ceph_pool. Its CRUSH rule has $rule_kind (standard, erasure or custom) and $rule_class ("-" for any).
+{!# SIZE is the number of copies, and CLASS a device class. $changes counts this run's changes. Ceph's answers are:
+      $osd_map     "osd ID up|down in|out new|started UUID" for each OSD
+      $osd_usage   "HOST CLASS up|down TOTAL-KIB USED-KIB" for each OSD that can take data #!}
 
 # can_change_pool OLD-SIZE OLD-MIN-SIZE SIZE MIN-SIZE CLASS: returns whether the pool can safely get these settings.
 # The hosts and the space of a custom rule are not computed. Call is_pool_unused first.

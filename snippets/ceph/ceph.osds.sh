@@ -153,6 +153,8 @@ list_osd_volumes() {
     list_ceph_volumes "$ceph_disk"
 }
 
+{!# lvs prints lines like
+    "/dev/sdb(0);osd-block-UUID;/dev/ceph-ID/osd-block-UUID;ceph.osd_id=3,ceph.type=block,...". #!}
 # list_ceph_volumes DISK|'': prints ROLE:ID:UUID:CLUSTER:PATH for each logical volume of an OSD on the disk, or on all
 # disks. A volume that is not tagged yet, or whose OSD "pveceph osd destroy" has removed, has only its name:
 # osd-ROLE-UUID. That is the OSD's UUID only for the role "block".

@@ -1,3 +1,14 @@
+{!# made_by names the node whose script makes the changes that follow it. The template values are:
+      maker           the node that initializes Ceph; "precedes_maker" is true if this node's script runs earlier
+      address_in      the Ceph networks in which this node needs an address that the description does not give
+      daemons         those of mon, mgr and mds that this node runs
+      disks           this node's OSD disks; "osds" has the options of those that have any
+      osd_devices     their DB and WAL devices
+      settings        SECTION NAME VALUE for each option of Ceph's configuration database
+      pools           the pools that are described only by name
+      pool_settings   the replicated pools with settings; "words" has these as KEY=VALUE, as in "erasure_pools"
+    A pool or file system may be waiting for this node's OSDs or daemons. So if the run has changed anything since
+    begin_ceph_services, made_by_or_completed lets this node act in place of the maker. #!}
 step_ceph() {
 {% if by_apt %}
     # The advice names these if Ceph is missing.

@@ -1,5 +1,8 @@
 # --- The number of copies that are kept. A lower number that deletes existing copies is a removal.
 # $copy_keep is the described number. Until a plan has approved the removal, the earlier, higher number is in effect.
+{!# A copy is an encrypted archive of /etc/pve in $copy_folder, with a name like 2026-01-31T020000Z_1a2b3c4d.copy.
+    The second part is the random ID of this installation of the node. $state_dir/newest.sh is the last applied
+    script, and $approved_plan the text of the plan that --plan names. #!}
 
 # record_build calls this before it replaces the last applied script.
 copy_limit_keeper='keep_copy_limit'

@@ -38,6 +38,7 @@ print_disk_model() {
         NR == 1 { print format("model", $1) ", " format("serial number", $2) ($3 == "" ? "" : ", WWN " $3) }'
 }
 
+{!# The plan includes $thing_details in the change, so apply refuses the change if the disks are no longer the same. #!}
 # with_planned_disks DISKS COMMAND...: runs a command that calls change_thing, and binds its change to the disks.
 with_planned_disks() {
     # shellcheck disable=SC2086 # split into words on purpose

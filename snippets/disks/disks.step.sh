@@ -1,3 +1,7 @@
+{!# "pools" lists this node's ZFS pools, LVM thin pools and directories. A pool's "vdevs" are its special, log,
+    cache and spare devices, and "storage" is the Proxmox VE storage on it; "storages" has the IDs of all these.
+    "distinct" lists the devices of pools and OSDs, which must all be different disks. "maker" is the node that
+    applies cluster-wide settings. "arc_max" is the limit of ZFS's cache in bytes. #!}
 step_disks() {
 {% if distinct | length > 1 %}
     need_distinct_disks \

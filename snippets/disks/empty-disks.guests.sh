@@ -5,6 +5,8 @@ are_guests_known() {
     [ ! -e /var/lib/pve-cluster/config.db ] || works list_guest_disks
 }
 
+{!# $guest_key is an option of the guest, such as scsi1 or hostpci0. $guest_source is the device that the option
+    names, such as /dev/sdb, 0000:03:00.0 or mapping=NAME. #!}
 # list_disk_guests DISK: prints each guest that has the disk, a part of it or its controller in its configuration.
 list_disk_guests() {
     guest_disks=$(list_guest_disks 2>/dev/null) || return 0
@@ -55,6 +57,8 @@ list_disk_names() {
     }'
 }
 
+{!# The file has a section for each mapping, with lines like "map node=pve1,path=0000:03:00.0,id=8086:a352".
+    $awk_sections parses each line into SectionId, Key and Value. #!}
 # list_mapped_devices KEY NAME: prints the addresses that a resource mapping has on this node. KEY is hostpciN or usbN.
 # A USB mapping without a port has only the device's ID (PVE::Mapping::PCI, PVE::Mapping::USB).
 list_mapped_devices() {

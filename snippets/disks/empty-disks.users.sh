@@ -25,6 +25,9 @@ format_erase_command() {
     printf ' %s && dd if=/dev/zero of=%s bs=1M count=1 conv=fsync\n' "$1" "$1"
 }
 
+{!# list_disk_devices prints lines like "partition sdb1", "holder vg-data (lvm)" and "mount /mnt". A holder is a
+    device that is built on the disk. The last awk program drops the partitions, which are no users, and the
+    REMAINS. #!}
 # list_disk_users DISK [REMAINS]: prints everything that uses the disk or one of its partitions. REMAINS is a regular
 # expression for the names of logical volumes that the caller knows to be abandoned.
 list_disk_users() {
@@ -58,6 +61,7 @@ list_zfs_importers() {
     tr -d "'" | awk '$1 == "state:" { state = $2 } $1 == "hostname:" && state == 0 { print $2 }'
 }
 
+{!# look_member sets $member_nodes to the members' names. $other_nodes has a word NAME=ADDRESS for each other node. #!}
 # find_other_node <HOSTS: prints the first of these host names that is another member, or another described node.
 find_other_node() {
     look_member

@@ -2,6 +2,8 @@
 # The size limit of ZFS's cache, the ARC, as in "Limit ZFS Memory Usage" of Proxmox VE's manual.
 # CHAPTER zfs-arc {{ digest }}
 
+{!# The "x" after the content protects its final newlines. For want_content, '' sets no file mode, and "edited"
+    means that the file also has lines that we do not manage. #!}
 # want_zfs_arc_max BYTES: sets the limit in /etc/modprobe.d/zfs.conf and in the running kernel.
 want_zfs_arc_max() {
     arc_file=/etc/modprobe.d/zfs.conf

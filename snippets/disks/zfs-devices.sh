@@ -3,6 +3,9 @@
 # is ever removed, and those that are not described are ignored.
 # want_zfs_pool has set $pool_name, the described $zfs_ashift, and $pool_differs if the pool is not as described.
 # CHAPTER zfs-devices {{ digest }}
+{!# need_empty_disks and the other functions of local-pools.sh work on $pool_disks. The file $pool_record exists
+    while these disks are being added, so that a later run recognizes an interruption. create_local_pool takes a
+    test of success before its command; "true" stands for no further test. #!}
 
 # want_zfs_vdev CLASS DISK...: adds a disk, or a mirror of several, to the preceding ZFS pool.
 want_zfs_vdev() {

@@ -68,6 +68,7 @@ has_zfs_pool() {
     [ -d "/proc/spl/kstat/zfs/$pool_name" ] || works zpool list -H -o name "$pool_name"
 }
 
+{!# With the empty query, query_zfs_status prints the data vdevs, in lines like "mirror-0 /dev/sdb1". #!}
 # compare_zfs_layout: compares the pool's data vdevs and its ashift with the description.
 compare_zfs_layout() {
     zfs_vdevs=$(query_zfs_status '')

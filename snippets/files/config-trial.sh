@@ -16,6 +16,7 @@ list_step_candidates() {
     done
 }
 
+{!# The list "paths" has the lines "STEP SERVICE SHA-256 PATH". #!}
 # list_recorded_files PREFIX: prints the files with this prefix that the step has written, and nobody has edited.
 list_recorded_files() {
     sed -n "s|^$step [^ ]* [^ ]* \\($1\\)|\\1|p" "$(existing "$state_dir/paths")" | while read -r recorded_file; do

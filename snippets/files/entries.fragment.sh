@@ -1,3 +1,13 @@
+{!# This is the body of both steps of [[file]]. "function" is "apt_files" for APT's files, and otherwise "files".
+    "validated" lists the files that sshd or sudo must accept, and "kept" the undo records that are still described.
+    $secret is "file/PATH" during the command "secret", which writes only that file. Each of "files" has:
+      function         the name of the function that prints its content, defined at the end of this template
+      attributes       its mode and owner
+      on_change        the service to reload after a change; the function on_change sets it for the following files
+      validate         a command that tests the new content at the path "validated_copy"
+      run              a command that follows a change
+      output           "shown" or "hidden", for the output of these commands
+    remember_apt_file gives APT's simulation the future content of a file. With "true", that content is empty. #!}
 step_{{ function | sh }}() {
 {% for file in files if file.kind == "secret" %}
     if [ "$secret" = {{ ("file" ~ file.path) | string }} ]; then

@@ -31,6 +31,7 @@ request_secret_file() {
         "file$1" {{ m("unit.to_run", command=v("$secret_do")) }} "$secret_do" false
 }
 
+{!# The content is not known yet, so "true" and "unknown" replace the function that prints it and its checksum. #!}
 # plan_secret_file PATH MODE OWNER: reports the change that "secret" will make, with the file's validator and reload.
 plan_secret_file() {
     differs "$1" {{ m("file.change") }} '' write_host_file "$1" true unknown "$2" "$3" secret

@@ -21,6 +21,8 @@ has_validator() {
     [ -n "${file_validator:-}" ]
 }
 
+{!# $run_output is the validator's output. Clearing $differs_how and $differs_shown keeps "differs", the caller,
+    from reporting the file as changed. #!}
 # report_rejected_file PATH: reports that the validator has rejected the new content. That stops the run, unless the
 # validator may need a secret file that the same unit is waiting for.
 report_rejected_file() {

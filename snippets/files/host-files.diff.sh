@@ -1,6 +1,10 @@
 # --- Showing a change. The described content is in the script anyway, but the node's content may be secret.
 # FUNCTION prints the described content, and $short_content has it if it is short plain text. The store has our last
 # content in written/PATH. The secret filter is told the signs of the diff lines that come from a description.
+{!# A sign is the first character of a diff line: '+ ' selects the added and the unchanged lines. The describe_
+    functions print the lines of a plan, where "mark unknown" means that the earlier content could not be known.
+    $approved_plan is the text of the plan that --plan names, and $change_difference the diff that is being
+    reported. #!}
 
 # may_show_content PATH: returns whether PATH is a world-readable text file that has not come from "secret".
 may_show_content() {

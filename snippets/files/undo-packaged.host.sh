@@ -1,5 +1,8 @@
 # --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then
 # belongs to an older version, or there is none, so restoring it would damage the installed package.
+{!# The original is stored as $state_dir/first/PATH. is_ours is true unless someone has edited the file since we
+    wrote it. release_path forgets the file without changing it. read_packaged_file, below, sets the $packaged_
+    variables. #!}
 
 # undo_packaged_file PATH: returns whether PATH is such a file, and reports it. It is forgotten once it has the content
 # of the package, or the original one.
@@ -65,6 +68,7 @@ END
     packaged_command=$packaged_command${is_packaged_configuration:+ -o Dpkg::Options::=--force-confask}
 }
 
+{!# In the status file, a configuration file is an indented line " /etc/PATH MD5" below "Package: NAME". #!}
 # find_dpkg_checksum PATH: prints "PACKAGE MD5 [configuration]" from the records that "dpkg --verify" uses
 # (deb-md5sums(5), and Conffiles in the status file), or from those of ucf. Packages may list /usr/lib as /lib.
 find_dpkg_checksum() {

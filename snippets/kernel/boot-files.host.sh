@@ -1,6 +1,10 @@
 # --- Updating the boot files: the initramfs and the boot entries. A step that changes their sources names "initramfs"
 # or "boot-entries" in on_change, like a service. $present_entries are the boot loader's entries, and $next_entries
 # those that an update would write. Each is a line "PLACE NAME STATE FILES PARAMETERS...".
+{!# NAME is "default" for the entry that starts by itself, and STATE is "linux" if it boots a kernel. PARAMETERS, as
+    an argument, are the described kernel parameters. $touched lists the on_change names of the files that differ.
+    $candidates has the files that check would write, and with_preview shows them to a command in place of the real
+    ones. #!}
 
 # want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
 # was killed.

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # The kernel that the node boots by default.
 # CHAPTER kernel-pin {{ digest }}
+{!# A RELEASE is like 6.8.12-4-pve, and its SERIES is 6.8. $kernel_pin_entry names the pin's undo record, which
+    want_entry keeps. await_kernel does not wait: it has a pending reboot reported unless that kernel is running. #!}
 
 # want_kernel_pin RELEASE: ensures that the node boots this kernel.
 want_kernel_pin() {

@@ -2,6 +2,9 @@
 # A boot entry is "PLACE NAME STATE FILES PARAMETERS...". The "next" entries are those that an update would write. A
 # selector is the name of a parameter that replaces others of that name. $reboot_reasons lists the parameters and
 # modules that are waiting for a reboot.
+{!# In an entry, NAME is "default" if it starts by itself, and STATE is "linux" if it boots a kernel. is_outdated is
+    true while these boot files have yet to be rebuilt, so that there is no effect to test. read_modprobe_settings
+    prints "FILE MODULE OPTION" and "FILE MODULE blacklist". The source "-" is the kernel command line. #!}
 
 # expect_kernel_parameters PARAMETERS [SELECTORS]: tests that the boot entries and the running kernel have these
 # parameters, and that nothing overrides one.

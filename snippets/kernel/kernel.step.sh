@@ -1,3 +1,12 @@
+{!# The template values are:
+      pin            the kernel to boot: an exact release, or else a series such as 6.8
+      parameters     the described words of the kernel command line
+      selectors      the existing words that they replace, each given by its name or as an entire word
+      files          our files for GRUB and modules; "follow_up" is "boot-entries", "initramfs" or empty
+      grub_block     on ALT, the lines that go into the block "kernel" at the end of GRUB's settings
+      modules        the modules to load
+      with_options   the modules that get options; "configured" has these and the blacklisted ones
+    on_change names the boot files that must be rebuilt if one of the following files changes. #!}
 step_kernel() {
 {% if pin is defined %}
     # Runs "proxmox-boot-tool kernel pin" and "proxmox-boot-tool refresh", which rewrite the boot files in /boot.

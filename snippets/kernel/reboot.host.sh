@@ -1,5 +1,10 @@
 # --- Reporting a pending reboot. Packages and a site's steps are "foreign code": they may change the boot files, which
 # are therefore compared before and after them.
+{!# A site's steps are the custom steps of the description. The runtime provides these variables:
+      $step_names     all steps of the run, in order; comes_to returns whether --only and --from select one
+      $absent_steps   the steps that are no longer described, and only run to be undone
+      $subtest        the step whose report is ending; $points_bad counts its failures
+      $is_reverting   set while the changes of a step are being reverted #!}
 
 # report_pending_reboot: reports the changes that are not in effect yet, and sets $reboot_reasons.
 report_pending_reboot() {

@@ -1,6 +1,9 @@
 # ---------------------------------------------------------------------------
 # Described sysctl settings.
 # CHAPTER sysctl {{ digest }}
+{!# Our file is zz-pvegen.conf. etcnet is the network manager of ALT Linux. $sysctl_found is the running value of
+    the current key, or "-" if it cannot be read. record_entry and want_entry keep a key's earlier value for its
+    undo. #!}
 
 # begin_sysctl_step [etcnet]: reads the node's other sysctl files, to find conflicts. Sets $other_sysctls.
 begin_sysctl_step() {

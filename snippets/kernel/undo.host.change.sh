@@ -1,6 +1,13 @@
 # --- The kernel command line, the boot entries and the initramfs.
 # The notes in /run/pvegen/kernel let list_reboot_reasons compare the running kernel with the next boot. They have the
 # settings before our first change, and each update of the boot files since.
+{!# The notes are these lines:
+      parameters WORD...     the described parameters before the first change
+      module NAME SETTINGS   the settings of a loaded module before the first change
+      interrupted            an earlier update of the boot files was still pending
+      entry CHECKSUM         the default boot entry, before and after each update
+      updated, initramfs     the boot entries, or the initramfs, have been rebuilt
+    A selector names the words that a described parameter replaces. $state_dir/first/PATH is a file's original. #!}
 
 # note_running_kernel MODULES: notes the settings that the running kernel has, before they change; see
 # list_reboot_reasons. This covers MODULES, and those that the last script configured.

@@ -1,6 +1,10 @@
 # --- The part of the step "kernel" that also undoes it. Its entries are the selectors of the parameters that it has
 # put into /etc/kernel/cmdline, each with the words that were replaced.
 # A selector is a name, which stands for all words of that name, or one whole word. The kernel pin has an entry too.
+{!# An entry is an undo record. For example, if "iommu=pt" has replaced "iommu=off", the entry "iommu" keeps the old
+    word. list_gone_entries prints the entries, and undo_paths restores the files, that are not among their
+    arguments. The undo runs the step's usual functions with empty lists (''). on_change names the boot files to
+    rebuild after a change, and release_path forgets a file without changing it. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_cmdline={{ awk("kernel/cmdline") }}

@@ -2,6 +2,8 @@
 # The effect of the described APT repositories: APT uses them, and no earlier release at their addresses.
 # A source's record has these fields, with tabs: PATH FIRST-LINE LAST-LINE TYPES URI SUITE COMPONENTS KIND RELEASE AGE.
 # CHAPTER apt-effect {{ digest }}
+{!# RELEASE is a code name such as trixie. AGE is "older" for an entry of an earlier release. $described_sources has
+    the records of the repository that is being checked. #!}
 
 # list_planned_sources RELEASE: prints the records of classify_apt_sources for the node, after the changes so far.
 list_planned_sources() {

@@ -2,6 +2,8 @@
 # Temporary APT package lists. They are downloaded from the repositories that the node has after this run, so that a
 # requirement can be tested before the repositories are changed. The node's own lists are neither read nor changed.
 # CHAPTER apt-lists {{ digest }}
+{!# $apt_dir, below /dev/shm, has these lists and a copy of /etc/apt. $medium_dir is the offline package medium of
+    --medium. will_provide returns whether this run has yet to make a change of that kind. #!}
 
 # read_apt_errors OUTPUT: sets $actual to the last lines of APT's output, for a failure report. They name the node's
 # files, not their copies.

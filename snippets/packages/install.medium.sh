@@ -1,6 +1,10 @@
 # --- Installing from the medium of --medium. It is tried first, because an air-gapped node would wait for timeouts.
 # $medium_dir is its folder, and $apt_dir has APT's temporary lists. During the trial, reject_packages only remembers a
 # fault, in $medium_fault_id and its companions.
+{!# A medium is an offline copy of the repositories. want_packages has set $missing_packages and $unwanted_packages,
+    the packages to install and to remove. need_safe_simulation sets $package_changes, and calls
+    need_suitable_medium. APT's output is in $apt_output, and its errors are in $actual. $plan_from is the file of
+    --plan. #!}
 
 # call_lacks_packages: the command lacks-packages, whose status tells all_nodes.sh whether this node needs the medium.
 call_lacks_packages() {

@@ -148,6 +148,8 @@ simulate_apt() {
     query_apt -s -y "$@" && ! printf '%s\n' "$apt_output" 2>/dev/null | grep -q -e 'essential packages will be removed'
 }
 
+{!# APT prints "Inst NAME (NEW ...)" for an installation, "Inst NAME [OLD] (NEW ...)" for an upgrade, and "Remv NAME
+    [OLD]" for a removal. #!}
 # parse_apt_simulation <OUTPUT: prints "install|upgrade|remove NAME OLD NEW" for each package, with "-" for no version
 # (pkgSimulate::Describe). ALT's APT appends "#VERSION" to the name of a kernel, and omits the version of a removal.
 parse_apt_simulation() {

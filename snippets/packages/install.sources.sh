@@ -1,5 +1,7 @@
 # --- The repositories of an installation. An air-gapped node still has those of its installer, and cannot reach them.
 # A source's record has these fields, with tabs: FIRST-LINE LAST-LINE TYPES URIS SUITES COMPONENTS.
+{!# Repositories are disabled only in a temporary copy of APT's configuration. read_package_lists runs once for the
+    requirements, and again before apply installs. A medium is "on trial" while APT simulates with --medium alone. #!}
 
 # read_package_lists "DESCRIBED...": downloads the lists of all repositories, or else of the described ones, and returns
 # whether that has worked. DESCRIBED are URIs and source files. $skipped_sources then names the other repositories.

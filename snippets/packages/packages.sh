@@ -4,6 +4,9 @@
 # A source's record has these fields, with tabs: PATH FIRST-LINE LAST-LINE TYPES URI SUITE COMPONENTS KIND RELEASE AGE.
 # A file's CONTENT, such as $source_text, ends in an extra "x", which protects its final newlines.
 # CHAPTER packages {{ digest }}
+{!# AGE is "older" for an entry of an earlier release. want_source sets the $source_ variables for the other
+    functions; $source_own is our own file for the repository. remember_apt_file gives APT's simulation the future
+    content of a file; with "true", it is empty. #!}
 
 # want_source KIND FILE ["FURTHER..."] <<END: ensures that packages of this kind come from the given repository. KIND is
 # proxmox, ceph, system or security. FILE is written only if no existing entries are equivalent. A later step adds the
@@ -130,6 +133,8 @@ get_source_field() {
     printf '%s\n' "${source_text%x}" | read_apt_sources "$source_own" | cut -f "$1" | uniq | paste -s -d ' ' -
 }
 
+{!# If a subscription is described, $subscription_requester names a function that succeeds if it has requested the
+    key. #!}
 # need_source URI SUITES: requires that the repository has packages for this system.
 need_source() {
     source_index=dists/${2%% *}/InRelease

@@ -3,6 +3,9 @@
 # A CONTENT ends in an extra "x", which protects its final newlines. $lacking_components has a line
 # "PATH FIRST-LINE LAST-LINE SUITE COMPONENT..." for each existing entry that must be copied to add these components.
 # CHAPTER repositories {{ digest }}
+{!# "Future" files are APT's files as they are after this run; remember_apt_file records their contents.
+    open_apt_lists copies them to $apt_dir, where query_apt runs apt-get and sets $apt_output. $medium_dir is the
+    offline package medium of --medium. #!}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_lacking_components={{ awk("packages/components") }}

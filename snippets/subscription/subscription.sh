@@ -2,6 +2,9 @@
 # The node's subscription. Its key and server ID are APT's login and password, so neither may appear in any output. They
 # are stored outside /etc/pve, so the key can be set before the node joins a cluster.
 # CHAPTER subscription {{ digest }}
+{!# $secret is "subscription" during the command "secret subscription", which reads the key into $password.
+    with_password passes it to a command on its standard input. "pvesubscription get" prints lines like "status:
+    active". #!}
 
 # shellcheck disable=SC2034 # the steps of [packages] call this function before they refuse a repository
 subscription_requester='refuse_until_subscribed'

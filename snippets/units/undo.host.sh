@@ -2,6 +2,8 @@
 # FILE is a state such as enabled, disabled or masked, and ACTIVE is active or inactive. require_unit_state reads the
 # present ones into $unit_file and $unit_active. The own part lists the units that are described as running in
 # $running_services, and those of them without a described unit file in $services_without_file.
+{!# The own part is the node-specific part of the script. The template value "needed_units" has the case patterns of
+    the units that must never be stopped. #!}
 
 # undo_units [KEPT-UNITS...]: returns the other units that we have changed to their earlier state.
 undo_units() {
