@@ -1,6 +1,9 @@
 # --- Commands and files on the members. The programs in single quotes are for the node's shell
 # Each node's last run leaves NODE.output (TAP), NODE.status, NODE.receipt and perhaps NODE.plan in $results.
 # A node script exits with 0 (done), 1 (failed), 2 (something is pending) or 78 (refused); ssh itself with 255.
+{!# $here is this node, $folder has the bundle's scripts, and $run_folder is this run's temporary folder on each
+    node. Descriptor 7 holds this script's lock. $call is its command, and $only and $overrides are options that it
+    passes on. A receipt is a node script's summary of its run. #!}
 
 # log_in NODE COMMAND...: runs the command in a new login, with the key and the known hosts of Proxmox VE itself
 # (ssh_info_to_command in PVE/SSHInfo.pm). It accepts and stores no new host key, whatever root's configuration says.
@@ -117,6 +120,8 @@ run_script() {
         exec sh "$script" "$@" --receipt "$receipt"' "$script_receipt" "$@" $script_options </dev/null 2>&1
 }
 
+{!# The node script gets the administrator's login in PVEGEN_LOGIN, and the time at which the bundle was signed in
+    PVEGEN_TIME, to date its removals. PVEGEN_APPLIES tells it that an apply follows the plan. #!}
 # start_script NODE PROGRAM ARGUMENT...: runs a program that starts $script, and stores its status for has_status. It
 # prefers the copy in /root, because a script's advice names its own path.
 start_script() {

@@ -34,6 +34,8 @@ offer_secret() {
     secret_value=''
 }
 
+{!# A secret may lock the administrator out. expose_node records that risk, and pause_for_login waits for a test
+    login, once until $has_paused is cleared. need_new_login ends the run if SSH to the node no longer works. #!}
 # set_secret NAME NODES: sets it on one node after another, and fails as soon as one of them does.
 set_secret() {
     has_paused=''
@@ -68,6 +70,9 @@ encode_secret() {
     echo
 }
 
+{!# On the node, $script is the node script. It reads the first decoded line from standard input, and the second (a
+    private key) from descriptor 4. It writes a new API token to descriptor 3, which is this function's standard
+    output. #!}
 # send_secret NODE NAME <LINES: runs the script's command "secret". Its output goes to standard error. A line without
 # its end was cut off, and sets nothing.
 send_secret() {

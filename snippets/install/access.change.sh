@@ -1,5 +1,7 @@
 # --- Keeping the node reachable until the confirmation
 # $state_dir/network has the saved network: "nic NAME MAC MTU", "address NIC CIDR" and "gateway NIC ROUTER".
+{!# The confirmation is the command "confirm", after the first reboot. Until then, the boot unit calls run_boot_unit
+    at each boot. $install_mode is a marker file that an interrupted installation of ifupdown2 may have left. #!}
 
 network_unit=pvegen-install-network.service
 network_timeout=/etc/systemd/system/networking.service.d/pvegen-install.conf

@@ -1,4 +1,7 @@
 # --- The trial of Proxmox's kernel. Each stage takes effect by one atomic change of custom.cfg, and can be repeated.
+{!# $boot_custom is that GRUB file. Its block "default" keeps the running kernel as GRUB's default, and its
+    block "trial" selects Proxmox's kernel for 15 minutes. $boot_return_unit reboots the node unless the trial is
+    confirmed. #!}
 
 # pin_running_kernel: makes it GRUB's default, unless it is the kernel on trial. This cancels an earlier trial.
 pin_running_kernel() {

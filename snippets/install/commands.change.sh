@@ -1,4 +1,8 @@
 # --- The commands that change the node
+{!# The commands run in the order apply, reboot, confirm; get_due_action prints the next one. $may_rename, $force
+    and $approved_plan hold --rename, --force and the checksum of --plan. "pvegen apply" sets PVEGEN_MARKERS. The
+    boot unit restores the network if a boot fails to bring it up. "write_file PATH [MODE]" writes its standard
+    input. #!}
 
 # run_apply: installs in a systemd unit, which outlives the login, and shows its progress.
 run_apply() {

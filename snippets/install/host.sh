@@ -1,4 +1,7 @@
 # --- The host: its identity, system, names and logins
+{!# $wanted_node is the value of --node, and "-" is a value that the description omits. $state_dir exists from the
+    first change until the command "confirm" ends the installation. "stage_file PATH" saves its input, to be
+    installed at PATH later. $blocked_key matches the keys with which cloud-init rejects root's login. #!}
 
 # select_node: reads the fields of list_described_nodes. It refuses a server that is not the described one.
 select_node() {

@@ -1,4 +1,6 @@
 # --- Messages, arguments and the entry point
+{!# $state_dir exists from the first change until "confirm". Its file "installed" has the ID of the boot in which
+    the packages were installed. $run_dir/restored lists the network settings that this boot has failed to bring up. #!}
 
 say() {
     printf '%s\n' "$@"

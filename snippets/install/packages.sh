@@ -1,4 +1,7 @@
 # --- APT repositories, and the simulation. APT's sources and lists are private copies, so a plan changes nothing.
+{!# The copies are in the temporary $work_dir. $state_dir exists once the installation has begun. $source_kinds
+    lists the kinds of the described repositories, such as proxmox, and $keyring is the path of Proxmox's signing
+    key. "stage_file PATH" saves its input, to be installed at PATH later. #!}
 
 sources_dir=/etc/apt/sources.list.d
 

@@ -1,4 +1,6 @@
 # --- The plan. Its functions, and all that follow, write only to the temporary $work_dir.
+{!# $state_dir exists once the installation has begun. $node and $address are this server's described name and
+    address. print_marker prints a line for "pvegen apply". Exit status 2 means that the installation is pending. #!}
 
 run_plan() {
     if [ -d "$state_dir" ]; then

@@ -1,4 +1,6 @@
 # --- Copies of /etc/pve
+{!# A copy is a folder $copies/DATE with config.db, the SQLite database behind /etc/pve. has_scheduled_copies is
+    true if the description has [copies]; a copy can then also be an encrypted file. #!}
 
 # is_intact DATABASE: returns whether it is undamaged. "immutable" takes no lock and writes nothing. pmxcfs may be using
 # it, and opening it normally would delete its write-ahead log (see copy_database in the node scripts).
@@ -63,6 +65,7 @@ find_copy() {
     is_intact "$copy/config.db" || refuse "the copy $1 is damaged. Choose another one."
 }
 
+{!# unpack COPY FOLDER extracts the files of the copy into a new folder. #!}
 unpack() {
     take_lock
     find_copy "$1"

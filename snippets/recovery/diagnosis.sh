@@ -1,4 +1,5 @@
 # --- Diagnosis of a cluster
+{!# $nodes has NODE=ADDRESS,... for each described node, and $here is this one. $database is pmxcfs's config.db. #!}
 
 # answers ADDRESS: returns whether a machine responds to ping or SSH. A firewall rarely drops both.
 answers() {

@@ -1,4 +1,7 @@
 # --- Replacing /etc/pve with a copy
+{!# $database is pmxcfs's config.db, which stores /etc/pve. "restore COPY" takes the date or the file of a copy;
+    find_copy sets $copy to its folder, and $copy_date. $here is this node. A firewall trial is a change that awaits
+    confirmation. #!}
 
 root_keys=/root/.ssh/authorized_keys
 

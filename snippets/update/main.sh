@@ -1,5 +1,9 @@
 # The command line and the entry point. $state is "KIND TEXT" for what this node needs, and $kind its first word; see
 # describe_packages. As a kind or an action, "-" means nothing to do, and "!" an error.
+{!# $here is this node. An update has the actions guests, packages, reboot and back, and the due action is the one
+    that must run next. The kind "small" is an update during which the guests keep running, "repair" an unfinished
+    installation, and "medium" unknown until the medium with the packages is mounted. The suffix "-first" marks
+    updates that must precede a major upgrade. The template value by_rpm is true for ALT Linux. #!}
 
 # read_arguments ARGUMENT...: sets $action and these variables, which are empty unless their argument is given:
 #   $off, $force     "yes"

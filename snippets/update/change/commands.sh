@@ -2,6 +2,10 @@
 # the lines of the lock file, so that "back" can revert them. $kind is what the node needs: "small" updates keep the
 # guests running, "upgrade" is the next release, and "repair" an unfinished installation; see describe_packages.
 # "refuse" exits before any change, and "fail" after one.
+{!# $here is this node, and $state is $kind followed by its explanation. $force is "yes" with "back force". The file
+    $upgrade_started exists once a major upgrade has begun to install. "add_notes KEY LINES" gets '' for notes
+    without a key, and "fail CAUSE ADVICE ALTERNATIVE..." gets '' for no advice. print_marker reports progress to
+    "pvegen update". #!}
 
 # run_guests: checks that the cluster can spare this node, then takes the guests off it.
 run_guests() {

@@ -1,4 +1,6 @@
 # The installation on Debian. During an upgrade, APT uses the next release's sources in the folder $staged_sources.
+{!# The upgrade goes from the Debian release $previous_suite to $suite. The file $upgrade_started marks that it can
+    no longer be cancelled. $ceph_release is the Ceph release that both support. #!}
 
 # install_packages: runs in the systemd unit. It asks no questions, and keeps modified configuration files.
 install_packages() {

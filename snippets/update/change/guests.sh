@@ -1,6 +1,12 @@
 # Moving guests off this node and back. A guest is "TOOL ID", where TOOL is qm or pct. The noted guests are those that
 # were running here. A PLAN has a line "TOOL ID METHOD TARGETS TEXT" for each guest. The methods are migrate, shutdown,
 # ha-migrate (HA selects the target), ha-request (this script does) and ha-shutdown. $off and $force are the options.
+{!# An example line is "qm 100 migrate pve2,pve3 live migration to pve2". $here is this node.
+    $off is "yes" with the argument "off": guests are shut down instead of migrated, or are not started again.
+    $force is "yes" with the argument "force": guests that cannot migrate back or are still shutting down are
+    accepted.
+    While a node is in HA's maintenance mode, HA moves its own guests away from it. "filter_guests TEST" passes on
+    the guests for which TEST succeeds. "fail CAUSE ADVICE..." exits. #!}
 
 # evacuate_guests PLAN: carries out the result of plan_guests, and fails if a guest still runs on this node.
 evacuate_guests() {
@@ -91,6 +97,9 @@ shut_down_guest() {
     fi
 }
 
+{!# Guests start in the order of their option "startup". The early guests are those that can start during the
+    maintenance mode: HA does not manage them, and no HA guest has a lower order. The others are postponed.
+    restore_failback enables the HA option "failback" again where this script has disabled it for a migration. #!}
 # start_local_guests: starts the guests that have not left. HA guests wait for the end of the maintenance mode. That
 # mode ends now if other guests come after them in the order, because the checks of "back" may need those.
 start_local_guests() {

@@ -1,5 +1,7 @@
 # Changes to HA. Each is first recorded as a note in the lock file, such as "changed disarm", and only noted changes are
 # reverted. The CRM is the cluster's HA manager, and the LRM its agent on each node. TOOL is qm or pct.
+{!# $here is this node. "has_changed WHAT" is like has_note, but is also true for a lock file of pvegen 0.3.0, which
+    recorded no changes. A disarmed HA releases its watchdogs, so that no node is fenced. #!}
 
 # enter_maintenance: HA migrates its guests away, and places no others here. The mode survives a reboot.
 enter_maintenance() {

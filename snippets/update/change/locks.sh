@@ -1,3 +1,6 @@
+{!# There are two locks. A flock on descriptor 9 allows one changing run on this node. The update lock, the file
+    $lock in the cluster-wide folder $lock_dir, lasts from a node's first action (usually "guests") to its last one
+    ("back"). #!}
 # run_exclusively FUNCTION: calls it, unless another update.sh is changing this node.
 run_exclusively() {
     holder=/run/pvegen-update.holder

@@ -1,3 +1,6 @@
+{!# A pin is a link file that fixes a NIC's name. Its path is $link_prefix (/etc/systemd/network/90-pvegen-)
+    followed by NAME.link. MATCH is the line that selects the device. $local_link_dir is
+    /usr/local/lib/systemd/network. #!}
 # pin_nic_names: writes systemd link files, so that the NICs keep their names under a new kernel or systemd.
 pin_nic_names() {
     rename_old_link_files

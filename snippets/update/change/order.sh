@@ -1,5 +1,7 @@
 # Stopping and starting guests by their option "startup". GUESTS has a line "TOOL ID" for each, where TOOL is qm or pct.
 # A group is the guests with the same order. Notes are the lines of the lock file, which a later run reads.
+{!# $off is "yes" with "back off". "add_notes KEY LINES" gets '' for the note "TOOL ID", which marks a guest to
+    start again. #!}
 
 # shut_down_in_order GUESTS: shuts down one group after the other, on any node. It fails if a guest keeps running, and
 # then leaves the remaining groups alone, because that guest may need them.

@@ -1,5 +1,7 @@
 # The action "start". The file $lock has the notes of "stop": the nodes and guests that were running, "changed WHAT" for
 # each setting to revert, and "released" once all guests were off. $force skips waits, and accepts missing nodes.
+{!# "stop --all" has its notes in all_nodes.stop, and "stop --node" in NODE.stop. $here is this node. pvegen on the
+    workstation sets PVEGEN_MARKERS to get the machine-readable lines of print_marker and report_noted_guests. #!}
 
 # run_start: reverts "stop", finished or not. Nothing is verified before the guests run, since checks may need them.
 run_start() {

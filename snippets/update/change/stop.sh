@@ -1,5 +1,9 @@
 # The action "stop". It records each change as a note, a line in the file $lock, so that "start" can revert it.
 # ANSWERS and assessments are the nodes' lines "guest TOOL ID" (it is running), "warning TEXT" and "obstacle TEXT".
+{!# $here is this node. $stop_node is the value of --node, or empty with --all. "add_notes KEY LINES" gets '' for
+    notes without a key; "format 2" is always the first note. The file $stop_unfinished exists until the systemd
+    unit $stop_unit has done its work. print_marker reports progress to pvegen on the workstation, which sets
+    PVEGEN_MARKERS. #!}
 
 run_stop() {
     require_no_update

@@ -1,3 +1,7 @@
+{!# The state of the cluster, as seen from this node, $here. $force is "yes" with the argument "force", which
+    shortens waits. $off is "yes" with "guests off", which shuts the guests down instead of migrating them.
+    "wait_for SECONDS WHAT COMMAND..." repeats the command until it succeeds. "sh -s ACTION" runs this script on
+    another node. #!}
 is_clustered() {
     [ -e /etc/corosync/corosync.conf ]
 }

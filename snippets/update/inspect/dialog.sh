@@ -1,3 +1,6 @@
+{!# The output and questions of update.sh. Programs that run it set PVEGEN_MARKERS, and then get lines that start
+    with "pvegen-". $source_dir is the medium with the packages, if any. $saved_script is this script's copy in
+    /root. #!}
 say() {
     printf '%s\n' "$@"
 }
@@ -28,6 +31,7 @@ fail() {
     exit 1
 }
 
+{!# "reboot" and "back" need no directory if the lock file records that the packages came from this medium. #!}
 # format_command ACTION: prints the command line for it. At a console, that may be typed in another directory.
 format_command() (
     typed_script=update.sh typed_dir=$source_dir

@@ -1,5 +1,8 @@
 # Proxmox VE on this branch does not read etcnet's files. These functions convert the network to ifupdown2's format, and
 # compare the file that the administrator provides with the result. They do not need ifupdown2.
+{!# etcnet is ALT Linux's network manager, with its files in /etc/net. A branch is an ALT release; $suite is the one
+    to which the node is upgraded. The awk programs in the $awk_interfaces_* variables are defined at the end of
+    this file. #!}
 interfaces=/etc/network/interfaces
 
 # require_interfaces_file: refuses, and prints the converted network, unless the file configures all of it.

@@ -75,6 +75,7 @@ have_shutdowns_ended() {
     [ -z "$(list_pending_shutdowns)" ]
 }
 
+{!# $force and $off are set by the arguments "force" (go on despite problems) and "off" (start no guests). #!}
 # wait_for_shutdowns: a guest may have ignored its request, so the others do not wait for long.
 wait_for_shutdowns() {
     [ -z "$force" ] && [ -z "$off" ] || return 0

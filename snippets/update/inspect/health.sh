@@ -1,6 +1,10 @@
 # Comparing verify before and after an update. The earlier failures are notes, lines of the lock file; the note
 # "format 2" shows that the update has begun. A failure's ID is its message key, with "|" before each value.
+{!# The patterns below match message keys, such as watch.up, from the messages.toml files. $state is "KIND TEXT" for
+    what this node needs, and $kind its first word. $oldest_major is the lowest described Proxmox VE version. #!}
 
+{!# verify prints TAP, which $awk_tap parses. For a test result, TapKind is "point", TapIsOk says whether it has
+    passed, and TapDirective is "TODO" for a pending task. TapStep, TapText and TapId are its step, message and ID. #!}
 # list_verify_failures [SCRIPT]: runs the node's own script, by default the one beside this script. Prints "STEP: TEXT"
 # for each failure, followed by a tab and "STEP: ID" if it has an ID. The value that a check has found is no part of the
 # last field, because the update may change it.

@@ -1,4 +1,6 @@
 # A described pin is either one kernel release, which ends in -pve, or a series, whose newest release is pinned.
+{!# A pin selects the kernel that boots. For example, 6.8.12-4-pve is a release, and 6.8 a series. $here is this
+    node, and $oldest_major the lowest described Proxmox VE version. The node script, NODE.sh, sets the first pin. #!}
 
 # list_described_pins: prints "NODE PIN" for each node that has a kernel release or series in the description.
 list_described_pins() {

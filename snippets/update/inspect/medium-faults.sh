@@ -1,5 +1,10 @@
 # Faults of the medium in $source_dir. "error TEXT" stops the update; "notice TEXT" does not. SIMULATION is the output
 # of "apt-get -s dist-upgrade". Fields 1, 5 and 6 of a source entry are its file, URI and suite.
+{!# A medium is a folder, usually on a removable disk, with APT repositories and their source files for air-gapped
+    nodes. $source_dir is empty if the run has none. list_source_entries prints the repositories of this run, with
+    tabs between the fields FILE FIRST-LINE LAST-LINE TYPE URI SUITE COMPONENTS. "classify_apt_sources RELEASE"
+    prints one such line for each URI and suite, and appends its kind, its release, and its age compared with
+    RELEASE. RELEASE is '' where the age is not needed. $suite is the described Debian release, such as trixie. #!}
 
 # list_medium_faults MAJOR SIMULATION: prints lines for check_repositories about what a medium lacks. MAJOR is the
 # wanted Proxmox VE version.
@@ -22,6 +27,8 @@ list_medium_faults() {
     fi
 }
 
+{!# The advice depends on who has started this script. "pvegen update" on the workstation sets only PVEGEN_MARKERS.
+    all_nodes.sh on a node also sets PVEGEN_CONSOLE, and a manual run sets neither. #!}
 advise_new_medium() {
     report_command='pvegen-bundle FILE verify'
     if [ -n "${PVEGEN_MARKERS:-}" ] && [ -z "${PVEGEN_CONSOLE:-}" ]; then
@@ -41,6 +48,9 @@ explain_medium_error() {
     fi
 }
 
+{!# This compares the date of each Release file on the medium with that of APT's cached copy from an earlier medium.
+    APT names that copy after the path, with "_" for "/". A suite that ends in "/" is a flat repository, without
+    dists/. #!}
 # describe_older_indexes: names a repository whose predecessor at the same path had a later date. APT silently keeps
 # that one's lists, as its guard against a rollback (pkgAcqMetaBase::VerifyVendor).
 describe_older_indexes() (
@@ -70,6 +80,7 @@ list_unsafe_options() (
     done
 )
 
+{!# awk gets the medium's repositories, an empty line, and then the node's own, which an empty $source_dir selects. #!}
 # list_omitted_repositories: prints "FILE (SUITE COMPONENT...)" for each repository of this node that the medium lacks.
 list_omitted_repositories() {
     {

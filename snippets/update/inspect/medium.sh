@@ -1,6 +1,10 @@
 # One medium is carried from node to node. Each node records "MEDIUM-ID MAJOR KIND TEXT" whenever it reads its state
 # with the medium, and answers from that record while the medium is elsewhere. KIND is that of describe_packages.
 # $source_dir is the medium's directory. With the action "due", another node asks this one about $wanted_medium.
+{!# A medium is a folder with APT repositories for air-gapped nodes, and its ID a checksum of their indexes. MAJOR
+    is the installed Proxmox VE version; below $oldest_major, the node needs the upgrade from $previous_suite to
+    $suite. The folder $staged_sources exists during that upgrade. The note "downloaded DIRECTORY" is a line in the
+    update's lock file. #!}
 medium_record=/var/lib/pvegen-update.medium medium_id=''
 
 # select_medium: sets $medium_id, and refuses if the action needs a medium that is not mounted.
@@ -84,6 +88,8 @@ print_index_checksums() (
     done
 )
 
+{!# The kind "-" means up to date. classify_updates gets an empty simulation, the recorded notices (after the first
+    semicolon) and no errors, so it finds out again whether a reboot is due. #!}
 # describe_without_medium: does the work of describe_packages from the record. Only a finished installation counts.
 describe_without_medium() {
     installed_major=$(get_major_version)

@@ -96,6 +96,8 @@ has_postponed_guests() {
         filter_guests needs_start | grep . >/dev/null
 }
 
+{!# awk reads "NODE TYPE VMID SECTION KEY SOURCE", ending for example in "100 - scsi0 local-lvm:vm-100-disk-0". The
+    section "-" is the current configuration, as opposed to a snapshot. #!}
 # list_guest_storages TOOL ID: prints the storages that the guest needs in order to start.
 list_guest_storages() {
     print_guest_lines "$(format_config_path "$1" "$2" "$(find_guest_node "$2")")" | parse_guest_disks | awk '

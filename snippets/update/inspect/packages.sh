@@ -1,3 +1,8 @@
+{!# $oldest_major and $newest_major are the range of described Proxmox VE versions. The file $upgrade_started exists
+    once a major upgrade has begun to install, and $upgrade_paused once "back" has left it unfinished. A node is
+    evacuated after the action "guests". A note is a line in the update's lock file. APT's simulation has lines such
+    as "Inst bash [OLD-VERSION] (NEW-VERSION ...)" and "Remv NAME ...". The template value by_rpm is true for ALT
+    Linux. #!}
 # describe_packages: prints "KIND TEXT" for what this node needs. KIND is one of:
 #   -          nothing
 #   small      updates that can be installed while the guests run

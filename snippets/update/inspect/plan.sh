@@ -1,3 +1,5 @@
+{!# An example line of a plan is "qm 100 migrate pve2,pve3 live migration to pve2". An obstacle is a reason why a
+    guest cannot move to a node. $here is this node. $off is "yes" with "guests off", which shuts all guests down. #!}
 # plan_guests: decides how each running guest leaves this node, before any of them moves.
 # It prints "TOOL ID METHOD TARGETS TEXT". METHOD is migrate, ha-migrate, ha-request, shutdown, ha-shutdown or unknown.
 # With ha-migrate, HA's maintenance mode selects the target; with ha-request, this script names it. TOOL is qm or pct.
@@ -95,6 +97,7 @@ list_config_obstacles() {
     '
 }
 
+{!# awk reads lines "/ROW/KEY VALUE", such as "/3/maxmem 8589934592". Each row is one resource of the cluster. #!}
 # list_free_memory: prints "NODE MB" for each other node: 90% of its memory, less what its guests use.
 # A node's own figure would include the cache that ZFS gives back on demand.
 list_free_memory() {

@@ -2,6 +2,9 @@
 # all_nodes.stop. No node has such a name, so an older update.sh takes the file for another node's lock, and refuses.
 # A note is a line that names a running guest or node, or a change to revert. A guest is "TOOL ID", with qm or pct.
 # ANSWERS is the output of ask_nodes, and PLAN that of plan_guests: "TOOL ID METHOD TARGETS TEXT".
+{!# This file has the checks and questions of the actions "stop" and "start". $here is this node. "select_value
+    WORD" prints the rest of each line that starts with WORD. "pvegen start" sets PVEGEN_MARKERS; a manual run does
+    not. #!}
 
 # get_stopped_node: prints the node that "stop --node" has taken out of service, if there is one.
 get_stopped_node() {

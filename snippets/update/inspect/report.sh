@@ -1,5 +1,8 @@
 # These functions print only markers, from which `pvegen update` composes its summary.
 # A marker is a line "pvegen-WORD ...". The noted guests are those that were running at the start. TOOL is qm or pct.
+{!# "guests" is the action that empties this node, $here, and "back" returns its guests. $off is "yes" with "back
+    off", which leaves stopped guests off. list_noted_guests reads the file $lock. A survey reads the state of all
+    nodes. #!}
 
 # report_preview: reports the packages that the last survey has found, and what "guests" would do at present.
 report_preview() {

@@ -1,3 +1,6 @@
+{!# SIMULATION is the output of "apt-get -s dist-upgrade". $oldest_major is the lowest described Proxmox VE version,
+    $suite its OS release, and $previous_suite the release before. The folder $staged_sources exists during a major
+    upgrade. A source entry has tabs between the fields FILE FIRST-LINE LAST-LINE TYPE URI SUITE COMPONENTS. #!}
 # check_repositories SIMULATION: prints "error TEXT" for each reason why APT's simulated update must not be installed,
 # and "notice TEXT" for the updates that it misses. list_repository_faults prints lines of these kinds:
 #   error TEXT    the update would mix releases

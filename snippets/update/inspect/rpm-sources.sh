@@ -1,5 +1,8 @@
 # ALT's repositories in an upgrade from the branch $previous_suite to $suite. The new ones wait in $staged_sources until
 # the packages are installed. A "gap" is a part of the system that gets no updates.
+{!# A branch is an ALT release, such as p11. "Earlier versions" are those of update.sh, whose leftovers are repaired
+    here. "back" is the last action of a node's update. The file $upgrade_started exists once the installation has
+    begun. #!}
 
 # This file exists while activate_staged_sources is changing the node's repositories.
 final_repositories=$staged_sources/final.save

@@ -1,3 +1,6 @@
+{!# Packages and kernels on ALT Linux. $suite is the described branch (release), and $oldest_major its Proxmox VE
+    version. leaves_etcnet is true if the upgrade to it replaces the network manager etcnet. A flavour is a kernel
+    variant. #!}
 # check_upgrade: refuses the upgrade if the node would not come back from it.
 check_upgrade() {
 {% if leaves_etcnet %}

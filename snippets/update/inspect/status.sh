@@ -1,6 +1,10 @@
 # Which node and action are next. KIND is what a node needs (see describe_packages): "-" for nothing, "!" for an error,
 # small, packages, reboot, upgrade, repair or medium. "-first" marks the updates that must precede an upgrade.
 # $kind and $state ("KIND TEXT") are those of this node. A node with a file in $lock_dir is being updated.
+{!# $here is this node. An update has the actions guests (move them away), packages, reboot and back (return them).
+    A note is a line in the node's lock file. $source_dir is the medium with the packages of an air-gapped site, and
+    $medium_id its checksum. all_nodes.sh sets PVEGEN_CONSOLE to its own node. print_marker prints lines for such
+    callers. #!}
 
 # select_next_action KIND: prints the action that is due on this node; "-" for none, "!" for an error, and "mount"
 # if it needs the medium first.

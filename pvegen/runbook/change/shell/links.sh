@@ -25,6 +25,7 @@ has_links() {
 # corosync reports only one link for it.
 are_connected() {
     id=$(read_members | awk -v host="$host" '$1 == "node" && $2 "" == host { print $3 }')
+    # Count the lines "NODEID LINK CONNECTED" of the other nodes in which CONNECTED is not 0.
     up=$(corosync-cmapctl -m stats 2>/dev/null | parse_link_states | grep -c -v -e "^$id " -e ' 0$')
     [ "$up" -ge "$(list_links "$conf" | grep -v "^$host " | tr ' ' '\n' | grep -c =)" ]
 }
@@ -47,6 +48,7 @@ list_blockers_links() {
 }
 
 do_links() {
+    # For example, the arguments +1:20 "pve1 0=10.0.0.1 1=10.1.0.1" add link 1 with the priority 20.
     move=$1 link=${1#?}
     added=none gone=none # the link's number is in one of them
     ends=''              # NODE ADDRESS for each node on the new link

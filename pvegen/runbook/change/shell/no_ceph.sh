@@ -1,4 +1,6 @@
 # The step "no_ceph NODE" deletes Ceph's entries for a removed node. The first functions advise on a node that leaves.
+# change.sh calls is_done_no_ceph, list_blockers_no_ceph (prints what must be done first) and do_no_ceph with NODE.
+# $number is this step's number. $anyway is set if the administrator has added "anyway" to accept a loss of data.
 
 # For the commands that change Ceph: a node without a monitor or OSD has no /etc/ceph/ceph.conf.
 export CEPH_CONF=/etc/pve/ceph.conf
@@ -10,6 +12,7 @@ export CEPH_CONF=/etc/pve/ceph.conf
 # - erasure DATA-CHUNKS CODING-CHUNKS PLUGIN OVERWRITES NAME
 # - pool ID replicated|erasure SIZE MIN-SIZE RULE-ID AUTOSCALE-MODE APPLICATIONS OPTIONS NAME
 list_ceph_layout() {
+    # The empty argument omits the disk usage.
     list_osd_tree '' | sed 's/^/tree /'
     list_crush_rules | sed 's/^/rule /'
     list_erasure_coding | sed -n 's/^pool /erasure /p'
@@ -34,6 +37,7 @@ list_pools_over() {
             if (!seen[host, class]++) hosts[class]++
             if (!seen[host]++) hosts[""]++
         }
+        # The steps name a device class as in "default~ssd". per_host is the number of copies or chunks on one host.
         $1 == "rule" {
             for (i = 6; i <= NF; i++) {
                 if (split($i, part, "~") > 1) class_of[$2] = part[2]
@@ -41,10 +45,12 @@ list_pools_over() {
                 if ($i == "host") per_host[$2] = $(i + 1) ~ /^choose/ && $(i + 2) > 1 ? $(i + 2) : 1
             }
         }
+        # A pool name may contain spaces, so substr takes the rest of the line.
         $1 == "erasure" { data_chunks[substr($0, length($1 $2 $3 $4 $5) + 6)] = $2 }
         $1 == "pool" && $6 in per_host {
             size = $4; min_size = $5; rule = $6
             class = class_of[rule]
+            # The remaining hosts can hold this many copies or chunks.
             places = hosts[class] * per_host[rule]
             if (!(class in is_on_node) || (key == "size" ? size : min_size) <= places) next
             name = substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10)
@@ -87,6 +93,7 @@ explain_ceph_shortage() {
 # pveceph destroys one OSD at a time, and none that is in or up (PVE/API2/Ceph/OSD.pm, destroyosd).
 list_ceph_removals() {
     [ -e /etc/pve/ceph.conf ] || return 0
+    # Each line is "KIND HOST ID", such as "osd pve3 5".
     services=$(list_ceph_daemons) || { echo 'Ceph does not answer: ceph -s'; return; }
     if ! find_ceph_shortage "$1"; then
         for id in $(list_ceph_services osd "$1"); do
@@ -121,6 +128,7 @@ list_ceph_leftovers() {
         for leftover_osd in $leftover_osds; do echo "osd $leftover_osd"; done
         echo "host $1"
     fi
+    # Each line is "SECTION KEY VALUE", such as "mds.pve3 host pve3".
     read_ceph_conf | awk -v node="$1" '$2 == "host" && $3 == node && sub(/^mds[.]/, "", $1) { print "mds", $1 }'
 }
 

@@ -23,6 +23,7 @@ explain_saved_files() {
     printf '%s\n' "$settings" | while IFS= read -r setting; do
         printf '  %s: %s\n' "$setting" "$(describe_node_setting "$setting")"
     done
+    # The argument "returns" means that a new machine will join under the same name.
     [ -n "${2:-}" ] || return 0
     echo "$1 gets only the described ones back. For the others, run on $host after $1 has joined, and then apply again:"
     printf '%s\n' "$settings" | sed 's/[^A-Za-z0-9_.-]/\\&/g' | while IFS= read -r setting; do

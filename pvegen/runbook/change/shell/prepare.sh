@@ -4,6 +4,7 @@
 # has_changed_address NODE NEW: succeeds if the cluster has this address for the node, and the node has finished.
 has_changed_address() {
     [ "$(get_member_address "$1")" = "$2" ] || return 1
+    # The record ends with NEW until the step "readdress" appends "changed".
     case $(read_address_record "$1") in *" $2") return 1 ;; *) ;; esac
 }
 

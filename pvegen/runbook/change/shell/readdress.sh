@@ -1,5 +1,6 @@
 # The step "readdress" moves this node, $host, from its OLD address to the NEW one. The interface is configured by the
 # node's script in $folder, or manually. The step locks this script's file while it runs.
+# Descriptor 6 holds that lock. The record is the node's file pvegen-address, and $number is this step.
 
 # have_changed_addresses NODE=NEW...
 have_changed_addresses() {

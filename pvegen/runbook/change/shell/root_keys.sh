@@ -1,5 +1,6 @@
 # Root's key of a removed node. Its comment only suggests the owner: Proxmox VE creates the key once, so a renamed or
 # cloned member keeps the comment of another name (setup_rootsshconfig in PVE::Cluster::Setup).
+# $leaving_nodes are all nodes that this change removes, and $number is the current step of this script.
 cluster_keys=/etc/pve/priv/authorized_keys
 
 # revoke_root_keys NODE: deletes the node's keys that no member has, and names those that stay.

@@ -1,5 +1,6 @@
 # A change of corosync.conf resets the expected votes that "pvecm expected" has lowered (votequorum_refresh_config in
 # corosync's votequorum.c). A node with HA guests is fenced a minute after it has lost quorum.
+# $conf is corosync.conf, $host this node, and $number the current step. load_corosync_conf sets $corosync_votes.
 
 # count_votes expected|total|quorum|own: prints that number, or 0 if corosync does not answer.
 count_votes() {
