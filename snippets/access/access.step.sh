@@ -1,3 +1,17 @@
+{!# Realms, roles, groups, users, tokens, pools and permissions, in the order in which they depend on each other.
+    The values come from pvegen/tables/access/plan.py:
+      maker               the node whose script makes the changes; the other nodes only compare
+      needs               features ("what") that require a minimum version of Proxmox VE ("since")
+      lost                described privileges that Proxmox VE has removed in the version "gone"
+      has, words          an object's options, each KEY=VALUE
+      fixed               the options that cannot change once the realm exists; "--" ends them
+      secrets             realms with a bind password; client_keys are the OpenID realms, whose key is optional
+      realm_subjects      undescribed users and groups that a realm's sync or login creates
+      undescribed_groups  groups that must exist already; pam_accounts are the Linux accounts that must
+      rights              permissions: "who" is the holder, "of" its kind (users, groups or tokens), "stated" its roles
+    "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
+    options differ. tell_others makes verify list the undescribed objects of these kinds. The filter "rows" splits a
+    list into lines, and "sh" inserts text without quoting it. #!}
 step_access() {
     made_by {{ maker }}
 {% for need in needs %}

@@ -3,6 +3,10 @@
 # They stay if the guest migrates to another cluster (phase3_cleanup in PVE::QemuMigrate), or its file is deleted.
 # Such a permission is a reference to its guest; see guests/references.sh. HOLDER is a user, a token or @GROUP.
 # CHAPTER guest-permissions {{ digest }}
+{!# Guest numbers are reused, so the cluster records which guest had the permission. select_references chooses that
+    record, and print_applied_value prints its roles. judge_references gets the guest's number if the permission
+    exists now, and fails if it must not be granted. want_rights grants and revokes the roles. cluster_values prints
+    lines such as "acl:/vms/100 anna@pve:PVEVMUser 1". #!}
 
 # want_guest_rights /vms/NUMBER groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the guest,
 # but never on a later guest with this number. A role may end in =0 or =1; see want_rights.

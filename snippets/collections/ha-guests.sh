@@ -7,6 +7,9 @@
 # select_references fails if this run cannot tell, and judge_references if none may. It sets $kept_guests. A resource
 # has a described state, a present one, and the one that was described at the last apply.
 # CHAPTER ha-guests {{ digest }}
+{!# want_after applies OBJECT once its prerequisites exist, with the command CREATE or CHANGE. Each WORD is an
+    option, KEY=VALUE. find_described_option sets $described_option to one of those values, and with_replaced_option
+    replaces or drops one. $change_marks has the labels that a plan gives the next change. #!}
 
 # want_ha_resource "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the guest is an HA resource, unless it
 # was deleted. The states started and stopped are set once for each change of the description. See want_after.

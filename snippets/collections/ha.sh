@@ -1,6 +1,10 @@
 # ---------------------------------------------------------------------------
 # The services that run HA resources, and the state of those resources.
 # CHAPTER ha {{ digest }}
+{!# look_at_unit sets $unit_load and $unit_file to systemd's LoadState and UnitFileState. Debian enables units on
+    installation, so a disabled one was turned off there. leave_to_people reports a manual task with the finding
+    $actual, unless the test at its end succeeds. read_ha_services prints "SID NODE STATE ...", with a SID such as
+    vm:100. $described lists the step's objects. $makes is set if this run manages the cluster's objects. #!}
 
 # expect_ha_services UNIT...: reports those of these units that are turned off. It does not enable them, because a node
 # with active HA services can fence itself. The step "manager" starts the units that were not turned off.
@@ -43,6 +47,9 @@ check_new_ha_guests() {
     done
 }
 
+{!# A disk is stranded if the guest would lack it after a failover. "100/pve3/pve2" means that guest 100 must not
+    run on pve3, and is replicated to pve2. list_stranded_disks gets the guest's node (any), its number twice (for
+    the file to read and the guest to test), the failover nodes, and the future lines of the replication jobs. #!}
 # list_new_stranded_disks PLACEMENT: prints the records of list_stranded_disks for an argument of check_new_ha_guests.
 list_new_stranded_disks() {
     IFS=/ read -r placed_guest forbidden_nodes replica_nodes <<END

@@ -1,4 +1,6 @@
 # --- The copies of this script and of update.sh in /root, with which updates and power cuts need no medium
+{!# $script_file is the running script, and $target the platform that it was built for, such as pve-9. Generated
+    scripts are recognized by their own assignments, such as the line cluster='lab'. #!}
 
 # copy_scripts: copies both, and fails with a message if one in /root is not current afterwards. all_nodes.sh runs it
 # as the command copy-scripts.

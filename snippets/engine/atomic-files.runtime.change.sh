@@ -1,4 +1,6 @@
 # --- Atomic file replacement, which preserves owner, mode and attributes
+{!# The store, $state_dir, holds what a rollback needs; written/PATH there is our last content. "beside PATH" prints
+    the name of a temporary file in the same directory, and "tidy" removes such files. #!}
 
 # write_file PATH CONTENT [MODE] [edited]: replaces or creates the file, and its directory if that is missing. With the
 # mode "link", it creates a symbolic link to CONTENT. An "edited" file also has lines that we do not manage.

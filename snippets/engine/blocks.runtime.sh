@@ -1,4 +1,8 @@
 # --- Shared files: we manage a marked block in them, and preserve all other lines
+{!# The markers are "# BEGIN pvegen CLUSTER: TAG" and "# END pvegen CLUSTER: TAG". with_planned_file appends one
+    argument to a command: a file with the content that PATH has after the earlier steps. want_content compares and
+    writes the result; '' keeps the file's mode, and "edited" allows lines of others. Results are reported only in
+    $phase "want", after the requirements. #!}
 
 # want_block PATH TAG first|last|end [COMMAND...] <<END: ensures that the file has these lines between our two markers.
 # A cluster member that was set up manually needs no block if COMMAND succeeds, which tests for an equivalent setting.

@@ -2,6 +2,11 @@
 #
 # In $state_dir, "builds" lists the digests of the applied scripts, and newest.sh is a copy of the last one. STEP/look
 # is the program with which a timer runs that copy. --take-back allows an older script to revert changes.
+{!# $digest identifies this script, and $script_file is its path. $call is the command: check, apply or verify.
+    $take_back, $only and $from hold the options of those names, and "comes_to STEP" returns whether --only or
+    --from selects the step. $bad counts the failed requirements so far. "watch" is the step for scheduled drift
+    detection.
+    A script that is started from here must not inherit the descriptors 8 (the log) and 9 (the lock). #!}
 
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.
@@ -54,6 +59,10 @@ warn_of_ending_timers() {
     done
 }
 
+{!# awk reads the check of the newest script, the separator, and then the check of this one. A pending change is a
+    line such as "not ok 1 - /etc/hosts # TODO change", followed by its indented diff. $awk_tap calls that line a
+    "point", and sets TapStep (the step), TapText (/etc/hosts), TapDirective (TODO) and TapReason (change).
+    TapResult is the text after the number, which may differ between the scripts. #!}
 # list_reverted_changes [OPTION...] <CHECK-OUTPUT: prints "STEP: CHANGE" for each pending change of this script that the
 # newest one would not make with these options.
 list_reverted_changes() {
@@ -115,6 +124,8 @@ stays_older() {
     is_superseded && { [ -z "$take_back" ] || [ -n "${is_partly_taken_back:-}" ]; }
 }
 
+{!# The phase "want" compares the described state, without testing the requirements again. The empty variables
+    discard the output so far, and select plain TAP output. #!}
 # print_check_output: prints the output of check for this script. It must run in a subshell, because it sets the run's
 # variables.
 print_check_output() {

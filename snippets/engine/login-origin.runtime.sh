@@ -41,6 +41,7 @@ list_client_ancestry() {
     fi
 } 2>/dev/null
 
+{!# For example, the lines "ssh 812" and "termproxy 790" mean that the web interface has started ssh. #!}
 # is_console_ancestry <ANCESTRY: returns whether only shells lie between ssh and a terminal of the web interface, or a
 # console's login. A parent outside the PID namespace has the ID 0: the node is a container, and its host has opened the
 # shell. Root's login shell may print something first.

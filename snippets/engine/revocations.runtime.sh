@@ -1,5 +1,8 @@
 # --- Revocations that a refused run holds up. Taking access away is urgent, so the refusal shows how to do only that.
 # To find them, the script runs its own check for each step that manages access.
+{!# $call is the command, and $only and $take_back hold the options of those names. A "return" gives back access
+    that an earlier apply has removed. $again is this script's path as advice shows it. The nested check must not
+    inherit the descriptors 8 (the log) and 9 (the lock). #!}
 
 # note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
 note_revocation() {
@@ -47,6 +50,8 @@ may_be_for_other_site() {
     [ -n "${node_address:-}" ] && [ -z "$(ip -o address show to "$node_address" 2>/dev/null)" ]
 }
 
+{!# $awk_tap parses each line into TapKind, TapStep and TapText. The mark is a "note" such as "# revocation: pve1".
+    A "point" is a result, whose text names the object. A "detail" is a line below a result, such as "+enable=0". #!}
 # find_revocation <CHECK-OUTPUT: returns whether it has a marked revocation, or restricts a user, token or role. Prints
 # "[NODE]:NAMES", with the node whose plan is needed.
 find_revocation() {

@@ -2,6 +2,7 @@
 #
 # In $state_dir, "entries" has lines "STEP KEY DATA", and "paths" has "STEP SERVICE SHA-256 PATH". SERVICE reads the
 # file, or is "-". pending/SERVICE exists until it is settled, that is, reloaded. first/PATH is a file's original.
+{!# "on_change SERVICE" sets $on_change, the service that keep_original marks as pending when it backs up a file. #!}
 
 # record_entry KEY [DATA]: records that the step is about to change KEY. An earlier record stays, so DATA can be the
 # state before our first change.

@@ -32,6 +32,8 @@ list_removal_facts() {
         pmxcfs_is_up && echo complete
 }
 
+{!# $awk_guests reads lines such as "PATH/100.conf:net0: bridge=vnet1". It sets GuestId and Key, and leaves the
+    value in $0. parse_guest_disks prints "NODE TYPE VMID SECTION KEY SOURCE". #!}
 # list_guest_references: prints "used OBJECT guest/VMID" for the storages, mappings and VNets of all guests. Their
 # snapshots and pending changes count too. It also lists the guests, and the paths that they use.
 list_guest_references() {

@@ -1,4 +1,7 @@
 # --- State-changing functions for cluster-wide settings
+{!# $thing is the current object, and $thing_by names a wrapper function. Clearing $differs_how and $differs_shown
+    keeps the caller "differs" from reporting the change and its diff. $hidden_options has lines "--KEY VALUE".
+    $batch_runner is set while a helper process runs the commands, which saves loading Perl modules for each. #!}
 
 # run_in_cluster COMMAND...: runs a Proxmox VE command, through $thing_by if it needs a secret. Its exit status is
 # unreliable, so the caller reads the configuration again and reports the result.

@@ -2,6 +2,11 @@
 #   KEY=VALUE   in any order      KEY:=VALUE   exactly      KEY+=PARTS   at least      KEY?=VALUE   for a new object
 #   unset:KEY[.PART]              whole: an update also passes all present options
 # The Perl program reads the present options as "shown|hidden|default KEY VALUE".
+{!# For example, the input "shown comment Old" and the word comment=New give the lines "-comment=Old",
+    "+comment=New", "old comment=Old" and "--comment New". In the program, %has holds the present values and %wants
+    the described ones. $how is the character before "=", and $holds says whether the option matches.
+    $option_defaults has lines "FILE OPTION VALUE". A built-in object has the same command in $thing_create and
+    $thing_change. #!}
 
 # thing_is [FIXED... --] WORD...: returns whether $thing exists with these options. If not, $thing_differs has "new" or
 # the differences ("-KEY=VALUE" and "+KEY=VALUE", also in $thing_lacks), then the options to pass ("--KEY VALUE"). These

@@ -1,4 +1,8 @@
 # --- Reading the options of cluster objects from /etc/pve, in one spelling for all versions of Proxmox VE
+{!# Perl gets its input from the awk programs in its environment. For example, "dir local path /var/lib/vz" becomes
+    "storage/local path /var/lib/vz", and "group:ops:anna@pve::" gives "group/ops members anna@pve". Every object
+    also gets the key "type". $old_jobs names the function that prints vzdump.cron as sections, if the script needs
+    it. #!}
 
 # cluster_values OBJECT [KEY]: prints "OBJECT KEY VALUE" for each option of an object ("storage/local"), or of all
 # objects of a kind ("storage"). With KEY it prints only that value. Non-ASCII characters are escaped as %XX. An object

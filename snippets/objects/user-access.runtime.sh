@@ -2,6 +2,9 @@
 #
 # An apply lists the items that it takes away, and $removed_access has those of earlier runs. Giving one back is a
 # return, which needs --take-back: track_return tests that. $makes is set on the node that applies the step.
+{!# Examples of items: user/anna@pve, token/anna@pve!ci, user/anna@pve/group/ops and acl/PATH:HOLDER:ROLE. Each WORD
+    is a described option, KEY=VALUE. "read_described_lines object" prints the objects that the cluster has recorded
+    as applied. $is_repeated_script is set if this script was also the last one applied. #!}
 
 # read_present_access: sets $present_access to their names, each between line breaks. Fails if they cannot be read.
 read_present_access() {

@@ -4,6 +4,8 @@
 # SIGNS are the first characters ("-", "+", " ") of those lines of a diff that come from a description, and so hold no
 # secret. An "edited" file also has lines of others. $state_dir/written/PATH is the content that we wrote last, and
 # $state_dir/paths has a line "STEP SERVICE SHA-256 PATH" for each content.
+{!# $described_lines has the described network configuration, and $described_details names the kinds of plan lines
+    that come from the description. $watching is "yes" in a scheduled check. sum_of prints the SHA-256 of a file. #!}
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_secrets={{ awk("secrets/text", "secrets/keywords", "secrets/lines", "secrets/places", "secrets/filter") }}

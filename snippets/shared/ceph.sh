@@ -1,5 +1,6 @@
 # Ceph's maps as records. Each list_ function runs "ceph" once, and fails if Ceph does not answer. A missing field is
 # "-". A pool's name may contain spaces, so it is always the last field.
+# JSON is read as lines "PATH VALUE", such as "/pools/0/name rbd", in which 0 is the index in an array.
 
 # ask_ceph WORD...: prints Ceph's answer; fails without one. A node has no /etc/ceph/ceph.conf until pveceph has created
 # a service on it (PVE::Ceph::Tools, setup_pve_symlinks).

@@ -1,4 +1,6 @@
 # The disks and devices of guests.
+# For "scsi0: local:100/a.raw,size=8G", awk_guests sets Key to scsi0 and $0 to the value, and get_source returns the
+# volume. Section is "-" for the current configuration.
 
 # list_guest_disks: prints the records of parse_guest_disks for the VMs and containers of all nodes. It fails if their
 # configurations cannot be read, as when pve-cluster is stopped.

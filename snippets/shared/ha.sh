@@ -1,4 +1,6 @@
 # High availability: its configuration, and the state that the manager publishes after each round (PVE::HA::Config).
+# awk_sections sets SectionType, SectionId, Key and Value; Key is empty on a header such as "vm: 100". The status is
+# read as lines such as "/service_status/vm:100/node pve1".
 
 # read_ha_resources: prints "SID STATE GROUP" for each resource, as in "vm:100 started -". STATE is the requested one;
 # "enabled" is an alias of the default, "started" (checked_resources_config).

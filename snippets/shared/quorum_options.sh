@@ -1,5 +1,6 @@
 # The quorum options of corosync.conf. pvecm keeps them when it adds or removes a node, or sets up a QDevice
 # (update_nodelist in PVE::Corosync; setup_qdevice in PVE::CLI::pvecm).
+# The awk program keeps each option under its path: "two_node: 1" in the section "quorum" is value["/quorum/two_node"].
 
 # list_quorum_conflicts [join VOTES | remove NODE | qdevice] <COROSYNC.CONF: prints "FILE:LINE: OPTION: VALUE (EFFECT)"
 # for each option that does not fit the cluster, as it is or after that change. It follows votequorum_readconfig and

@@ -1,4 +1,6 @@
 # Storages and storage replication.
+# awk_sections sets SectionId, SectionType, Key and Value; Key is empty on a header such as "dir: local". read_sections
+# prints "ID TYPE KEY VALUE".
 
 # read_storages: prints the records of parse_storages for this cluster.
 read_storages() {

@@ -1,6 +1,8 @@
 # ---------------------------------------------------------------------------
 # Requirements of storages on local disks.
 # CHAPTER disks {{ digest }}
+{!# "need" takes the texts of a requirement, advice, and the command that tests it. "works" runs a command silently.
+    will_provide returns whether an earlier step of this run will create the dataset or the mount. #!}
 
 # need_volume_group STORAGE GROUP: requires that the LVM volume group exists.
 need_volume_group() {

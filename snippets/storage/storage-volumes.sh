@@ -3,6 +3,10 @@
 # PVE::API2::Storage::Config).
 # A volume's record is "NODE GUEST-TYPE VMID SNAPSHOT KEY VOLUME", with "-" for no snapshot.
 # CHAPTER storage-volumes {{ digest }}
+{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
+    then "want". $makes is set if this run manages the cluster's objects. $maker is the node that normally does, and
+    $secret the object of the "secret" command. Each WORD is a described option, KEY=VALUE. value_of reads a present
+    one into $value. "cluster_values storage" prints "storage/ID KEY VALUE". #!}
 
 # check_storage_volumes TYPE ID WORD...: refuses each change of the storage that may cut off a volume, and then fails.
 # apply checks again just before the change, because /etc/pve may have been unreadable at its start.

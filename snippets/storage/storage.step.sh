@@ -1,3 +1,14 @@
+{!# Defines the storages for the cluster, and tests that they work on this node. The values come from
+    pvegen/tables/storage/plan.py:
+      maker          the node whose script makes the changes; ceph_maker does so for the IDs in ceph_storages
+      needs          the requirements of this node's storages. A feature ("what") may need a minimum version ("since")
+      fixed, words   a storage's options as KEY=VALUE: those that cannot change later, and the others
+      secret         whether the storage needs a password or key
+      cephfs         the described Ceph file system that the storage uses, if any
+      pool_storages  the storages of described disk pools, as "storage/ID ..."
+      zfs_servers    the servers of this node's ZFS over iSCSI storages
+      here           the IDs of the storages that are enabled on this node
+    tell_others makes verify list the storages that are not in $described, the names of the step's objects. #!}
 step_storage() {
     made_by {{ maker }}
 {% for need in needs if need.kind == "version" %}

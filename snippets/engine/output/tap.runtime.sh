@@ -3,6 +3,14 @@
 # Each step is a section ("subtest") of results ("points"). $tap has all output so far, of which $shown lines are on the
 # screen. It is printed unchanged unless $text or $quiet is set. Descriptor 8 is the log. $points, $points_bad and
 # $points_todo count the results of the section; $top counts the run's sections, and $bad its failures.
+{!# A section with one pending change:
+      # Subtest: names
+          not ok 1 - /etc/hosts # TODO change
+          1..1
+      not ok 2 - names: TITLE # TODO ...
+    $call is the command. $changes counts the changes, and $changes_left the manual tasks. $stage is set while the
+    files of a network change are collected. PVEGEN_RUN is set if the workstation runs the script and reads this
+    output. #!}
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.

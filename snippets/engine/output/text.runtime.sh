@@ -5,6 +5,12 @@
 #   names                  the changes of the step, which share a row; "warned" is its start up to the last warning
 #   ok_steps, done_steps   the steps that get no row of their own. These three lists have ", " before each item
 #   rows, is_cut           the number of rows so far, and whether --text would show more
+{!# TapKind classifies each input line, and TapText is its text:
+      subtest, summary   the first and the last line of a step
+      point              a result, "not ok 1 - TEXT # TODO REASON"; also sets TapIsOk, TapDirective and TapReason
+      key, detail        a heading below a result (TapKey, such as diff or help), and each line of its text
+      note, remark       a comment within a step, and one on the whole run
+      bail               "Bail out! TEXT", which ends a run early #!}
 
 # convert_tap_to_text [SHOWN] <TAP: converts TAP to text: one row for each step with changes and for each failure, and
 # one for all other steps. With --text, each change has its own row. The first SHOWN input lines are already on the

@@ -4,6 +4,11 @@
 # A change gets a line "mark WORD" for each word of $change_marks. It waits in $unfiltered_changes until its secrets are
 # hidden, and then moves to $planned_changes. $described_details names the kinds of lines that need no filter, so only
 # changes with the same value are filtered together.
+{!# In the arguments, WHAT is the object, HOW the action in words, DIFFERENCE a diff, and FUNCTION makes the change.
+    The describe_ functions are called by a computed name; see describe_change. An example of a recorded change:
+      change time unit chrony
+      title chrony: start
+      run systemctl start chrony #!}
 
 # record_change WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: appends the change to $unfiltered_changes, if a plan is
 # made. The filter for secrets then runs once for many changes.

@@ -3,7 +3,24 @@
 # $plan_to and $plan_from are those two files. A plan has a heading of lines "FIELD VALUE", its changes, and a last line
 # "code CHECKSUM". A deviation is a pending change that the plan does not cover. $deviations has a line
 # "NUMBER REASON TITLE" for each, followed by its differing lines as "#NUMBER -PLANNED" and "#NUMBER +PENDING".
+{!# A shortened plan; comparison.runtime.sh explains the details of a change:
+      pvegen-plan 1
+      cluster lab
+      node pve1
+      script DIGEST
+      (an empty line ends the heading)
+      change access object group/ops
+      -comment=Old
+      +comment=New
+      code CHECKSUM
+    $digest identifies this script, and $again is its path as advice shows it. $planned_changes has the changes that
+    the check has recorded, and $bad counts the failures so far. $repeated_options are the command-line options that
+    a later apply must repeat. $overwrite, $take_back and $new_cluster are set by the options of those names. #!}
 
+{!# The warnings, notes and manual tasks of the heading come from $tap, the check's output so far. $awk_tap parses
+    each line: TapKind is "note" for a comment and "summary" for a step's last line, and TapStep is the step. A
+    manual task is a result "not ok 1 - TEXT # TODO by hand: TASK", which gives TapText, TapDirective (TODO) and
+    TapReason (the rest). #!}
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
     printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" {{ ("pvegen " ~ version) | string }}
@@ -122,6 +139,7 @@ explain_deviation() {
     esac
 }
 
+{!# For example, "--comment=A" is the old value in the plan, and "+-comment=B" is the value that the node has now. #!}
 # label_deviation: prints $deviation_lines with words instead of signs, and without checksums and context. The first
 # sign stands for the plan or the present, and a second one for the old or the new value.
 label_deviation() {
@@ -144,6 +162,9 @@ report_deviation() {
     need_failed "$deviation" "$plan_again" "$deviation_lines" "$(label_deviation)"
 }
 
+{!# "differs" calls this with its own arguments before each change: the object, the action in words, the diff, and
+    the function that makes the change. "run" refuses any other command under --plan, unless $allows_commands is
+    set. #!}
 # require_planned WHAT HOW DIFFERENCE FUNCTION [ARGUMENT...]: with --plan, stops the run unless the plan has the change.
 require_planned() {
     if ! is_following_plan; then return 0; fi
