@@ -19,6 +19,9 @@ stop_if_guests_are_cut_off() {
     if [ -n "$cutting_chains" ]; then stop {{ m("bridges.cut") }} {{ m("bridges.accept_do") }} "$cutting_chains"; fi
 }
 
+{!# The merge has left the records "change FILE LINE" for each difference, and "text FILE LINE" for the new content.
+    $new_enable is 1 if this run enables the firewall. '4 6' are the IP versions. A resulting verdict starts with
+    "cuts" if a chain would drop the guests' traffic, or with "drops" if it already does. #!}
 # judge_merged_bridges NODE: runs judge_guest_bridges if the merged files enable the firewall, or end the node's use of
 # nftables. "enable: 0" in host.fw does not prevent bridge filtering (update in PVE::Firewall).
 judge_merged_bridges() {

@@ -6,6 +6,9 @@
 #   3. If a new login must confirm the change, the script creates "ready".
 #   4. "pending" is renamed to "kept" or to "reverting". Only one of these renames can succeed.
 # $run_output is the message that a failure shows, so it is set before the commands that can fail.
+{!# The "merge" has computed the new files in memory, and list_firewall_records reads its result. A FILE is
+    "cluster" or "node/NAME". $enabled is the option "enable" before the change. Descriptors 8 and 9 are the run's
+    log and lock. #!}
 
 # change_firewall: replaces the changed files, on trial unless the firewall is disabled afterwards.
 change_firewall() {
@@ -17,6 +20,7 @@ change_firewall() {
     fi
 }
 
+{!# An empty $differs_how keeps the caller, "differs", from reporting a change of its own. #!}
 # log_firewall_removal NAME: logs an object that change_firewall is about to remove.
 log_firewall_removal() {
     note {{ m("exclusive.record", thing=v("$1")) }}
@@ -95,6 +99,7 @@ try_firewall() {
     return 1
 }
 
+{!# With makes=yes, all members are asked. The status 255, an unreachable member, does not count as a failure. #!}
 # prepare_firewall_login_test: stops unless pve-firewall runs on each member. Otherwise a login would prove nothing,
 # and the next boot could lock everybody out.
 prepare_firewall_login_test() {

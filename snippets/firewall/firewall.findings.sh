@@ -1,6 +1,13 @@
 # --- Reports on undescribed firewall objects and options
 # The findings are records of the last merge (firewall/merge.awk). $maker is the first node, which changes the cluster's
 # objects. If $is_removing is set, the change itself has reported the removals.
+{!# $call is the command: check, apply or verify. "point" prints one result. The kinds of findings are:
+      undescribed  an object that is to be removed
+      used         such an object that stays, because something else refers to it
+      precedes     an undescribed rule that takes effect before a described one
+      overrides    such a rule that may also decide differently on the same packets
+      extra        an undescribed member of the management IP set
+      origin       an object that pvegen has not created #!}
 
 # report_firewall_findings: reports the undescribed objects that are still there.
 report_firewall_findings() {
@@ -62,6 +69,7 @@ report_preceding_rule() {
     note "also: "{{ m("firewall.precedes", rule=v("$1")) }}
 }
 
+{!# $enabled is the present option "enable". $new_enable is empty unless the description requires another value. #!}
 # verify_firewall_is_effective: fails if an option that the description omits leaves this node unfiltered.
 verify_firewall_is_effective() {
     if [ "$enabled" = 0 ] && [ -z "$new_enable" ]; then
@@ -75,6 +83,7 @@ verify_firewall_is_effective() {
     fi
 }
 
+{!# $firewall_lines has the described lines, such as "policy_in: DROP", below headings such as "@file cluster". #!}
 # is_undescribed_option FILE OPTION VALUE: returns whether the option has that value, and the description omits it.
 is_undescribed_option() {
     [ "$(get_firewall_option "$1" "$2")" = "$3" ] || return 1

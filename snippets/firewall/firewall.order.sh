@@ -3,6 +3,8 @@
 # The comparison of the present files with the merged ones, which this run would write, prints:
 #   blocks NAME RULES  the named rule now takes effect before these rules of the groups; "yields" if it no longer does
 #   closes RULE        a needed port is blocked, and this rule would keep it open
+{!# With "unless-off", a firewall that was disabled manually stays disabled. merge_enabled_firewall computes the
+    merged files, and fails if this run puts no rules into effect. $enabled is the present option "enable". #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_firewall_order={{ awk("firewall/order") }}

@@ -1,4 +1,6 @@
 # --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
+{!# The guard reverts a step after which the node would not boot. "consult" runs a program, which in a preview sees
+    the files that the run would write. #!}
 
 # try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
 # returns 1; any other status means that there is no answer. update-grub executes its configuration, which may be
@@ -62,6 +64,9 @@ TMPDIR=/run PVE_EFIBOOT_UNSHARED=1 setpriv --securebits +noroot,+noroot_locked -
 END
 }
 
+{!# journal/step was written before the step's first change, so a newer initramfs was built by the step.
+    print_default_loss prints a cause if the installed default entry is worse than the one that the restored files
+    would give. #!}
 # reload_condition_boot: builds the boot files again, if the step has built them from the files that were put back.
 reload_condition_boot() {
     if [ -n "${has_reloaded_boot_files:-}" ]; then return 0; fi

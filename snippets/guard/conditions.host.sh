@@ -6,9 +6,12 @@
 #                      "seen" if it is known to work in spite of the cause. That is guarded like "works"
 #   print_NAME_repair  prints the advice for a broken subject
 #   reload_condition_NAME  optional: loads the files again after they were put back
+{!# A "host step" applies a table that configures the operating system, such as files or kernel settings. #!}
 
 condition_names='boot nic_names logins apt'
 
+{!# $judged_inputs has a word NAME=CHECKSUM for each condition, from the last call. A "disproved cause" is a
+    predicted login fault in spite of which the login of this run has worked. #!}
 # judge_conditions: updates $verdicts, whose lines are "NAME|VERDICT|SUBJECT|CAUSE". It asks only the conditions whose
 # inputs have changed since the last call.
 judge_conditions() {
@@ -97,6 +100,7 @@ print_without_names() {
     printf '%s\n' "$1" | cut -d '|' -f 2-
 }
 
+{!# $bad counts the failures so far. The "candidates" are the files that this run would write. #!}
 # need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
 # none of them.
 need_conditions() {

@@ -6,6 +6,9 @@
 #   logins           the logins between nodes that worked; it exists once the step makes a change
 #   saved/PATH       the earlier file, for each of these and for their records in the store; absent if there was none
 #   directories      MODE OWNER PATH for each directory whose attributes the step has changed
+{!# The store, $state_dir, keeps what a rollback needs, and is reverted with the files. It has first/PATH (the
+    original), written/PATH (our last content), lines/PATH (single lines that we have set), and the lists "paths"
+    ("STEP SERVICE SHA-256 PATH") and "entries" ("STEP KEY DATA"). A "site's code" is the user's own shell code. #!}
 
 # open_journal VERDICTS: starts the journal of the current step.
 open_journal() {

@@ -1,6 +1,8 @@
 # --- The preview is a temporary directory in /run that only root can read. It holds copies of the directories of the
 # candidate files, which replace the originals only in the private mount namespace of "consult".
 # CANDIDATES are the files that the run would write: lines "PATH|BASE64" for a new content, or "PATH|-" for a removal.
+{!# "consult" runs a program such as "sshd -t" with these copies mounted, to test the files before they are written.
+    $no_preview is the status that means that no preview can be made. #!}
 
 # with_preview CANDIDATES FUNCTION [ARGUMENT...]: runs the function with these files in the preview. Returns its status,
 # or $no_preview.

@@ -1,5 +1,7 @@
 # --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid.
 # $used_devices collects the block devices below the system and the storages.
+{!# query_disks runs a command, and ends with status 124 after 30 seconds. "same" reports a passed test.
+    fail_or_warn fails verify, and warns in other runs; its argument '' means that there is no found value to show. #!}
 
 # expect_boot_partitions POOL: tests that the node still boots after one disk of its redundant root pool has failed.
 # Call read_zfs_pool first.
@@ -23,6 +25,7 @@ is_zfs_pool_redundant() {
     case $(query_zfs_status '') in '' | single-* | *"${line_break}single-"*) return 1 ;; esac
 }
 
+{!# btrfs prints a line such as "devid 1 size 32.00GiB used 4.02GiB path /dev/sda3" for each device. #!}
 # expect_complete_btrfs MOUNT-POINT: tests that the file system has all its devices. The kernel does not notice a disk
 # that disappears while it is mounted, but btrfs tries to open each one (print_one_fs in cmds/filesystem.c).
 expect_complete_btrfs() {

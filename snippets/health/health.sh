@@ -2,6 +2,8 @@
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
 # CHAPTER health {{ digest }}
+{!# $phase is "want" once the requirements are met. "same" reports a passed test. fail_or_warn fails verify, and
+    warns in other runs; its argument '' means that there is no found value to show. #!}
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks={{ awk("health/used_disks") }}
@@ -60,6 +62,8 @@ expect_system_space() {
     expect_free_space {{ m("health.system_disk", path=v("$1")) }} "${system_usage##* }" {{ m("health.system_space_do", path=v("$1")) }}
 }
 
+{!# read_zfs_pool sets $zfs_status and the percentage $zfs_capacity if zpool responds. The empty query selects the
+    data vdevs, whose devices are collected for the test of mdraid arrays. #!}
 # expect_used_zfs_pool NAME: tests the pool. Fails if it is not imported, which shows as an inactive storage.
 expect_used_zfs_pool() {
     read_zfs_pool "$1" || return 1
@@ -84,6 +88,7 @@ is_zfs_pool_reserved() {
         END { exit !is_reserved }'
 }
 
+{!# read_thin_pool sets $thin_data and $thin_metadata to the percentages in use. #!}
 # expect_used_thin_pool GROUP/NAME: tests the thin pool, if it exists.
 expect_used_thin_pool() {
     read_thin_pool "$1" || return 0

@@ -25,6 +25,7 @@ $(list_common_mtus "$1")
 END
 }
 
+{!# The member prints "mtu ADDRESS OUR-MTU ITS-MTU" for each of its addresses in $jumbo_networks. #!}
 # list_common_mtus NAME=ADDRESS: prints "ADDRESS MTU" for each of those addresses, with the smaller MTU of both ends.
 list_common_mtus() {
     # shellcheck disable=SC2016 # for the shell of the member

@@ -1,6 +1,9 @@
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
 # CHAPTER time-source {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". fail_or_warn fails verify, and warns in other runs; its argument '' means that there is no found
+    value to show. #!}
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections={{ awk("health/time_rejections") }}
@@ -31,6 +34,7 @@ expect_time_source() {
     fi
 }
 
+{!# The fifth value of "chronyc -c tracking" is the remaining correction in seconds. #!}
 # expect_corrected_clock: reports a clock that chronyd has yet to correct by more than limits.clock. After its first
 # updates it only slews the clock, which takes half a day for each hour. See process_cmd_tracking in chrony's client.c.
 expect_corrected_clock() {
@@ -81,6 +85,7 @@ may_serve_own_clock() {
     esac
 }
 
+{!# Returns whether chronyd responds, and reports a synchronized clock. #!}
 is_chrony_synchronized() {
     case $(read_time_tracking) in
         '' | *',Not synchronised') return 1 ;;

@@ -2,6 +2,8 @@
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
 # CHAPTER creating {{ digest }}
 
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". $other_nodes has a word NAME=ADDRESS for each other described node. #!}
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then
@@ -24,6 +26,7 @@ expect_token_coefficient() {
         {{ m("cluster.has_coefficient_do") }} test "$actual" = "$1"
 }
 
+{!# $new_cluster is set by the option --new-cluster. #!}
 # must_ask_others: returns whether another node may already have the cluster. pvegen sets PVEGEN_NO_MEMBERS if it has
 # logged in to all nodes and found no member. A guess from their certificates must not overrule that.
 must_ask_others() {
@@ -51,6 +54,7 @@ ask_others() {
     fi
 }
 
+{!# $certified_joiners lists the nodes that get a custom or ACME certificate once they have joined. #!}
 # get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
 # "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
 # several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.

@@ -3,6 +3,8 @@
 # $member_print is the fingerprint to expect: that of --fingerprint, or else $stated_print, that of the description.
 # A failed test sets $wrong to the fault and $wrong_do to the fix. The chapter "joining" lists the member's state lines.
 # CHAPTER join-by-api {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". $bad counts the failures so far. #!}
 
 # want_joined_by_api ADDRESS MEMBER FINGERPRINT [OPTION...]: ensures that this node is in the cluster, by joining
 # through the member's API.
@@ -91,6 +93,8 @@ answers_large_request() {
         connect_to_pveproxy "$join_address" -quiet | grep -q '^HTTP/'
 }
 
+{!# $member_said gets the member's state as lines "KEY VALUE", such as "votes 2", which get_member_value reads.
+    $answer is "in" if the login has worked, and otherwise "out". judge_member decides on these two variables. #!}
 # ask_by_api: queries the member like ask_member, through the API. The machine ID is not available that way; the host
 # keys are, if sshd is running.
 ask_by_api() {
@@ -117,6 +121,8 @@ ask_by_api() {
     esac
 }
 
+{!# "look" reads the member's state. "lock" and "unlock" take and release the lock that lets one node join at a
+    time. #!}
 # ask_api look|lock|unlock: logs in to the member with Proxmox VE's API client, which checks the verified fingerprint,
 # and prints lines like those of ask_member. The password is passed through a pipe.
 ask_api() {

@@ -2,6 +2,9 @@
 # A join replaces this node's storage.cfg with the cluster's. That matters if the nodes were installed on different
 # file systems, because the installer creates local-lvm, local-zfs or local-btrfs.
 # CHAPTER join-storages {{ digest }}
+{!# This node joins through $join_member. $described_storages lists the installer's storages that the description
+    defines, which need no warning. $awk_sections parses storage.cfg: a heading such as "lvmthin: local-lvm" sets
+    SectionType and SectionId and leaves Key empty, and an option such as "vgname pve" sets Key and Value. #!}
 
 # warn_of_storages_at_risk: names the installer's storages that a join may remove. It is for check, which does not ask
 # the member. It suggests no table: if the member has the storage too, one for this node would disable it there.

@@ -1,3 +1,16 @@
+{!# Joins this node to the cluster. The template values are:
+      member, address  the name and address of the member through which this node joins
+      by_api           true for a join through the member's API; otherwise the join uses SSH
+      fingerprint      the described fingerprint of the member's certificate, or empty
+      trust            "keys" if the description has the nodes' SSH keys, or else "password"
+      options          the options of "pvecm add"
+      own_address      this node's described address, if it has one
+      links            its corosync links, as NUMBER=ADDRESS; link_numbers has only the numbers
+      storages         the described storages that the installer creates too, such as local-lvm
+      many_links_from  the first pve-cluster version that supports this many links; empty if all do
+      rsync_from       the first pve-cluster version that works with rsync 3.2.4; empty if no test is needed
+      boot             the systemd units that a member must enable and start
+      corosync         the major version of corosync #!}
 step_join() {
     need_own_cluster{% if own_address %} {{ own_address }}{% endif %}
 

@@ -1,6 +1,8 @@
 # --- State-changing functions of a join, on this node and on the member
 # The member is $join_member at $join_address. ask_member sets $answer to the result of root's key login there; "out"
 # means denied. judge_member sets $wrong and $wrong_do, a fault and its fix. $undo is called if the run ends early.
+{!# $trust is "password" if the description lacks the nodes' SSH keys. The $limit_ variables are time limits in
+    seconds, and "within SECONDS COMMAND" retries a command until it succeeds. #!}
 
 # join_cluster [OPTION...]: checks the member, then joins through it over SSH.
 join_cluster() {
@@ -24,6 +26,8 @@ prepare_join() {
     if [ -n "$valuables" ]; then stop {{ m("cluster.valuables") }} {{ m("cluster.valuables_do", found=v("$valuables")) }}; fi
 }
 
+{!# $member_socket is the control socket of an earlier password login of this run. Descriptors 8 and 9 are the run's
+    log and lock. #!}
 # send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
 send_key() {
     if [ ! -S "${member_socket:-}" ]; then announce {{ m("join.asks", member=v("$join_member")) }}; fi

@@ -2,6 +2,8 @@
 # A watcher runs beside it for as long as $join_pid_file exists. The join's state is "fine", "waiting" (this node has no
 # quorum), "member-frozen" (the member has none) or "removed". $wrong and $wrong_do are the fault and its fix.
 
+{!# copy_cluster backs up /etc/pve. The watcher closes descriptor 9, so that it does not hold the run's lock.
+    $removed_do is the advice for a node that has been removed from its cluster. #!}
 # run_watched_join [OPTION...]: runs pvecm add like run_pvecm, and watches the quorum meanwhile. Stops the run if the
 # time has run out while this node waits for quorum.
 run_watched_join() {
@@ -25,6 +27,7 @@ with_join_pid() {
     ${password:+with_password} sh -c 'echo "$$" >"$0"; exec "$@"' "$join_pid_file" "$@"
 }
 
+{!# forget_answers clears cached results, so that each round sees the current membership. #!}
 # watch_join: announces that the member has lacked quorum for 20 s; HA fences it after 60 s. The join may still succeed,
 # so pvecm is ended only after limits.quorum more seconds, or once this node is removed. It must run in a subshell.
 watch_join() {

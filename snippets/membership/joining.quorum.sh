@@ -68,6 +68,8 @@ select_ha_file() {
     printf '%s\n' "$ha_files" | sed -n "s|^$1:||p"
 }
 
+{!# $member_view is the cluster as the member sees it: "cluster NAME QUORATE", and "node NAME ID ONLINE ADDRESS" for
+    each node. It is empty without an answer. #!}
 # get_join_state: prints the state of a join that has begun:
 #   member-frozen  the member has no quorum
 #   removed        the member has removed this node again

@@ -9,6 +9,9 @@
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
 # CHAPTER joining {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". The step sets $own_address and $own_links to this node's described address and corosync link
+    numbers. #!}
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -267,6 +270,7 @@ member_state_matches() {
     printf '%s\n' "$member_said" 2>/dev/null | grep -q -w -e "$1"
 }
 
+{!# $new_membership is "join" if check has just reported a pending join, whose cleanup is then pending too. #!}
 # want_join_finished: completes the cleanup after this node's join. Until then, no other node can join.
 want_join_finished() {
     if [ "$phase" = need ]; then return 0; fi

@@ -60,6 +60,7 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
+{!# This test belongs to the requirements. They are over when $phase is "want". #!}
 # need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
 # address must match.
 need_own_cluster() {
@@ -83,6 +84,7 @@ report_other_cluster() {
     need_failed {{ fault("cluster.other", other=v("${member_cluster:--}"), nodes=v("${member_nodes:--}"), node=v("$node"), cluster=v("$cluster")) }} "$1 $removed_do"
 }
 
+{!# stays_older returns whether a newer script has been applied to this node, and remains the valid one. #!}
 # refuse_other_members: fails a requirement of a single node's script. It may be from before the others joined.
 refuse_other_members() {
     if [ "$call" != verify ] && stays_older; then

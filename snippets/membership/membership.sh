@@ -2,6 +2,8 @@
 # Cluster membership: the steps that must precede pvecm, quorum, and the node's certificate and keys.
 # A test sets $actual to the value that it has found, which is shown if it fails.
 # CHAPTER membership {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". #!}
 
 # need_earlier_steps [ADDRESS]: requires that the steps which pvecm depends on are done. --only or --from can skip them.
 need_earlier_steps() {
@@ -41,6 +43,7 @@ predict_membership() {
     conditionally differs corosync start '' set_unit corosync start
 }
 
+{!# read_members prints "cluster NAME QUORATE", and "node NAME ID ONLINE ADDRESS" for each member. #!}
 # in_quorum: returns whether this node is a quorate member, and has the corosync files for the next boot.
 in_quorum() {
     own_view=$(read_members)
@@ -58,6 +61,8 @@ in_quorum() {
     fi
 }
 
+{!# $watching is set in a scheduled check. The empty argument of report_quorum_conflicts means that no QDevice is
+    being added. #!}
 # expect_quorum: waits until this node is a member with quorum, then backs up /etc/pve in /var/lib/pvegen.
 expect_quorum() {
     need_quorum

@@ -2,6 +2,9 @@
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
 # CHAPTER root-login {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". $other_nodes has a word NAME=ADDRESS for each other node. A "blocker" is an sshd setting that
+    prevents a login, such as "permitrootlogin no". #!}
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {
@@ -26,6 +29,8 @@ has_root_login() {
     [ "$actual" = "$root_policy" ]
 }
 
+{!# print_login prints "ssh USER METHOD ..." for the login of this run. leave_access reports the task, and always
+    fails. #!}
 # keeps_own_root_login POLICY: returns whether this PermitRootLogin allows the login of this run, and otherwise reports
 # a manual task. If the login's method is unknown, a cluster is not held up.
 keeps_own_root_login() {

@@ -1,4 +1,24 @@
-{!# "made" lists the described bonds and VLANs, and "uppers" the described bridges and bonds. #!}
+{!# Configures the described interfaces with etcnet, the network manager of ALT Linux. The template values are:
+      bridge              the interface with the node's main address
+      nics, made, uppers  the physical NICs; the bonds and VLANs; the bridges and bonds
+      existing_addresses  addresses that the node must already have, on none of the interfaces in "configured"
+      beside_kept         true if an interface keeps its present address and also gets described ones
+      commands            the sysctl and iptables commands for routing and NAT, each as a list of words
+      search              the DNS search domains
+      boot_units          the systemd units that start the network at boot
+      bridges, ports      the names of the bridges; pairs of a NIC and its topmost bridge or bond
+      bridge_options      true if this OS configures bridges with BRIDGE_OPTIONS
+      brctl               true if this OS needs the program brctl
+      bridges_have_macs   true if udev gives each new bridge a MAC address of its own
+      restart             the systemd unit that restarts the network
+      hooks               the ifup-post scripts of the bridges that masquerade their guests
+      file_calls          the described lines by file; each function says when its lines are written
+    The need_ functions are tested before any change, wherever they appear:
+      need_free           the interface is a port of no undescribed bridge or bond
+      need_name_servers   the DNS servers do not come from a DHCP lease, which the change would drop
+      need_leases_alone   no interface gets a described address in addition to a DHCP lease
+    on_change names the service to reload if a following file changes. The included guests.sh applies "commands",
+    reached.sh tests the gateways and DNS servers, and state.sh sets the variables that switch_network reads. #!}
 step_bridge() {
     need_etcnet
     need_unix_line_endings

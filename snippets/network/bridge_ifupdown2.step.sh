@@ -1,4 +1,21 @@
-{!# "made" lists the described bonds and VLANs, and "uppers" the described bridges and bonds. #!}
+{!# Configures the described interfaces in /etc/network/interfaces. The template values are:
+      bridge              the interface with the node's main address
+      nics, made, uppers  the physical NICs; the bonds and VLANs; the bridges and bonds
+      existing_addresses  addresses that the node must already have, on none of the interfaces in "configured"
+      beside_kept         true if an interface keeps its present address and also gets described ones
+      commands            the sysctl and iptables commands for routing and NAT, each as a list of words
+      search              the DNS search domains
+      boot_units          the systemd units that start the network at boot
+      may_be_classic      true if this OS may have classic ifupdown instead of ifupdown2
+      kinds               the features that classic ifupdown must then support, such as "bond"
+      several_aware       true if more than one bridge is VLAN-aware
+      described           the described stanzas
+    The need_ functions are tested before any change, wherever they appear:
+      need_free           the interface is a port of no undescribed bridge or bond
+      need_name_servers   the DNS servers do not come from a DHCP lease, which the change would drop
+      need_leases_alone   no interface gets a described address in addition to a DHCP lease
+    on_change names the service to reload if a following file changes. The included guests.sh applies "commands",
+    reached.sh tests the gateways and DNS servers, and state.sh sets the variables that switch_network reads. #!}
 step_bridge() {
 {% for existing in existing_addresses %}
     need_address_elsewhere {{ existing }} {{ configured }}

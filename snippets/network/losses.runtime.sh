@@ -2,6 +2,9 @@
 # A NIC's "heir" is the interface that takes over its addresses, usually its new bridge. "new_network moves" prints
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
+{!# $overwrite is set by --overwrite, which skips these tests. $activate is "now" or "reboot": when the change takes
+    effect. $own_now is the present address of the node's name. print_broken_references prints "PLACE: LINE", where
+    PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
 
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
@@ -26,6 +29,7 @@ need_nothing_lost() {
     for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
+{!# print_dependents prints lines "in use: NAME DETAILS". #!}
 # need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
 # network files or a boot restore it.
 need_no_dependents() {
@@ -93,6 +97,8 @@ need_separate_networks() {
     [ -z "$joined" ] || need_failed {{ fault("net.mixed", found=v("$joined")) }} {{ m("net.mixed_do", again=v("$again")) }}
 }
 
+{!# $network_nics are the NICs below the node's described address. $network_differs has the word "network" if a
+    network file changes. #!}
 # need_carrier: requires a carrier on one of the NICs for the node's own address, if the present uplink has one.
 need_carrier() {
     # Only a changed network file or a new port can move the address to other NICs.

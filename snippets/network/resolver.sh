@@ -1,6 +1,9 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers, with etcnet.
 # CHAPTER resolver {{ digest }}
+{!# $phase is "need" while the requirements are tested, and then "want". $is_network_reloaded is set once check has
+    reported a network change. "provide network" tells the requirements of later steps that the network will change.
+    "conditionally" only adds a change to a plan, as one that may become necessary. #!}
 
 # want_resolver INTERFACE [SEARCH]: ensures that /etc/resolv.conf lists the interface's DNS servers first, and has these
 # search domains. etcnet sets them only when it brings the interface up, which would disconnect the guests.
@@ -34,6 +37,7 @@ name_servers() {
     awk '$1 == "nameserver" { printf "%s ", $2 }' "$1" 2>/dev/null
 }
 
+{!# network_file prints the described lines of etcnet's files, such as "vmbr0/resolv.conf:nameserver 10.0.0.1". #!}
 # lacks_servers: prints "yes" unless /etc/resolv.conf lists the described DNS servers first.
 lacks_servers() {
     described_dns_servers=$(network_file | sed -n 's|^[^/]*/resolv.conf.nameserver ||p' | tr '\n' ' ')

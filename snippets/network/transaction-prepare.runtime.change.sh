@@ -2,6 +2,9 @@
 # It fills the directory $switch, from which systemd tries the new network and, if its test fails, restores the old one.
 # The files are listed where that variable is set. The marker is-for-now or is-for-reboot comes last, so an incomplete
 # directory is never used. The store, $state_dir, keeps what a later rollback needs.
+{!# $call is "apply" or "rollback". $activate is "now" or "reboot": when the change takes effect. $confirm is
+    "manual" if the administrator must confirm it. $network_state has the described network as "ip" commands.
+    cannot_write ends the run. #!}
 
 # prepare_network_change LOGIN-ADDRESS SECONDS: writes everything that the transaction needs later, while there is disk
 # space and the network works. The new network has SECONDS to pass its test.

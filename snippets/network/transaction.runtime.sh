@@ -6,6 +6,8 @@
 #   $servers_lack     "yes" if resolvconf needs a network change to get the described DNS servers
 #   $guests           the running guests that a change would disconnect
 #   $own_now          the address that the node's name resolves to before the change
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". $activate is "now" or "reboot": when the change takes effect. #!}
 
 # switch_network: ensures that the network files and the running network match the description.
 switch_network() {
@@ -124,6 +126,7 @@ need_ports_stay() {
     done
 }
 
+{!# Requirements are only tested in the phase "need". $points_bad counts the failures of the current step. #!}
 # can_roll_back_network: returns whether a rollback may change the network, and reports the unmet requirements.
 can_roll_back_network() {
     phase=need network_lacks=all
@@ -133,12 +136,15 @@ can_roll_back_network() {
     [ "$points_bad" = 0 ]
 }
 
+{!# "paths" has a line "STEP SERVICE SHA-256 PATH" for each written file. #!}
 # is_first_network_change: returns whether the step has written none of the network manager's interface files yet.
 # Its other files, such as hooks, link files and name servers, can be written without a network change.
 is_first_network_change() {
     ! sed '/resolv.conf$/d' "$state_dir/paths" | grep -q -E -e '^bridge network [^ ]* /etc/net(work)?/'
 }
 
+{!# comes_to returns whether the run includes that step. An equal digest means that this script has prepared the
+    change. #!}
 # waits_for_boot: returns whether this is an apply that would not cancel the change prepared for the next boot.
 waits_for_boot() {
     if [ "$call" != apply ]; then return 1; fi

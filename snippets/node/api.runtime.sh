@@ -39,6 +39,7 @@ connect_to_pveproxy() {
     SSL_CERT_FILE=/dev/null timeout 10 openssl s_client ${2:+-quiet} -connect "$1:8006" 2>/dev/null
 }
 
+{!# $actual gets the status from a line such as "HTTP/1.0 200 OK", and is shown if the test fails. #!}
 # api_answers ADDRESS: returns whether the API responds on port 8006.
 api_answers() {
     set -- "$(get_web_address "$1")"

@@ -1,3 +1,5 @@
+{!# Basic requirements of a run: a responsive /etc/pve, a plausible clock, free space and a single network manager.
+    They are tested before any change, while $phase is "need". Descriptors 8 and 9 are the run's log and lock. #!}
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
@@ -36,6 +38,7 @@ need_space() {
         test -z "$full"
 }
 
+{!# look_at_unit sets $unit_load, $unit_active and $unit_file to systemd's LoadState, ActiveState and UnitFileState. #!}
 # need_no_rival UNIT...: requires that no other network manager is running or enabled.
 need_no_rival() {
     rivals=''

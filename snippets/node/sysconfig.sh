@@ -1,6 +1,10 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
 # CHAPTER sysconfig {{ digest }}
+{!# $phase is "need" while the requirements are tested, and then "want". want_content takes a text with a final "x",
+    which protects trailing newlines and shows that the text is complete. Its arguments '' and "edited" give no
+    mode, and mark a file that also has lines of others. path_differs reports a change to a path, which apply makes
+    with the given function. #!}
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {
@@ -70,6 +74,7 @@ want_no_example() {
     fi
 }
 
+{!# "rpm -V" prints a 5 in the third column if the checksum differs, as in "S.5....T. c /etc/FILE". #!}
 # is_as_packaged FILE: returns whether the file belongs to an RPM package and is unmodified.
 is_as_packaged() {
     rpm -q -f "$1" >/dev/null 2>&1 && ! rpm -V --nodeps -f "$1" 2>/dev/null | grep -q -e "^..5.* $1\$"

@@ -2,6 +2,9 @@
 # The QDevice: an external host that adds a vote. pvecm sets it up on all nodes at once.
 # $device is its described address, and $device_now the one in corosync.conf. The node $device_maker runs the setup.
 # CHAPTER qdevice {{ digest }}
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". "conditionally" only adds a change to a plan, as one that may become necessary. "point ok" reports
+    a result that is no failure. $new_membership is set if check has reported that this node will become a member. #!}
 
 # want_device NODE ADDRESS [--force]: ensures that the cluster uses the QDevice at this address. The script of NODE, the
 # last to join, sets it up.
@@ -67,6 +70,7 @@ describe_set_up_device() {
     printf 'member %s\n' {{ m("plan.qdevice_members") }}
 }
 
+{!# The text is both the task and its advice. The test command is "false", so the task is always reported. #!}
 # report_qdevice_task TASK: reports that the QDevice must be set up manually.
 report_qdevice_task() {
     leave_to_people {{ check("qdevice.described", address=v("$device")) }} "$1" "$1" false

@@ -2,6 +2,9 @@
 # The systemd timer of a step. It runs a command of the last applied script, and removes itself if that script no longer
 # has the step. The step, its chapter, its units pvegen-NAME.* and its folder in the store have the same NAME.
 # CHAPTER timer {{ digest }}
+{!# The store is $state_dir. In it, NAME/look is the script that the timer runs, NAME/end removes the timer, and
+    newest.sh is the last applied script. $call is the command, such as check, apply or verify. $phase is "need"
+    while the requirements are tested, and then "want". #!}
 
 # need_script_file NAME: requires that the first apply can copy this script for the timer. need_newest tests later ones.
 need_script_file() {
@@ -15,6 +18,8 @@ has_timer_scripts() {
     [ -s "$state_dir/$1/end" ] && [ -e "$state_dir/newest.sh" ]
 }
 
+{!# on_change names the unit that the following files belong to, and "settle" runs its command if one of them has
+    changed. will_provide returns whether apply would install the unit. #!}
 # want_timer NAME SCHEDULE DESCRIPTION [AFTER]: ensures that the timer runs. Its service waits for the unit AFTER.
 want_timer() {
     timer_unit=pvegen-$1.timer

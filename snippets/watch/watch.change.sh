@@ -1,6 +1,9 @@
 # --- State-changing functions of drift detection: findings, receipt, mail and metrics.
 # $watch_found has the findings of this check, and $watch_had those of the last; "told" marks a reported one.
 # Descriptor 7 holds the lock of the checks, which no program that may hang must inherit.
+{!# A finding is a failure of the scheduled verify, as a line of tab-separated fields. $awk_finding_fields names
+    their columns, such as STATE and STEP. $watch_metrics is node_exporter's textfile directory, and $watch_seconds
+    the interval of the checks. #!}
 
 # begin_watch: installs the script that the timer runs, and the one that removes the watch in a rollback.
 begin_watch() {
@@ -8,6 +11,8 @@ begin_watch() {
         "rm -f \"\$(cat $state_dir/watch/metrics)\" /etc/pve/local/pvegen-watch"
 }
 
+{!# Descriptor 9 is the lock of apply and rollback, which is released again at once. print_watch_status exits.
+    "look" starts the last applied script, newest.sh, here with the arguments of this "watch" command. #!}
 # wait_for_other_runs: waits for a running check, apply or rollback. That run may have removed the watch, or installed a
 # newer script, which then takes over this check.
 wait_for_other_runs() {
@@ -121,6 +126,7 @@ send_mail_through_peer() {
     return 1
 }
 
+{!# verify's receipt has lines such as "status 1", "step NAME failed" and "digest CHECKSUM". #!}
 # save_watch_receipt: writes the receipt of this check. It includes the check interval, and marks the accepted steps.
 save_watch_receipt() {
     watch_receipt=/var/log/pvegen/$cluster.watch.receipt

@@ -72,6 +72,15 @@ list_findings() {
     printf '%s\n' "$watch_found" | awk -F '\t' -v states=" $* " "$awk_finding_fields"'index(states, " " $STATE " ")'
 }
 
+{!# TAP is the Test Anything Protocol, in which verify prints its results. $awk_tap parses each line, and sets
+    TapKind:
+      subtest  the step TapStep begins
+      point    a result: TapIsOk, its text TapResult, its fault ID TapId, and TapDirective with TapReason if skipped
+      detail   a line TapText of that result's diff, found value or help; TapKey says which
+      plan     the final count of a complete run
+      bail     the run was aborted, for the reason TapText
+    $cluster_steps lists the steps for cluster-wide objects. with_old_failure_texts lets is_same_failure recognize
+    the findings that older releases have stored. #!}
 # parse_findings <FINDINGS-AND-TAP: prints a finding for each failure in the TAP. An earlier finding keeps its state,
 # unless its diff has changed. A repeated check adds no findings, and an aborted one removes none. Neither does a step
 # that has skipped a difference because of an upgrade.
@@ -170,6 +179,7 @@ assign_shared_findings() {
         { print }' list_state="$2" $offline_lists list_state=left $online_lists list_state= -)
 }
 
+{!# $watch_before lists the nodes that take precedence over this one in reporting. #!}
 # does_peer_report: returns whether another node reports for this one, which has no quorum. That is a node with quorum
 # or, if there is none, an earlier node of the description.
 does_peer_report() {

@@ -1,3 +1,5 @@
+{!# The command "watch [now | off | accept STEP]", which controls the scheduled drift check. $watch_word is its
+    first argument, and $accepted_step the step whose findings are to be accepted. #!}
 watch_word='' accepted_step=''
 
 # parse_watch_argument WORD: parses an argument of the "watch" command: "now", "off", or "accept" and a step.
@@ -9,6 +11,7 @@ parse_watch_argument() {
     esac
 }
 
+{!# "off" continues as "rollback --only watch". $call_typed is the command as advice repeats it. #!}
 # call_watch: implements the "watch" command: shows the status, checks now, turns the watch off, or accepts a step.
 call_watch() {
     need_this_host
@@ -32,6 +35,8 @@ is_scheduled_check() {
     [ "$(systemctl show -p MainPID pvegen-watch.service 2>/dev/null)" = "MainPID=$$" ]
 }
 
+{!# pve_answers tests that /etc/pve responds within 10 seconds. It may hang, so it must not inherit descriptor 7,
+    the lock of the checks. #!}
 # pause_during_upgrade: ends the check while update.sh upgrades this node, which then matches neither description.
 # An upgrade that has not written to its lock for a day has stalled.
 pause_during_upgrade() {

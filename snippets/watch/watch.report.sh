@@ -1,6 +1,9 @@
 # --- The output of a check: to the journal, by mail to root, and for node_exporter.
 # $watch_found has the findings of this check, and $watch_had those of the last. A finding's STATE is new, told
 # (reported), left (to another node) or accepted. "gone" marks a resolved one in a report.
+{!# A finding is a failure of verify, with the tab-separated fields SINCE STATE STEP TEXT DIFF FOUND HELP KIND ID.
+    $awk_finding_fields defines these column names. $again is the script's name in advice. Descriptor 7 holds the
+    lock of the checks. #!}
 
 # report_findings LAST-CHECK-TIME: prints the findings. Root gets one mail about new ones, and one when all are gone.
 report_findings() {
@@ -53,6 +56,8 @@ get_last_check_time() {
     if [ -n "$watch_ended" ]; then date -d "$watch_ended" '+%Y-%m-%d %H:%M'; fi
 }
 
+{!# The report is built as TAP (Test Anything Protocol), so that verify's formatter can print it. $call, $text and
+    $quiet are the settings of that formatter. #!}
 # print_watch_report TITLE FINDINGS [REMARK]: prints the findings and the commands to run, formatted for a terminal.
 print_watch_report() {
     call=verify text=screen quiet=yes

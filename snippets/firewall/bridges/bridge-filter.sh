@@ -63,6 +63,8 @@ judge_guest_bridges() {
         echo "unread $1"
 }
 
+{!# $awk_guests sets GuestId, Key and Section for each line of a guest's configuration, and leaves the value in $0,
+    such as "virtio=MAC,bridge=vmbr0,tag=10". The Section "-" is the current configuration. #!}
 # list_guest_nics NODE: prints "nic BRIDGE TAG FIREWALL-BRIDGE" for each NIC of the node's guests, with 0 and "-" for
 # none, and "ipv6" if a guest's configuration has such an address. Templates never run.
 list_guest_nics() {

@@ -13,6 +13,8 @@ awk_etcnet_main={{ awk("network/etcnet/print", "network/etcnet/main") }}
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
 awk_etcnet_queries={{ awk("network/etcnet/queries") }}
 
+{!# A wanted line looks like "vmbr0/options:TYPE=bri". lacks_servers prints "yes" if the described DNS servers are
+    not in effect, and not every script has that function. #!}
 # new_network whole|moves|addresses|leases: prints the new files of the described interfaces as lines NAME/FILE:TEXT, or
 # one aspect of the change (see network/etcnet/print.awk above).
 new_network() {

@@ -34,6 +34,7 @@ prefix_lines() {
     while IFS= read -r input_line; do printf '%s %s\n' "$1" "$input_line"; done
 }
 
+{!# The loop reads lines such as "/sys/class/net/eno1/mtu:9000". #!}
 # print_script_mtus: prints the interfaces whose present MTU is set by rc.local, or by a script in if-up.d or the like.
 print_script_mtus() {
     mtu_commands=$(grep -r -h -s -E '^[^#]* mtu ' /etc/network/if-*.d /etc/rc.local)

@@ -82,6 +82,7 @@ $network_state
 END
 }
 
+{!# awk reads lines such as "10.0.0.0/24 dev vmbr0 scope link src 10.0.0.2". #!}
 # print_shadowed_routes INTERFACES: prints the routes of undescribed interfaces to a network for which one of these
 # interfaces has an older route. Of two such routes, the kernel uses the older one.
 print_shadowed_routes() {
@@ -94,6 +95,8 @@ print_shadowed_routes() {
         }'
 }
 
+{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
+    then "want". #!}
 # expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds. If the node already uses it and it is silent
 # before any change, it is added to $silent_gateways, and only verify fails. It may be a guest that needs this network.
 expect_gateway() {
