@@ -12,7 +12,8 @@
 # want_exclusive_accounts [PATTERN...]: ensures that each regular account is described, excepted or closed.
 want_exclusive_accounts() {
     if [ "$phase" = need ]; then return 0; fi
-    for other_account in $(list_regular_accounts | cut -d ' ' -f 1); do
+    other_accounts=$(list_regular_accounts) || stop {{ m("account.unreadable") }} {{ m("account.unreadable_do") }}
+    for other_account in $(printf '%s\n' "$other_accounts" | cut -d ' ' -f 1); do
         if is_word "$other_account" "$kept_accounts" || is_excepted "account/$other_account" "$@" ||
             has_entry "$other_account"; then continue; fi
         track_closed_account "$other_account"

@@ -33,6 +33,7 @@ CASES = {
         f"{PROCESS}; {ACCOUNTS}", 1, "account.processes", changes=CLOSED, calls=["usermod -e 1 anna"]
     ),
     "closed account": Case(f"{PROCESS}; {ACCOUNTS}", 1, "account.processes", given=CLOSED),
+    "unreadable accounts": Case(ACCOUNTS, 1, "account.unreadable", fails="cat */etc/passwd"),
     "own account": Case(f"{OWN_LOGIN}; {ACCOUNTS}", 1, "login.account"),
     "requirements": Case(f"phase=need; {ACCOUNTS}; {KEYS}"),
     "left to the undo": Case(f"{ACCOUNTS}; {KEYS}", given={ENTRIES: "accounts anna found\naccounts KEY found\n"}),
