@@ -23,7 +23,7 @@ step_ceph() {
 {% endfor %}
     made_by {{ maker }}
 {% if size or min_size %}
-    # The default numbers of copies in new pools. An empty device is not described.
+    # The default numbers of copies in new pools. An empty one is not described.
     ceph_size={{ size }} ceph_min_size={{ min_size }}
 {% endif %}
     # Unless Ceph is initialized, runs "pveceph init" with these networks. It writes /etc/pve/ceph.conf,
@@ -40,14 +40,14 @@ step_ceph() {
     begin_ceph_services
 {% endif %}
 {% for daemon in daemons if daemon != "mds" %}
-    # Runs "pveceph {{ daemon }} create" unless this node has device, and keeps it running.
+    # Runs "pveceph {{ daemon }} create" unless this node has one, and keeps it running.
     want_ceph_daemon {{ daemon }}
 {% endfor %}
 {% if disks %}
     # Runs "pveceph osd create" for each disk that has no OSD. Irreversible: it formats the disk, which must be empty.
 {% endif %}
 {% if osd_devices %}
-    # It also adds a volume to each DB and WAL device, and formats device that is empty.
+    # It also adds a volume to each DB and WAL device, and formats one that is empty.
     need_distinct_disks \
 {% for disk in disks + osd_devices[:-1] %}
         {{ disk }} \
@@ -80,7 +80,7 @@ step_ceph() {
 {% endif %}
 {% endfor %}
 {% if "mds" in daemons %}
-    # Runs "pveceph mds create" unless this node has device, and keeps it running.
+    # Runs "pveceph mds create" unless this node has one, and keeps it running.
     want_ceph_mds
 {% endif %}
 {% if settings and node != maker %}

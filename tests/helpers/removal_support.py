@@ -11,7 +11,7 @@ from pathlib import Path
 from helpers import workstation
 from helpers.awk_support import AWKS, get_awk_command
 from helpers.formats import set_format
-from helpers.runtime_support import read_chapters
+from helpers.runtime_support import read_chapters, read_runtime_file
 from pvegen.pve.removal import list_exclusive_tables
 from pvegen.shell.awk import quote_awk_program
 from pvegen.tables.exclusive.plan import plan_exclusive_step
@@ -78,6 +78,7 @@ class Cluster:
         }
         script = "\n".join(
             [
+                read_runtime_file("engine/modes.runtime.sh"),
                 read_chapters("exclusive", "objects"),
                 f"awk_object_names={quote_awk_program('shared/object_names')}",
                 "pmxcfs_is_up() { [ -L /etc/pve/local ]; }",

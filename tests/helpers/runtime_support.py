@@ -53,3 +53,9 @@ def read_chapters(*names: str) -> str:
     chapters = workstation.get_renderer().get_runtime("etcnet").chapters
     text = "".join(chapter.text for chapter in chapters if chapter.name in names)
     return text + link_library(text)
+
+
+def read_runtime_file(name: str) -> str:
+    """Return the rendered text of one file of the runtime."""
+    pieces = workstation.get_renderer().get_runtime("etcnet").pieces
+    return next(piece.text for piece in pieces if piece.name == name)

@@ -52,6 +52,8 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     if install or remove:
         described = _list_described_sources(view, target, node) if install else []
         steps.append(Step("install", "install", {"install": install, "remove": remove, "sources": described}))
+    if not steps:
+        return []
 
     if proxy := view.description.datacenter.http_proxy:
         return [step._replace(values={**step.values, "proxy": proxy}) for step in steps]

@@ -19,7 +19,7 @@ from pvegen.tables.edit import ChangedStep, Edit
 # The keys whose change leaves all volumes reachable: those that the shell function `is_storage_change_safe` always
 # accepts, and those that are not options of Proxmox VE.
 SAFE_KEYS = (
-    *pve_storage.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", Risk.CLUSTER_WIDE, "krbd", "fuse",
+    *pve_storage.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", "shared", "krbd", "fuse",
     "options", "smbversion", "port", "fingerprint", "keyring", "encrypt",
     *(key for key, option in load_options()["storage"].items() if option.keeps_volumes),
 )  # fmt: skip

@@ -166,7 +166,7 @@ def test_a_script_that_edits_etcnet_files_includes_the_file_functions_it_calls(t
     text = (workstation.ROOT / "examples/local.toml").read_text("utf-8")
     (tmp_path / "cluster.toml").write_text(re.sub(r"(?m)^target = .*", 'target = "alt-p9"', text), "utf-8")
     script = workstation.render_scripts(workstation.load_view(tmp_path / "cluster.toml"))[0].text
-    assert "/etc/net/ifaces/$made" in script
+    assert "/etc/net/ifaces/$etcnet_name" in script
     assert {"want_absent", "remove_file", "make_directory"} <= {*re.findall(r"(?m)^(\w+)\(\)", script)}
 
 

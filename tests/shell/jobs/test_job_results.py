@@ -222,7 +222,7 @@ def test_other_runs_only_warn(run: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize("task", [FAILED, Task(100, "OK", saved=BOTH)], ids=["failed", "succeeded"])
 def test_the_last_line_and_the_receipt_report_a_job_warning(task: Task, tmp_path: Path) -> None:
     write_history(tmp_path, make_stopped_state(task), [task])
-    start = """set +u; job_warnings=yes bad=0 deferred_changes=0; end() { receipt_lines 128; echo "$2"; exit; }"""
+    start = """set +u; job_warnings=yes bad=0 changes_left=0 deferred_changes=0; end() { receipt_lines 128; echo "$2"; exit; }"""
     lines = judge(tmp_path, f"{start}; {BACKUP}; finish", ["all 1", "storage pbs"])
     assert ("jobs failed" in lines, "healthy" in lines[-1]) == (task == FAILED, task != FAILED)
 

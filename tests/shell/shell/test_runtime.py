@@ -221,6 +221,7 @@ def test_a_network_change_does_not_wait_for_the_progress_notifier(tmp_path: Path
     script = f"""
 {function[0]}
 answers() {{ true; }}
+omit_silent_gateways() {{ cat; }}
 switch=. network_peers='10.0.0.2 10.0.0.3'
 echo 'ip -4 route add default via 10.0.0.1 dev vmbr0' >state
 (while [ -d /proc/$$ ] && [ ! -e gone-on ]; do sleep 0.1; done) &
