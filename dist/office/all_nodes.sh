@@ -1034,7 +1034,7 @@ reach_updating_members() {
 update_members() {
     supply_update_medium
     due_step=$(find_step_after_reboot)
-    [ -n "$due_step" ] || survey_members
+    if [ -n "$due_step" ]; then print_wrapped "${due_step%% *} has rebooted, and is next."; else survey_members; fi
     if [ -n "$due_step" ]; then confirm_update; fi
 
     while [ -n "$due_step" ]; do
@@ -1240,7 +1240,7 @@ relay_update() {
                 ;;
             *:pvegen-progress\ *) print_progress_line "$1: ${update_line#* }" ;;
             *:pvegen-advice\ * | *:pvegen-option\ * | *:pvegen-refusal\ *) print_for_node "$1" "${update_line#* }" ;;
-            script:pvegen-*) ;;
+            script:pvegen-* | script:) ;;
             *) print_for_node "$1" "$update_line" ;;
         esac
     done

@@ -39,7 +39,7 @@ sourced_files() {
     done
 }
 
-# remember_sourced_files: saves later queries that search, in a run that changes no file.
+# remember_sourced_files: caches the included files for later queries. Only a run that changes no file may call it.
 remember_sourced_files() {
     known_sources=$(sourced_files)
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='245d9ba9a482eb06885c05fdbe11ad6c96418a3318eb980415cd24aae005796b'
+digest='ff0fadab4c2a55e1dab1d001b37e3d61b0c7486b9a4cf9954cd06f1eaf4cc735'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
