@@ -180,3 +180,19 @@ def test_the_plan_of_an_unknown_pool_lists_its_possible_commands(
     lines = StorageNode(tmp_path).run_case(CEPH, UNJOINED, planning, change, WANT_POOL).stdout.splitlines()
     possible = [line for line in lines if line.startswith("may-run ") and "application enable" not in line]
     assert all(command in line for command, line in zip(commands, possible, strict=True))
+
+
+@pytest.mark.parametrize("command", ["wait_for_manager_pool", "can_change_pool 2 2 3 2 -"])
+@for_each_case(
+    {
+        "after a change": ("changes=1", ["wait"]),
+        "without a change": ("", []),
+        "check": ("call=check changes=1", []),
+    }
+)
+def test_only_a_run_that_may_have_added_osds_waits_for_them(
+    tmp_path: Path, command: str, change: str, events: list[str]
+) -> None:
+    pool = "read_osd_map; ceph_pool=vm rule_kind=standard rule_class=- pool_is_unused=''"
+    mocks = "wait_for() { echo 'event: wait'; }; has_room_for_pool() { :; }"
+    assert StorageNode(tmp_path).list_events(CEPH, pool, mocks, change, command) == events

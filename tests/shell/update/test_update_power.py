@@ -268,6 +268,11 @@ def test_ha_is_stopped_if_a_node_without_an_lrm_keeps_it_from_disarming(node: Sc
     assert node.list_calls("disarm-ha|(?<=^systemctl stop ).*") == ["disarm-ha", "pve-ha-lrm", "pve-ha-crm"]
 
 
+def test_a_disarm_without_a_running_lrm_waits_for_nothing(node: ScriptedNode) -> None:
+    done = node.run("get_disarm_mode() { echo ignore; }; list_lrm_nodes() { :; }; disarm_ha ignore")
+    assert (done.returncode, node.list_calls("^sleep")) == (0, [])
+
+
 def test_a_partial_disarm_waits_until_the_running_lrms_are_idle(node: ScriptedNode) -> None:
     status = node.write("etc/pve/nodes/pve1/lrm_status", '{"mode":"disarm","state":"active"}')
     run_after_sleep(node, f"sed -i s/active/wait_for_agent_lock/ {status}")
