@@ -49,6 +49,9 @@ list_kernel_modules() (
         find "$module_dir/"
         cat "$module_dir/modules.builtin"
     } 2>/dev/null | extract_module_names | tr - _
+    # DKMS can rename a module's file (DEST_MODULE_NAME), as it does for Debian's nvidia-current.ko.
+    dkms_dir=$module_dir/updates/dkms
+    modinfo -F name "$dkms_dir"/*.ko "$dkms_dir"/*.ko.[gx]z "$dkms_dir"/*.ko.zst 2>/dev/null
 )
 
 # extract_module_names <PATHS: the suffixes are those of set_module_suffix in dkms.
@@ -63,7 +66,8 @@ advise_dkms_build() (
         say "The kernel's headers are installed. To build a driver that \"dkms status\" lists, run on $here:" \
             "  dkms install NAME/VERSION -k $release"
     else
-        say "To build them, ${source_dir:+mount the medium and }run on $here:" \
+        if lacks_medium; then say "Mount the medium at $source_dir."; fi
+        say "To build them, run on $here:" \
             "  apt-get install $(list_header_packages "$release")$(format_medium_options)" \
             "  dkms autoinstall -k $release"
     fi
@@ -104,7 +108,9 @@ advise_keeping_kernel() (
     fi
 {% if kernel_pins %}
     if [ -n "$(get_described_pin)" ]; then
-        say "  Set pin = \"$release\" in the [node.kernel] of $here, and apply that."
+        # Until this update has ended, apply keeps this script, which would restore the old pin.
+        say "  Do not reboot. If an update has begun, end it: $(format_command back)" \
+            "  Set pin = \"$release\" in the [node.kernel] of $here, and apply that before you go on."
         return 0
     fi
 {% endif %}

@@ -15,6 +15,9 @@ list_medium_faults() {
         [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
     fi
     [ -n "$source_dir" ] || return 0
+    if has_source_files "$source_dir" && is_pvegen_medium "$source_dir"; then
+        say "notice the *.list or *.sources files in $source_dir hide the medium. Move them into another folder"
+    fi
     describe_older_indexes | sed 's/^/notice /'
     if [ -n "$(say "$2" | list_changed_packages)" ]; then
         unsafe_options=$(list_unsafe_options | sort -u | join_lines ', ')

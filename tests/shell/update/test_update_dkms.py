@@ -85,6 +85,19 @@ def test_a_node_that_keeps_its_drivers_reboots_without_a_question(tmp_path: Path
     assert node.list_calls("systemctl") == ["systemctl reboot"]
 
 
+@pytest.mark.parametrize(("inner_name", "missing"), [("fast_nic", ""), ("other", "fast_nic\n")])
+def test_a_renamed_module_file_counts_by_its_inner_name(tmp_path: Path, inner_name: str, missing: str) -> None:
+    node = create_node(tmp_path, {**DRIVER, f"/lib/modules/{NEWEST}/updates/dkms/fast-nic-current.ko.xz": inner_name})
+    node.mock("modinfo", 'shift 2; cat "$@"')
+    assert node.run(f"list_missing_dkms_modules {NEWEST}").stdout == missing
+
+
+def test_the_update_ends_before_a_described_pin_changes(tmp_path: Path) -> None:
+    node = create_node(tmp_path, DRIVER, '[kernel]\npin = "6.8"\n')
+    advice = node.run(f"{IDLE_NODE} advise_keeping_kernel").stdout
+    assert advice.index(" back\n") < advice.index("Set pin")
+
+
 def test_a_confirmation_counts_for_one_kernel(tmp_path: Path) -> None:
     node = create_node(tmp_path, DRIVER)
     assert node.run(f"{IDLE_NODE} run_reboot", "yes\n").status == 0
@@ -124,7 +137,7 @@ def test_the_advice_fits_the_node(tmp_path: Path, files: dict[str, str], state: 
 @pytest.mark.parametrize(("table", "advice"), [("kernel", f'Set pin = "{RUNNING}"'), ("node.kernel", "kernel pin")])
 def test_only_the_nodes_own_pin_is_changed_in_the_description(tmp_path: Path, table: str, advice: str) -> None:
     node = create_node(tmp_path, DRIVER, f'[{table}]\npin = "6.8"\n')
-    assert advice in node.run("advise_keeping_kernel").stdout.splitlines()[-1]
+    assert advice in node.run(f"{IDLE_NODE} advise_keeping_kernel").stdout.splitlines()[-1]
 
 
 @pytest.mark.parametrize("lost_file", [f"/boot/vmlinuz-{RUNNING}", f"/lib/modules/{RUNNING}/updates/dkms/fast-nic.ko"])

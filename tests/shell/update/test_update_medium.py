@@ -146,3 +146,12 @@ def test_a_medium_is_identified_by_its_indexes(node: ScriptedNode, name: str, en
     assert len({first, identify(node), "unknown"}) == 3
     node.write("usb/b.list", "deb http://mirror/debian trixie main\n")
     assert identify(node) == "unknown"
+
+
+def test_a_source_file_that_hides_the_medium_is_named(node: ScriptedNode) -> None:
+    node.set_version("9.0.3")
+    medium = mount(node, "trixie")
+    node.write("usb/trixie/pvegen-medium")
+    assert "hide the medium" not in node.call("main", str(medium)).stdout
+    node.write("usb/old.list", f"deb file:{medium}/pve trixie main\n")
+    assert "hide the medium" in node.call("main", str(medium)).stdout
