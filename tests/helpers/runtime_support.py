@@ -48,9 +48,9 @@ def mock_output(function: str, text: str) -> str:
 
 
 @cache
-def read_chapters(*names: str) -> str:
+def read_chapters(*names: str, manager: str = "etcnet") -> str:
     """Return the function definitions of these chapters, and of the shared readers that they call."""
-    chapters = workstation.get_renderer().get_runtime("etcnet").chapters
+    chapters = workstation.get_renderer().get_runtime(manager).chapters
     text = "".join(chapter.text for chapter in chapters if chapter.name in names)
     return text + link_library(text)
 

@@ -115,8 +115,9 @@ SOURCES = {
         },
     ),
 }
+COMMENT = re.compile(r"\{!#(?s:.*?)#!\}|^\s*#.*", re.MULTILINE)
 CODE = {
-    path.relative_to(ROOT).as_posix().removeprefix("snippets/"): re.sub(r"(?m)^\s*#.*", "", path.read_text("utf-8"))
+    path.relative_to(ROOT).as_posix().removeprefix("snippets/"): COMMENT.sub("", path.read_text("utf-8"))
     for folder in ("snippets", "pvegen")
     for path in (ROOT / folder).rglob("*")
     if path.suffix in (".sh", ".awk") and (path.parent.name, path.suffix) != ("shared", ".sh")

@@ -77,7 +77,8 @@ RULE_SETS = {
 def box() -> Iterator[Sandbox]:
     with Sandbox("pve-9:iso", hostname="pve1", files=read_unpacked_programs("firewall")) as node:
         node.run(GUESTS).check()
-        node.put("/root/judge.sh", read_chapters("bridge-filter") + "node=pve1; judge_guest_bridges pve1 '4 6' 0\n")
+        functions = read_chapters("bridge-filter", manager="none")
+        node.put("/root/judge.sh", functions + "node=pve1; judge_guest_bridges pve1 '4 6' 0\n")
         yield node
 
 
