@@ -3550,6 +3550,9 @@ list_medium_faults() {
         [ -z "$missing_files" ] || say "error the medium lacks these packages: $missing_files. $(advise_new_medium)"
     fi
     [ -n "$source_dir" ] || return 0
+    if has_source_files "$source_dir" && is_pvegen_medium "$source_dir"; then
+        say "notice the *.list or *.sources files in $source_dir hide the medium. Move them into another folder"
+    fi
     describe_older_indexes | sed 's/^/notice /'
     if [ -n "$(say "$2" | list_changed_packages)" ]; then
         unsafe_options=$(list_unsafe_options | sort -u | join_lines ', ')
@@ -3865,6 +3868,9 @@ list_kernel_modules() (
         find "$module_dir/"
         cat "$module_dir/modules.builtin"
     } 2>/dev/null | extract_module_names | tr - _
+    # DKMS can rename a module's file (DEST_MODULE_NAME), as it does for Debian's nvidia-current.ko.
+    dkms_dir=$module_dir/updates/dkms
+    modinfo -F name "$dkms_dir"/*.ko "$dkms_dir"/*.ko.[gx]z "$dkms_dir"/*.ko.zst 2>/dev/null
 )
 
 # extract_module_names <PATHS: the suffixes are those of set_module_suffix in dkms.
@@ -3879,7 +3885,8 @@ advise_dkms_build() (
         say "The kernel's headers are installed. To build a driver that \"dkms status\" lists, run on $here:" \
             "  dkms install NAME/VERSION -k $release"
     else
-        say "To build them, ${source_dir:+mount the medium and }run on $here:" \
+        if lacks_medium; then say "Mount the medium at $source_dir."; fi
+        say "To build them, run on $here:" \
             "  apt-get install $(list_header_packages "$release")$(format_medium_options)" \
             "  dkms autoinstall -k $release"
     fi
@@ -5158,6 +5165,20 @@ list_kernel_pool_features() {
 # names that 99-default.link would have set.
 format_link_file() {
     printf '%s\n' '[Match]' "$2" 'Type=ether' '' '[Link]' "Name=$1" 'AlternativeNamesPolicy=database onboard slot path'
+}
+
+# is_pvegen_medium DIRECTORY: returns whether "pvegen medium" has completed a release in it.
+is_pvegen_medium() {
+    [ -n "$(list_medium_releases "$1")" ]
+}
+
+# list_medium_releases DIRECTORY: prints the complete releases. The source file of each is written last.
+list_medium_releases() {
+    for medium_marker in "$1"/*/pvegen-medium; do
+        release_folder=${medium_marker%/*}
+        case ${release_folder##*/} in *[!a-z]*) continue ;; *) ;; esac
+        if [ -f "$release_folder/update.list" ] && [ ! -L "$release_folder" ]; then echo "${release_folder##*/}"; fi
+    done
 }
 
 # find_private_folder DIRECTORY APT-OUTPUT: prints the folder that hides a medium from the user _apt, or fails. APT
