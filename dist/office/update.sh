@@ -3239,9 +3239,11 @@ describe_ceph_upgrade() {
     if [ "$new_ceph" -lt "$old_ceph" ]; then
         say "error the update would downgrade Ceph from $old_ceph to $new_ceph. Enable a repository with Ceph $old_ceph"
     elif [ $((new_ceph - old_ceph)) -gt 2 ]; then
-        say "error Ceph would not start after an upgrade from $old_ceph to $new_ceph. First upgrade it to $((old_ceph + 2))"
+        ceph_advice="First upgrade it to $((old_ceph + 2))"
+        say "error Ceph would not start after an upgrade from $old_ceph to $new_ceph. $ceph_advice"
     elif [ $((new_ceph - ${required_ceph:-$old_ceph})) -gt 2 ]; then
-        say "error Ceph $new_ceph would not start, as the upgrade to $old_ceph is unfinished. Run: ceph osd require-osd-release NAME"
+        ceph_advice='Run: ceph osd require-osd-release NAME'
+        say "error Ceph $new_ceph would not start, as the upgrade to $old_ceph is unfinished. $ceph_advice"
     else
         say "notice this upgrades Ceph from $old_ceph to $new_ceph"
     fi

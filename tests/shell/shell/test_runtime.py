@@ -126,7 +126,7 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
     files = "".join(f'[[file]]\npath = "/etc/{name}.d/a"\ncontent = ""\n' for name in ("ssh/sshd_config", "sudoers"))
     files += '[[file]]\npath = "/etc/relay"\nsecret = true\n[[file]]\npath = "/etc/job"\nabsent = true\n'
     files += '[firewall]\nmanagement = ["10.0.0.0/24"]\n'
-    files += '[[user]]\nname = "ben@pve"\ngroups = ["existing"]\n'
+    files += '[[user]]\nname = "ben@pve"\ngroups = ["existing"]\n[[user]]\nname = "carl@pam"\n'
     options = '[[node.osd]]\ndev = "/dev/disk/by-id/ata-A"\nencrypted = true\ndb_dev = "/dev/disk/by-id/ata-B"\n[ceph]\nnetwork = "10.0.0.0/24"\nmonitors = ["pve1"]\n'
     options += "[ceph.config]\nosd = { osd_max_scrubs = 2 }\n"
     options += '[[ceph.pool]]\nname = "archive"\nerasure_coding = { k = 2, m = 2 }\n'
@@ -159,8 +159,8 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
             defined = {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
             for chapter in script.chapters:
-                # Without network code, the firewall brings the awk functions for addresses itself.
-                is_own_awk = chapter.name == "firewall" and "awk_addresses=" not in script.runtime.text
+                # Without network code, this chapter brings the awk functions for addresses itself.
+                is_own_awk = chapter.name == "bridge-filter" and "awk_addresses=" not in script.runtime.text
                 texts.setdefault((chapter.name, is_own_awk), set()).add(chapter.text)
                 called = {
                     name
@@ -205,6 +205,7 @@ def test_every_runtime_function_is_called_somewhere() -> None:
     # format_change calls describe_FUNCTION for the state-changing FUNCTION.
     words.update(f"describe_{name}" for name in defined)
     words.update(["want_state", "need_not_disabled"])  # for the script of a [[step]], and for replaced snippets
+    words.update(["call_lacks_packages"])  # main calls call_COMMAND
     # undo_whole_step calls undo_STEP.
     words.update(f"undo_{layout.get_stem(path)}" for path in layout.list_shell_files("step"))
     # The guard calls the functions of each condition by its name.
