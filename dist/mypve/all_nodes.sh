@@ -367,7 +367,11 @@ find_members() {
         refuse "pve-cluster is not running on $here." "$(advise_own_script)"
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
-    if [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
+    # After a boot, pmxcfs names no cluster until it has connected to corosync.
+    if [ -n "$is_cluster" ] && [ -z "$running_cluster" ] && is_update_unfinished; then
+        refuse "pve-cluster on $here has not connected to corosync. Try again in a minute." \
+            'If that does not help, see: journalctl -b -u pve-cluster -u corosync'
+    elif [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
         is_other_site=${running_cluster:+yes}
         refuse "$here is not a member of the cluster $cluster." "$(advise_own_script)"
     elif [ -z "$is_cluster" ] && [ "$here" != "$first_node" ]; then
