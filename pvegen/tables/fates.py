@@ -1,4 +1,4 @@
-"""What happens on the nodes to something that is deleted from the description: its fate.
+"""The effect on the nodes for something that is deleted from the description: its fate.
 
 A host table, such as [[file]], configures a node's operating system. A plan is the list of changes that the user
 confirms before an apply. "Format 3" is a description with the line `format = 3`, which selects the current rules.

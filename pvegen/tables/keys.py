@@ -24,7 +24,7 @@ Stage = Literal["apt", "packages", "joined", "host", "cluster", "last"]
 
 
 class Deletion(NamedTuple):
-    """What happens on the nodes when a key is deleted. It also holds for the key of the same name in [[node]].
+    """The effect on the nodes when a key is deleted. It also holds for the key of the same name in [[node]].
 
     - `key`: a dotted path, such as "ssh.root_keys". A longer path makes an exception from a shorter one. The entries of
       an array of tables are identified by the key that their class names in `ID_KEY`, or else by `name`.
