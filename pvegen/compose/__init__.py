@@ -52,12 +52,14 @@ def _plan_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     # Before pve-cluster 5.0-16, which includes every release with corosync 2, merely starting pve-cluster sets
     # PermitRootLogin (PVE/CLI/pvecm.pm, updatecerts). In later releases, creating or joining a cluster does.
     if view.is_cluster or target.pve["corosync"] == 2 or view.description.ssh.root_login != "keep":
-        steps.append(Step("root-login", "root_login", membership.plan_ssh_root_login_step(view, target)))
+        steps.append(
+            Step(name="root-login", snippet="root_login", values=membership.plan_ssh_root_login_step(view, target))
+        )
     if target.rrdcached["sysconfig"]:
-        steps.append(Step("rrdcached", "rrdcached", dict(target.rrdcached)))
+        steps.append(Step(name="rrdcached", snippet="rrdcached", values=dict(target.rrdcached)))
     if target.corosync["stub"]:  # the corosync package installs an example corosync.conf
-        steps.append(Step("stub", "stub", {}))
-    steps.append(Step("services", "services", host.plan_systemd_services_step(view, target, node)))
+        steps.append(Step(name="stub", snippet="stub", values={}))
+    steps.append(Step(name="services", snippet="services", values=host.plan_systemd_services_step(view, target, node)))
 
     if view.is_cluster:
         # This follows the services step, because root's authorized_keys may be a link into /etc/pve.

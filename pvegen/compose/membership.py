@@ -33,7 +33,7 @@ def plan_ssh_config_step(target: Target) -> Step:
         "unit": target.ssh["unit"],
         "environment": target.ssh["environment"],
     }
-    return Step("ssh", "ssh", values)
+    return Step(name="ssh", snippet="ssh", values=values)
 
 
 def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
@@ -48,7 +48,7 @@ def plan_ssh_trust(view: View, target: Target, node: NodeView) -> Step:
         "host_keys": "".join(host_keys),
         "missing": " ".join(lacking_keys),
     }
-    return Step("trust", "trust", values)
+    return Step(name="trust", snippet="trust", values=values)
 
 
 def _format_known_hosts_line(node: NodeView, key: str) -> str:
@@ -96,7 +96,7 @@ def plan_cluster_creation(view: View, target: Target, node: NodeView) -> Step:
         "coefficient": coefficient,
         **_plan_common_membership_values(view, target, node),
     }
-    return Step("create", "create", values)
+    return Step(name="create", snippet="create", values=values)
 
 
 def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
@@ -115,7 +115,7 @@ def plan_cluster_join(view: View, target: Target, node: NodeView) -> Step:
         "storages": " ".join(storage.id for storage in view.description.storage if storage.id in INSTALLER_STORAGES),
         **_plan_common_membership_values(view, target, node),
     }
-    return Step("join", "join", values)
+    return Step(name="join", snippet="join", values=values)
 
 
 def _plan_common_membership_values(view: View, target: Target, node: NodeView) -> dict[str, Any]:

@@ -36,7 +36,7 @@ def replace_step_macs_with_nic_placeholders(node: NodeView, step: Step) -> Step:
     values["macs"] = [{"digits": mac.replace(":", ""), "address": mac} for mac in macs]
     # The step's title keeps the name from the description.
     values["carrier"] = node.main.name
-    return Step(step.name, step.snippet, values)
+    return Step(name=step.name, snippet=step.snippet, values=values)
 
 
 def plan_network_steps(view: View, target: Target, node: NodeView) -> list[Step]:
@@ -61,7 +61,7 @@ def plan_resolver(view: View) -> Step:
         "search": " ".join(description.network.search),
         "domain": description.cluster.domain,
     }
-    return Step("resolver", "resolver", values)
+    return Step(name="resolver", snippet="resolver", values=values)
 
 
 def plan_existing_address_check(target: Target, node: NodeView) -> Step:
@@ -77,7 +77,11 @@ def plan_existing_address_check(target: Target, node: NodeView) -> Step:
     # The step that configures interfaces enables the network service itself.
     # "rivals" are the units of other network managers, such as NetworkManager.
     units = [] if node.managed_interfaces else [*target.network["boot_units"], *target.network["rivals"]]
-    return Step("address", "address", {"address": str(main.address), "addresses": addresses, "boot_units": units})
+    return Step(
+        name="address",
+        snippet="address",
+        values={"address": str(main.address), "addresses": addresses, "boot_units": units},
+    )
 
 
 def list_main_nics(node: NodeView) -> list[str]:
@@ -93,8 +97,12 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
     # The templates differ only in their title: the node's address is on a bridge, on another interface, or not managed.
     title_kind = {"bridge": "bridge", EXISTING: "additional"}.get(node.main.kind, "address")
     if target.network["manager"] == "etcnet":
-        return Step("bridge", f"{title_kind}_etcnet", values | _plan_etcnet_values(view, target, managed))
-    return Step("bridge", f"{title_kind}_ifupdown2", values | _plan_ifupdown_values(view, target, managed))
+        return Step(
+            name="bridge", snippet=f"{title_kind}_etcnet", values=values | _plan_etcnet_values(view, target, managed)
+        )
+    return Step(
+        name="bridge", snippet=f"{title_kind}_ifupdown2", values=values | _plan_ifupdown_values(view, target, managed)
+    )
 
 
 def _plan_interface_values(target: Target, node: NodeView) -> dict[str, Any]:
@@ -247,9 +255,9 @@ def _list_required_ifupdown_features(interface: Interface) -> list[str]:
 def plan_etcnet_to_interfaces_copy(view: View, target: Target, node: NodeView) -> Step:
     """Return the script step that copies ALT Linux's etcnet settings to /etc/network/interfaces for old Proxmox VE."""
     return Step(
-        "mirror",
-        "mirror",
-        {
+        name="mirror",
+        snippet="mirror",
+        values={
             "bridge": node.main.name,
             "package": target.network["mirror_package"],
             "before": target.network["mirror_interfaces_before"],

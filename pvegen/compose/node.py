@@ -44,7 +44,7 @@ def plan_host_checks(view: View, target: Target, node: NodeView) -> Step:
         "lists_objects": node is view.nodes[0],
         "described_objects": list_described_object_lines(view) if node is view.nodes[0] else [],
     }
-    return Step("host", "host", values)
+    return Step(name="host", snippet="host", values=values)
 
 
 def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
@@ -66,7 +66,7 @@ def plan_time_sync(view: View, target: Target, node: NodeView) -> Step:
         "released_day": released.isoformat(),
     }
     # If the description has no time zone, the node's time zone is left unchanged.
-    return Step("time", "time" if view.description.cluster.timezone else "time_service", values)
+    return Step(name="time", snippet="time" if view.description.cluster.timezone else "time_service", values=values)
 
 
 def _get_chrony_unit(target: Target) -> str:
@@ -133,7 +133,7 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
         "names": " ".join(f"{member.name} {member.fqdn}" for member in with_address),
         "unknown": [{"name": member.name, "fqdn": member.fqdn} for member in view.nodes if not member.host],
     }
-    return Step("names", "names", values)
+    return Step(name="names", snippet="names", values=values)
 
 
 def plan_systemd_services_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:
@@ -151,7 +151,7 @@ def plan_pve_manager_step(view: View, target: Target, node: NodeView) -> Step:
         "address": node.host_address or node.name,
         "others": len(view.nodes) - 1,
     }
-    return Step("manager", "manager", values)
+    return Step(name="manager", snippet="manager", values=values)
 
 
 def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
@@ -164,7 +164,7 @@ def plan_health_step(view: View, target: Target, node: NodeView) -> Step:
         "chrony_unit": _get_chrony_unit(target),
         "time_role": _get_time_role(view, node),
     }
-    return Step("health", "health", values)
+    return Step(name="health", snippet="health", values=values)
 
 
 def _get_time_role(view: View, node: NodeView) -> str:

@@ -33,20 +33,23 @@ OPTIONS: dict[str, Option] = {
     "http_proxy": Option("http_proxy"),
     "mac_prefix": Option("mac_prefix"),
     "max_workers": Option("max_workers"),
-    "migration_network": Option("migration", "network"),
-    "migration_type": Option("migration", "type"),
-    "ha_shutdown_policy": Option("ha", "shutdown_policy", "5.4"),
-    "crs_ha": Option("crs", "ha", "7.3"),
-    "crs_ha_rebalance_on_start": Option("crs", "ha-rebalance-on-start", "7.4"),
-    "crs_ha_auto_rebalance": Option("crs", "ha-auto-rebalance", "9.2"),
-    "crs_ha_auto_rebalance_threshold": Option("crs", "ha-auto-rebalance-threshold", "9.2"),
-    "crs_ha_auto_rebalance_method": Option("crs", "ha-auto-rebalance-method", "9.2"),
-    "crs_ha_auto_rebalance_hold_duration": Option("crs", "ha-auto-rebalance-hold-duration", "9.2"),
-    "crs_ha_auto_rebalance_margin": Option("crs", "ha-auto-rebalance-margin", "9.2"),
-    "next_id_lower": Option("next-id", "lower", "7.2"),
-    "next_id_upper": Option("next-id", "upper", "7.2"),
-    "description": Option("description", "", "7.1"),
-    **{key: Option(option.name, option.part, option.since) for key, option in load_options()["datacenter"].items()},
+    "migration_network": Option("migration", part="network"),
+    "migration_type": Option("migration", part="type"),
+    "ha_shutdown_policy": Option("ha", part="shutdown_policy", since="5.4"),
+    "crs_ha": Option("crs", part="ha", since="7.3"),
+    "crs_ha_rebalance_on_start": Option("crs", part="ha-rebalance-on-start", since="7.4"),
+    "crs_ha_auto_rebalance": Option("crs", part="ha-auto-rebalance", since="9.2"),
+    "crs_ha_auto_rebalance_threshold": Option("crs", part="ha-auto-rebalance-threshold", since="9.2"),
+    "crs_ha_auto_rebalance_method": Option("crs", part="ha-auto-rebalance-method", since="9.2"),
+    "crs_ha_auto_rebalance_hold_duration": Option("crs", part="ha-auto-rebalance-hold-duration", since="9.2"),
+    "crs_ha_auto_rebalance_margin": Option("crs", part="ha-auto-rebalance-margin", since="9.2"),
+    "next_id_lower": Option("next-id", part="lower", since="7.2"),
+    "next_id_upper": Option("next-id", part="upper", since="7.2"),
+    "description": Option("description", since="7.1"),
+    **{
+        key: Option(option.name, part=option.part, since=option.since)
+        for key, option in load_options()["datacenter"].items()
+    },
 }
 
 # The upstream languages. ALT patches Proxmox VE and may support more.

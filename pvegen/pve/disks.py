@@ -36,7 +36,9 @@ RESERVED_NAMES = {
 
 # Names in /dev/disk/by-id that contain a worldwide ID, or a model and a serial number (60-persistent-storage.rules of
 # udev, and the rules of sg3-utils and multipath-tools). The 2, 3 or 8 of a SCSI ID is the type of its designator.
-_WORLDWIDE_NAME = re.compile(r"(?:wwn-(?:0x|eui\.)|nvme-eui\.|(?:scsi|dm-uuid-mpath|dm-name)-[23])([0-9a-f]{16,})")
+_WORLDWIDE_NAME = re.compile(
+    r"(?:wwn-(?:0x|eui\.)|nvme-eui\.|(?:scsi|dm-uuid-mpath|dm-name)-[23])(?P<id>[0-9a-f]{16,})"
+)
 # The pattern above matches "wwn-0x5000c500a1b2c3d4", and the one below "ata-ST4000NM0035_ZC1AB3EF".
 _SERIAL_NAME = re.compile(r"wwn-.+|nvme-uuid\..+|scsi-8.+|(?:ata-|nvme-|scsi-[1S]).+_.+")
 # Hypervisors number the disks of each VM in the same way.
@@ -67,12 +69,12 @@ def identify_disk(path: str) -> DiskIdentity:
     """Returns the identity of a device in /dev/disk. Names that contain the same worldwide ID get the same one."""
     match = re.fullmatch(r"(.*?)(?:-part([0-9]+))?", path.removeprefix("/dev/disk/by-id/"), re.DOTALL)
     assert match
-    name, partition = match[1], match[2] or ""
+    name, partition = match.groups(default="")
     if worldwide := _WORLDWIDE_NAME.fullmatch(name):
-        return DiskIdentity(worldwide[1], partition, True)
+        return DiskIdentity(worldwide["id"], partition, is_unique=True)
     is_unique = bool(_SERIAL_NAME.fullmatch(name)) and not _VIRTUAL_MODEL.search(name)
     # The first namespace of an NVMe disk has a second name that ends with its number.
-    return DiskIdentity(name.removesuffix("_1") if name.startswith("nvme-") else name, partition, is_unique)
+    return DiskIdentity(name.removesuffix("_1") if name.startswith("nvme-") else name, partition, is_unique=is_unique)
 
 
 class PoolStorage(NamedTuple):

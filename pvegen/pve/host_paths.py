@@ -12,7 +12,7 @@ from pvegen.support.cache import parse_toml_cached
 from pvegen.support.table_files import list_table_files
 
 # Finds "ssh.service" in /etc/systemd/system/ssh.service and in /etc/systemd/system/ssh.service.d/override.conf.
-_UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/([^/]+?)(?:\.d)?(?:/.*)?")
+_UNIT_PATH = re.compile(r"(?:/etc|/usr/local/lib)/systemd/system(?:\.control)?/(?P<unit>[^/]+?)(?:\.d)?(?:/.*)?")
 
 
 class Reservation(NamedTuple):
@@ -55,7 +55,7 @@ def is_system_directory(path: str) -> bool:
 def get_configured_unit(path: str) -> str:
     """Return the name of the systemd unit for a unit file or a drop-in, such as "ssh.service", or else ""."""
     found = _UNIT_PATH.fullmatch(path)
-    return found[1] if found else ""
+    return found["unit"] if found else ""
 
 
 def get_validating_program(path: str) -> str:

@@ -45,15 +45,22 @@ ACCESS_KINDS = ("user", "token", "member", "acl")
 """The kinds of objects that give access. One that is no longer described is reported until it is gone."""
 
 HOST_KINDS = {
-    "account": RemovalKind("account", "account", "account/", "/etc/passwd", command="", form="NAME"),
+    "account": RemovalKind(
+        name="account", table="account", prefix="account/", file="/etc/passwd", command="", form="NAME"
+    ),
     "ssh.root_keys": RemovalKind(
-        "root-key", "ssh.root_keys", "root-key/", "priv/authorized_keys", command="", form="KEY"
+        name="root-key", table="ssh.root_keys", prefix="root-key/", file="priv/authorized_keys", command="", form="KEY"
     ),
 }
 """The host tables that can be exclusive. They are no objects of Proxmox VE, and their own steps remove them."""
 
 MEMBERSHIP = RemovalKind(
-    "member", "group", "member/", "user.cfg", "pveum usermod {user} --groups <GROUPS>", "GROUP:USER@REALM"
+    name="member",
+    table="group",
+    prefix="member/",
+    file="user.cfg",
+    command="pveum usermod {user} --groups <GROUPS>",
+    form="GROUP:USER@REALM",
 )
 """A user's membership in a group. Proxmox VE can only set all groups of a user (update_user in PVE::API2::User), so the
 node fills in the remaining ones."""
@@ -139,7 +146,7 @@ def _build_removal_kind(name: str, stated: dict[str, Any]) -> RemovalKind:
         }
     values |= stated
     values["built_in"] = tuple(values["built_in"])
-    return RemovalKind(name, **values)
+    return RemovalKind(name=name, **values)
 
 
 def list_exclusive_tables() -> list[str]:

@@ -194,10 +194,10 @@ MOUNTED_TYPES = ("nfs", "cifs", "cephfs")
 
 # The files that can be downloaded, by their extension (download_url in PVE::API2::Storage::Status).
 DOWNLOADS = {
-    **dict.fromkeys((".iso", ".img"), DownloadKind("iso", DOWNLOADS_SINCE)),
-    **dict.fromkeys((".tar.gz", ".tar.xz", ".tar.zst"), DownloadKind("vztmpl", DOWNLOADS_SINCE)),
-    ".ova": DownloadKind("import", "8.3"),
-    **dict.fromkeys((".qcow2", ".raw", ".vmdk"), DownloadKind("import", "8.4")),
+    **dict.fromkeys((".iso", ".img"), DownloadKind(content="iso", since=DOWNLOADS_SINCE)),
+    **dict.fromkeys((".tar.gz", ".tar.xz", ".tar.zst"), DownloadKind(content="vztmpl", since=DOWNLOADS_SINCE)),
+    ".ova": DownloadKind(content="import", since="8.3"),
+    **dict.fromkeys((".qcow2", ".raw", ".vmdk"), DownloadKind(content="import", since="8.4")),
 }
 
 # The default ports of the types that have one server.

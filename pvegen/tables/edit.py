@@ -48,6 +48,11 @@ class Edit(NamedTuple):
     old: Side
     new: Side
 
+    @property
+    def entry_index(self) -> int:
+        """The position of the edited entry in a top-level array of tables: 0 for the first [[backup]]."""
+        return int(self.path[1])
+
     def list_keys(self) -> list[Key]:
         """Returns the declaration of the edited key, followed by those of the tables around it."""
         keys: list[Key] = []

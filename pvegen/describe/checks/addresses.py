@@ -258,7 +258,7 @@ def _check_time_servers(context: CheckContext) -> None:
         and not servers
         and context.is_valid(("time", "servers"))
     ):
-        context.report("disable_other_servers_without_servers", ("time", "disable_other_servers"), "key")
+        context.report("disable_other_servers_without_servers", ("time", "disable_other_servers"), underline="key")
 
     reserved = _collect_reserved_addresses(context) if servers else {}
     for number, server in enumerate(servers):

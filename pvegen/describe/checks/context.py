@@ -61,19 +61,18 @@ class CheckContext:
         """The description as written, without derived values."""
         return self.view.description
 
-    def report(self, error_name: str, path: Path, part: str = "value", **facts: Any) -> None:
+    def report(self, error_name: str, path: Path, *, underline: str = "value", **facts: Any) -> None:
         """Record an error or warning for the description key at `path`.
 
         Each error is recorded only once per path, because all nodes share the keys of [network]. `facts` fill the
-        placeholders of the message; the `target` placeholder is filled automatically. `part` says what to underline:
-        "key" or "value".
+        placeholders of the message; the `target` placeholder is filled automatically. `underline` is "key" or "value".
         """
         if (error_name, path) not in self._reported:
             self._reported.add((error_name, path))
             facts |= {name: _spell_keys(facts[name]) for name in ("key", "keys", "takes") if name in facts}
             if self.target is not None:
                 facts.setdefault("target", self.target.name)
-            self.diagnostics.append(Diagnostic(error_name, self._source, path, part, None, facts))
+            self.diagnostics.append(Diagnostic(error_name, self._source, path, part=underline, facts=facts))
 
     def report_undescribed_object(self, path: Path, table: str, name: str) -> None:
         """Report a reference to an object that the description does not define.

@@ -57,7 +57,7 @@ def _check_members_to_join_through(context: CheckContext) -> None:
         if member is None or not context.is_valid(path):
             continue
         if node.creates:
-            context.report("first_node_joins", path, "key", value=node.name)
+            context.report("first_node_joins", path, underline="key", value=node.name)
         elif member.lower() == node.name.lower():
             context.report("node_joins_itself", path, value=node.name)
         elif member not in by_name and all(other is node for other in unnamed):
@@ -131,8 +131,8 @@ def _check_standalone_node(context: CheckContext, node: NodeView) -> None:
     """Warn about cluster settings in a description with a single node."""
     for key in ("nodeid", "votes", "ssh_user_key", "ssh_host_keys", "fingerprint"):
         if getattr(node.node, key) not in (None, ()) and context.is_valid((*node.path, key)):
-            context.report("cluster_key_on_single_node", (*node.path, key), "key", key=key)
+            context.report("cluster_key_on_single_node", (*node.path, key), underline="key", key=key)
     if context.description.link:
-        context.report("cluster_key_on_single_node", ("link",), "key", key="link")
+        context.report("cluster_key_on_single_node", ("link",), underline="key", key="link")
     if context.description.qdevice.address is not None and context.is_valid(("qdevice",)):
-        context.report("cluster_key_on_single_node", ("qdevice", "address"), "key", key="qdevice.address")
+        context.report("cluster_key_on_single_node", ("qdevice", "address"), underline="key", key="qdevice.address")

@@ -27,7 +27,7 @@ def _check_option(context: CheckContext, here: Path, table: Any, key: str, optio
     path, value = (*here, key), getattr(table, key)
     missing = [other for other in option.needs if getattr(table, other) is None and context.is_valid((*here, other))]
     if missing and value is not False:
-        context.report("key_requires_other_key", path, "key", key=key, keys=missing)
+        context.report("key_requires_other_key", path, underline="key", key=key, keys=missing)
     if value in option.only and table.type in option.types and table.type not in option.only[value]:
         context.report("value_of_other_storage_type", path, value=value, type=table.type, types=option.only[value])
     if option.kind == "storage" and context.is_valid(("storage",)):

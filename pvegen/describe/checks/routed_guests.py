@@ -46,7 +46,9 @@ def _check_main_address_interface(context: CheckContext, node: NodeView) -> None
     if base.kind != "bridge":
         for key in ("ports", "vlan_aware", "vlans", "bridge_name"):
             if getattr(node.node, key) not in (None, ()):
-                context.report("main_bridge_key_without_main_bridge", (*node.path, key), "key", key=key, nic=base.name)
+                context.report(
+                    "main_bridge_key_without_main_bridge", (*node.path, key), underline="key", key=key, nic=base.name
+                )
 
 
 def _get_interface_table(context: CheckContext, interface: Interface) -> object:
@@ -69,11 +71,11 @@ def _check_routed_bridge(context: CheckContext, node: NodeView, bridge: Interfac
         context.report(
             "bridge_masqueraded_and_routed",
             context.locate_interface_key(node, bridge, "routed"),
-            "key",
+            underline="key",
             value=bridge.name,
         )
     if bridge.address is None and (bridge.masquerade or bridge.address6 is None):
-        context.report("routed_bridge_without_address", path, "key", value=bridge.name, key=key)
+        context.report("routed_bridge_without_address", path, underline="key", value=bridge.name, key=key)
     if bridge.lowers:
         context.report(
             "routed_bridge_with_port",

@@ -41,7 +41,7 @@ def _check_join_method(context: CheckContext) -> None:
     for node in context.view.nodes:
         here: Path = (*node.path, "fingerprint")
         if node.node.fingerprint is not None and context.is_valid(here):
-            context.report("unused_fingerprint", here, "key")
+            context.report("unused_fingerprint", here, underline="key")
             return
 
 

@@ -19,7 +19,7 @@ class Key(NamedTuple):
     - `kind`: its value type: a Kind, ListOf, MapOf or subclass of Table. With `many`, an array of such tables.
     - `default`: the value if the key is omitted, or REQUIRED.
     - `doc`: the key's text in the reference manual.
-    - `lands`: the file or command on the node in which the value ends up.
+    - `lands`: the file or command on the node in which the value ends up, declared as `applied_to`.
     - `example`: an example value in TOML syntax.
     - `derived`: for the reference manual, what happens if the key is omitted and has no default value.
     - `is_unmanaged_if_omitted`: whether omitting the key leaves the node's current setting unchanged.
@@ -57,7 +57,7 @@ class Table:
     FILE: ClassVar[str] = ""
     """For the manual, the file that stores the table's values, such as "`/etc/pve/user.cfg`: ".
 
-    A key's `lands` then gives only the option's name in that file, or is empty if the key has the same name.
+    A key's `applied_to` then gives only the option's name in that file, or is empty if the key has the same name.
     """
     ALONE: ClassVar[dict[str, Any]] = {}
     """The values that the header alone implies, such as {"every": "daily"} for [watch]. Explicit keys override them."""
@@ -113,9 +113,9 @@ class Table:
 def declare_toml_key(
     kind: Kind | ListOf | MapOf,
     doc: str,
-    lands: str,
-    example: str,
     *,
+    applied_to: str,
+    example: str,
     default: Any = REQUIRED,
     derived: str = "",
     unmanaged: bool = False,
@@ -127,28 +127,30 @@ def declare_toml_key(
     """
     if unmanaged:
         derived = f"{UNMANAGED}; {derived}" if derived else UNMANAGED
-    return Key(kind, default, doc, lands, example, derived, False, unmanaged, risk)
+    return Key(kind, default, doc, applied_to, example, derived, is_unmanaged_if_omitted=unmanaged, risk=risk)
 
 
 def declare_optional_key(
     kind: Kind | ListOf,
     doc: str,
-    example: str,
-    lands: str = "",
     *,
+    example: str,
+    applied_to: str = "",
     default: Any = None,
     derived: str = "",
     unmanaged: bool = True,
 ) -> Any:
     """Declare an optional TOML key for an option in a Proxmox VE configuration file, which the table's `FILE` names."""
-    return declare_toml_key(kind, doc, lands, example, default=default, derived=derived, unmanaged=unmanaged)
+    return declare_toml_key(
+        kind, doc, applied_to=applied_to, example=example, default=default, derived=derived, unmanaged=unmanaged
+    )
 
 
 def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds a table."""
-    return Key(kind, REQUIRED if required else None, doc, "", "")
+    return Key(kind, REQUIRED if required else None, doc, lands="", example="")
 
 
 def declare_table_array(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds an array of tables."""
-    return Key(kind, REQUIRED if required else (), doc, "", "", many=True)
+    return Key(kind, REQUIRED if required else (), doc, lands="", example="", many=True)

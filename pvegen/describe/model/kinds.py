@@ -96,6 +96,7 @@ class FrozenMap(Mapping[str, Any]):
 def make_regex_value_type(
     name: str,
     shape: str,
+    *,
     error_name: str,
     max_length: int | None = None,
     make: Callable[[re.Match[str]], Any] = lambda match: match[0],
@@ -130,7 +131,7 @@ def make_enum_value_type(*words: str) -> Kind:
     return Kind("one of " + ", ".join(f'"{w}"' for w in words), "string", parse, {"enum": list(words)})
 
 
-def make_integer_value_type(low: int, high: int, unit: str = "", error_name: str = "number_out_of_range") -> Kind:
+def make_integer_value_type(low: int, high: int, *, unit: str = "", error_name: str = "number_out_of_range") -> Kind:
     """Return a value type that accepts integers from `low` to `high`, inclusive."""
 
     def parse(value: int) -> int:
@@ -143,31 +144,37 @@ def make_integer_value_type(low: int, high: int, unit: str = "", error_name: str
 
 
 BOOLEAN = Kind("boolean", "boolean", lambda value: value, {"type": "boolean"})
-WARNING_CODE = make_regex_value_type("warning code", "PVE9[0-9]{2}", "invalid_warning_code")
+WARNING_CODE = make_regex_value_type("warning code", "PVE9[0-9]{2}", error_name="invalid_warning_code")
 
 # A DNS label, at most 63 characters long (RFC 1035).
 _LABEL = "[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
 # The pve-node format in PVE::JSONSchema. A cluster name has at most 15 characters, and a node name at most 63.
-CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, "invalid_cluster_name", 15)
-NODE_NAME = make_regex_value_type("node name", _LABEL, "invalid_node_name", 63)
+CLUSTER_NAME = make_regex_value_type("cluster name", _LABEL, error_name="invalid_cluster_name", max_length=15)
+NODE_NAME = make_regex_value_type("node name", _LABEL, error_name="invalid_node_name", max_length=63)
 # The limit leaves room for a node name and a dot within the 253 characters of a DNS name.
-DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", "invalid_domain", 189)
-TARGET = make_regex_value_type("target", target_facts.NAME_PATTERN, "invalid_target_name", target_facts.MAX_NAME_LENGTH)
+DOMAIN = make_regex_value_type("DNS domain", rf"{_LABEL}(?:\.{_LABEL})*", error_name="invalid_domain", max_length=189)
+TARGET = make_regex_value_type(
+    "target", target_facts.NAME_PATTERN, error_name="invalid_target_name", max_length=target_facts.MAX_NAME_LENGTH
+)
 
 # IFNAMSIZ allows 15 characters. Proxmox VE requires a letter followed by letters, digits and underscores, and allows a
 # dot only before a VLAN ID.
 _INTERFACE = "[A-Za-z][A-Za-z0-9_]*(?:[.][0-9]+)?"
-BOND = make_regex_value_type("bond name", "bond[0-9]{1,4}", "invalid_bond_name", 8)
+BOND = make_regex_value_type("bond name", "bond[0-9]{1,4}", error_name="invalid_bond_name", max_length=8)
 # BridgeName in the web interface since Proxmox VE 8.2. checks/target_support.py applies the older rule.
-BRIDGE = make_regex_value_type("bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", "invalid_bridge_name", 10)
-VLAN_NAME = make_regex_value_type("VLAN interface name", _INTERFACE, "invalid_interface_name", 15)
+BRIDGE = make_regex_value_type(
+    "bridge name", "[A-Za-z][A-Za-z0-9_]{1,9}", error_name="invalid_bridge_name", max_length=10
+)
+VLAN_NAME = make_regex_value_type("VLAN interface name", _INTERFACE, error_name="invalid_interface_name", max_length=15)
 VLAN_ID = make_integer_value_type(1, 4094, error_name="invalid_vlan_id")
 # The VLANs that a VLAN-aware bridge allows by default in Proxmox VE.
 ALL_VLANS = "2-4094"
 _ID = "(?:0|[1-9][0-9]{0,3})"
-VLAN_RANGES = make_regex_value_type("VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", "invalid_vlan_list", 200)
-MTU = make_integer_value_type(1280, 9216, "bytes", error_name="mtu_out_of_range")
+VLAN_RANGES = make_regex_value_type(
+    "VLAN ids", f"{_ID}(?:-{_ID})?(?: {_ID}(?:-{_ID})?)*", error_name="invalid_vlan_list", max_length=200
+)
+MTU = make_integer_value_type(1280, 9216, unit="bytes", error_name="mtu_out_of_range")
 
 _PAIR = "[0-9A-Fa-f]{2}"
 _MAC = f"{_PAIR}(?:[:-]{_PAIR}){{5}}"
@@ -204,21 +211,24 @@ NIC = Kind(
 )
 # The content of /etc/machine-id (machine-id(5)).
 MACHINE_ID = make_regex_value_type(
-    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", "invalid_machine_id", make=lambda match: match[0].lower()
+    "machine id", "(?!0+$)[0-9A-Fa-f]{32}", error_name="invalid_machine_id", make=lambda match: match[0].lower()
 )
 
 SSH_PUBLIC_KEY = make_regex_value_type(
     "ssh public key",
     r"(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-nistp(?:256|384|521)) [A-Za-z0-9+/]{40,}={0,3}(?: [A-Za-z0-9._@+-]{1,100})?",
-    "invalid_node_ssh_key",
+    error_name="invalid_node_ssh_key",
 )
 
 # A certificate fingerprint as openssl prints it, converted to upper case because pvecm compares it that way.
 FINGERPRINT = make_regex_value_type(
-    "SHA-256 fingerprint", f"{_PAIR}(?::{_PAIR}){{31}}", "invalid_fingerprint", make=lambda match: match[0].upper()
+    "SHA-256 fingerprint",
+    f"{_PAIR}(?::{_PAIR}){{31}}",
+    error_name="invalid_fingerprint",
+    make=lambda match: match[0].upper(),
 )
 TIMEZONE = make_regex_value_type(
-    "time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", "invalid_time_zone_name", 64
+    "time zone", r"[A-Za-z][A-Za-z0-9_+-]*(?:/[A-Za-z0-9_+-]+){0,2}", error_name="invalid_time_zone_name", max_length=64
 )
 
 
@@ -266,9 +276,10 @@ def _parse_address_with_netmask(value: str) -> ipaddress.IPv4Interface | None:
 
     Examples are "10.0.0.1/255.255.255.0", "10.0.0.1 netmask 255.255.255.0" and "10.0.0.1 /24".
     """
-    match = re.fullmatch(r"([0-9.]+)(?:\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?)/?([0-9.]+)", value)
+    separator = r"\s*[/,;]\s*|\s+(?:(?:net)?mask\s+)?"
+    match = re.fullmatch(f"(?P<address>[0-9.]+)(?:{separator})/?(?P<mask>[0-9.]+)", value)
     try:
-        return ipaddress.IPv4Interface(f"{match[1]}/{match[2]}") if match else None
+        return ipaddress.IPv4Interface(f"{match['address']}/{match['mask']}") if match else None
     except ValueError:
         return None
 

@@ -31,25 +31,34 @@ from pvegen.support.ip_types import IPNetwork
 _ID = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]"
 
 # pve-storage-id in PVE::JSONSchema: at least two characters.
-STORAGE_ID = make_regex_value_type("storage id", _ID, "invalid_storage_id", 100)
+STORAGE_ID = make_regex_value_type("storage id", _ID, error_name="invalid_storage_id", max_length=100)
 # The paths that PVE::Storage::DirPlugin accepts, without the trailing slashes that it would strip.
 STORAGE_PATH = make_regex_value_type(
-    "absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", "invalid_storage_path", 200
+    "absolute path", r"(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.@-]+)+", error_name="invalid_storage_path", max_length=200
 )
 # Names of pools, accounts and similar: one word without characters that are special to any program.
-WORD = make_regex_value_type("word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", "value_not_single_word", 200)
+WORD = make_regex_value_type(
+    "word", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,-]*", error_name="value_not_single_word", max_length=200
+)
 # PVE::Storage::Plugin, parse_lvm_name; pve_verify_configid of PVE::JSONSchema: two characters at least.
 LVM_NAME = make_regex_value_type(
-    "name of a volume group or thin pool", "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]", "invalid_lvm_name", 127
+    "name of a volume group or thin pool",
+    "[A-Za-z0-9][A-Za-z0-9_.-]*[A-Za-z0-9]",
+    error_name="invalid_lvm_name",
+    max_length=127,
 )
-CONFIG_ID = make_regex_value_type("Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", "invalid_object_id", 50)
+CONFIG_ID = make_regex_value_type(
+    "Proxmox VE ID", "[A-Za-z][A-Za-z0-9_-]+", error_name="invalid_object_id", max_length=50
+)
 # The names of hidden Windows shares end with a dollar sign.
-SHARE = make_regex_value_type("share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", "value_not_single_word", 200)._replace(
-    faults=find_invalid_free_text_characters
-)
+SHARE = make_regex_value_type(
+    "share", "[A-Za-z0-9_/][A-Za-z0-9_./:@!+%=,$-]*", error_name="value_not_single_word", max_length=200
+)._replace(faults=find_invalid_free_text_characters)
 # Jobs have no ID before 7.1, so the stricter rule of later versions is a target check (is_valid_backup_job_id).
-JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", "invalid_object_id", 100)
-_OPTIONS = make_regex_value_type("mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", "value_not_single_word", 400)
+JOB_ID = make_regex_value_type("job ID", "[A-Za-z0-9][A-Za-z0-9_.-]+", error_name="invalid_object_id", max_length=100)
+_OPTIONS = make_regex_value_type(
+    "mount options", "[A-Za-z0-9_][A-Za-z0-9_=.,:/+-]*", error_name="value_not_single_word", max_length=400
+)
 
 
 def _parse_mount_options(value: str) -> str:
@@ -111,29 +120,40 @@ PORTAL = Kind("host name or IP address, with an optional :port", "string", _pars
 _NAME = "[A-Za-z0-9._-]+"
 _REALM = "[A-Za-z][A-Za-z0-9._-]+"
 # pve-realm of PVE::Auth::Plugin, and pve-groupid, pve-roleid of PVE::AccessControl.
-REALM_NAME = make_regex_value_type("realm", _REALM, "invalid_realm_name", 32)
-GROUP_NAME = make_regex_value_type("name of a group or a role", _NAME, "invalid_group_role_or_pool_name", 100)
+REALM_NAME = make_regex_value_type("realm", _REALM, error_name="invalid_realm_name", max_length=32)
+GROUP_NAME = make_regex_value_type(
+    "name of a group or a role", _NAME, error_name="invalid_group_role_or_pool_name", max_length=100
+)
 # verify_poolname: up to three levels.
 POOL_NAME = make_regex_value_type(
-    "pool name, such as web or web/shop", f"{_NAME}(?:/{_NAME}){{0,2}}", "invalid_group_role_or_pool_name", 100
+    "pool name, such as web or web/shop",
+    f"{_NAME}(?:/{_NAME}){{0,2}}",
+    error_name="invalid_group_role_or_pool_name",
+    max_length=100,
 )
 # A user name has at most 64 characters including the realm, and no spaces, ":" or "/". Proxmox VE writes letters
 # outside Latin-1 in one encoding and reads them in another (write_user_config).
 _LOGIN = "[A-Za-z0-9._+À-ÖØ-öø-ÿ-][A-Za-z0-9._+@À-ÖØ-öø-ÿ-]*"
 USER_NAME = make_regex_value_type(
-    "user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", "invalid_user_name", 64
+    "user name with realm, such as ivan@corp", f"{_LOGIN}@{_REALM}", error_name="invalid_user_name", max_length=64
 )._replace(faults=find_invalid_latin1_text_characters)
 # pve-tokenid: two characters at least.
-TOKEN_NAME = make_regex_value_type("name of a token", "[A-Za-z][A-Za-z0-9._-]+", "invalid_token_name", 64)
+TOKEN_NAME = make_regex_value_type(
+    "name of a token", "[A-Za-z][A-Za-z0-9._-]+", error_name="invalid_token_name", max_length=64
+)
 TOKEN_ID = make_regex_value_type(
     "token with its user, such as monitor@pve!prometheus",
     f"{_LOGIN}@{_REALM}![A-Za-z][A-Za-z0-9._-]+",
-    "invalid_token_name",
-    129,
+    error_name="invalid_token_name",
+    max_length=129,
 )._replace(faults=find_invalid_latin1_text_characters)
-RIGHTS_PATH = make_regex_value_type("permission path", "|".join(PATHS), "invalid_permission_path", 200)
+RIGHTS_PATH = make_regex_value_type(
+    "permission path", "|".join(PATHS), error_name="invalid_permission_path", max_length=200
+)
 PRIVILEGE = make_enum_value_type(*sorted(PRIVILEGES))
-MAIL = make_regex_value_type("mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", "value_not_single_word", 254)
+MAIL = make_regex_value_type(
+    "mail address", r"[A-Za-z0-9._%+-]+@[A-Za-z0-9.-]+", error_name="value_not_single_word", max_length=254
+)
 
 
 def _parse_mail_addresses(value: str | list[Any]) -> str:
@@ -154,13 +174,15 @@ MAIL_ADDRESSES = Kind(
 )
 # Values for other programs can contain spaces and commas. Human-readable text can use any alphabet.
 _FREE: dict[str, Any] = {"type": "string", "minLength": 1}
-LINE = make_regex_value_type("printable ASCII text", "[ -~]+", "value_not_single_word", 1000)
+LINE = make_regex_value_type("printable ASCII text", "[ -~]+", error_name="value_not_single_word", max_length=1000)
 # LDAP names and filters can use any alphabet and backslashes, as in cn=Doe\\, Jane.
-DIRECTORY = make_regex_value_type("LDAP name or filter", ".+", "value_not_single_word", 1000)._replace(
-    faults=find_invalid_free_text_characters
-)
+DIRECTORY = make_regex_value_type(
+    "LDAP name or filter", ".+", error_name="value_not_single_word", max_length=1000
+)._replace(faults=find_invalid_free_text_characters)
 # user_attr of PVE::Auth::LDAP.
-ATTRIBUTE = make_regex_value_type("name of an attribute", "[A-Za-z0-9._;-]{2,}", "value_not_single_word", 256)
+ATTRIBUTE = make_regex_value_type(
+    "name of an attribute", "[A-Za-z0-9._;-]{2,}", error_name="value_not_single_word", max_length=256
+)
 TEXT = Kind("text, in any alphabet", "string", lambda value: value, _FREE, free=True)
 
 
@@ -199,7 +221,7 @@ MOMENT = Kind(
 
 def make_formatted_string_type(name: str, shape: str) -> Kind:
     """Return a value type for strings in a fixed format. Its error message shows `name` as the expected format."""
-    return make_regex_value_type(name, shape, "wrong_value_format", form=name)
+    return make_regex_value_type(name, shape, error_name="wrong_value_format", form=name)
 
 
 _NUMBER = "[1-9][0-9]{2,8}"
@@ -212,7 +234,9 @@ NODE_PRIORITY = make_formatted_string_type(
 
 # ------------------------------------------------------------ options and jobs
 
-TIME = make_regex_value_type("time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", "invalid_time_of_day", 5)
+TIME = make_regex_value_type(
+    "time of day, such as 21:00", "(?:[01][0-9]|2[0-3]):[0-5][0-9]", error_name="invalid_time_of_day", max_length=5
+)
 
 
 def _parse_calendar_event(value: str) -> str:
@@ -224,17 +248,22 @@ def _parse_calendar_event(value: str) -> str:
 CALENDAR_EVENT = Kind("calendar event", "string", _parse_calendar_event, {"type": "string", "minLength": 1})
 # pve_verify_mac_prefix in PVE::DataCenterConfig: the first byte must be even (unicast).
 MAC_PREFIX = make_regex_value_type(
-    "MAC address prefix", "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?", "invalid_mac_prefix", 9
+    "MAC address prefix",
+    "[0-9A-Fa-f][02468ACEace](?::[0-9A-Fa-f]{2}){0,2}:?",
+    error_name="invalid_mac_prefix",
+    max_length=9,
 )
 # Credentials are not allowed, because a description must not contain secrets.
-PROXY = make_regex_value_type("HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", "invalid_proxy_url", 200)
+PROXY = make_regex_value_type(
+    "HTTP proxy URL", "http://[A-Za-z0-9.:-]+/?", error_name="invalid_proxy_url", max_length=200
+)
 
 
 def declare_backup_retention_setting(what: str) -> Any:
     """Declare a backup retention setting such as `keep_daily`. `what` is its adjective, such as "daily"."""
     doc = f"The number of {what} backups to keep for each guest. If every count is 0, all backups are kept."
     return declare_optional_key(
-        make_integer_value_type(0, 10000), doc, "7", "`prune-backups`; before PVE 6.3 `maxfiles`"
+        make_integer_value_type(0, 10000), doc, example="7", applied_to="`prune-backups`; before PVE 6.3 `maxfiles`"
     )
 
 
@@ -293,10 +322,12 @@ PORT = Kind(
 CEPH_DISK = make_regex_value_type(
     "persistent disk path",
     "/dev/disk/by-(?:id|path)/(?!\\.{1,2}$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
-    "disk_name_not_persistent",
-    250,
+    error_name="disk_name_not_persistent",
+    max_length=250,
 )
-CEPH_POOL = make_regex_value_type("Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", "value_not_single_word", 100)
+CEPH_POOL = make_regex_value_type(
+    "Ceph pool name", "[A-Za-z0-9][A-Za-z0-9_.-]*", error_name="value_not_single_word", max_length=100
+)
 
 # ------------------------------------------------------------ drift detection
 
@@ -305,16 +336,19 @@ _DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)"
 CALENDAR = make_regex_value_type(
     'schedule, such as "daily" or "Sun 03:00"',
     f"hourly|daily|weekly|(?:{_DAY} )?(?:[01][0-9]|2[0-3]):[0-5][0-9]",
-    "invalid_watch_schedule",
-    20,
+    error_name="invalid_watch_schedule",
+    max_length=20,
 )
 
 # ------------------------------------------------------------ APT repositories
 
-# A URL such as http://mirror.example.org:8080/debian or file:///mnt/debian, without "." or ".." in its path.
-_MIRROR = r"(?:https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?|file://)(?:/(?!\.{1,2}(?:/|$))[A-Za-z0-9_.:+~-]+)*/?"
+_HTTP_SERVER = "https?://[A-Za-z0-9.-]+(?::[0-9]{1,5})?"
+_NOT_DOT_OR_DOT_DOT = r"(?!\.{1,2}(?:/|$))"
+_MIRROR = f"(?:{_HTTP_SERVER}|file://)(?:/{_NOT_DOT_OR_DOT_DOT}[A-Za-z0-9_.:+~-]+)*/?"
 _COMPONENT = "[a-z][a-z0-9-]*"
-CEPH_RELEASE = make_regex_value_type("Ceph release, such as squid", "[a-z]{3,20}", "invalid_apt_repository", 20)
+CEPH_RELEASE = make_regex_value_type(
+    "Ceph release, such as squid", "[a-z]{3,20}", error_name="invalid_apt_repository", max_length=20
+)
 
 
 @dataclass(frozen=True)

@@ -25,7 +25,7 @@ _KINDS = {
     "fingerprint": kinds.FINGERPRINT,
     "mac": kinds.MAC, "network": kinds.NETWORK, "domain": kinds.DOMAIN, "storage": cluster.STORAGE_ID,
     "ldap": cluster.DIRECTORY, "attribute": make_formatted_string_type("LDAP name, such as cn", "[A-Za-z0-9]+"),
-    "bandwidth": kinds.make_integer_value_type(0, 1000000000, "KiB/s"),
+    "bandwidth": kinds.make_integer_value_type(0, 1000000000, unit="KiB/s"),
     "glob": make_formatted_string_type("path or shell pattern", "[ -~]{1,1000}")._replace(
         faults=find_invalid_free_text_characters
     ),

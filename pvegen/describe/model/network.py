@@ -34,8 +34,8 @@ def declare_extra_addresses_setting(where: str) -> Any:
     return declare_toml_key(
         ListOf(kinds.CIDR),
         f"Additional IPv4 or IPv6 addresses of the node {where}. Corosync links do not use them.",
-        ETCNET_MORE,
-        '["10.0.0.9/24", "fd00::9/64"]',
+        applied_to=ETCNET_MORE,
+        example='["10.0.0.9/24", "fd00::9/64"]',
         default=(),
         derived="none",
     )
@@ -47,20 +47,20 @@ class Route(Table):
     to: IPNetwork = declare_toml_key(
         kinds.NETWORK,
         "The destination network.",
-        "etcnet: `ipv4route` or `ipv6route` of the interface; ifupdown2: `post-up ip route replace ...`",
-        '"10.8.0.0/16"',
+        applied_to="etcnet: `ipv4route` or `ipv6route` of the interface; ifupdown2: `post-up ip route replace ...`",
+        example='"10.8.0.0/16"',
     )
     via: IPAddress | str = declare_toml_key(
         kinds.ROUTER,
         "The router's address, or an interface name if the destination is directly on that link.",
-        "`via` or `dev` of `ip route`",
-        '"10.0.0.2"',
+        applied_to="`via` or `dev` of `ip route`",
+        example='"10.0.0.2"',
     )
     metric: int | None = declare_toml_key(
         kinds.make_integer_value_type(1, 4294967295),
         "The route metric. Among routes to the same network, the one with the lowest metric is used.",
-        "`metric` of `ip route`",
-        "100",
+        applied_to="`metric` of `ip route`",
+        example="100",
         default=None,
         derived="the kernel default: 0 for IPv4, 1024 for IPv6",
     )
@@ -70,53 +70,53 @@ class Bond(Table):
     """A bond, which combines several NICs into one interface."""
 
     name: str = declare_toml_key(
-        kinds.BOND, "Name of the bond.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"bond0"'
+        kinds.BOND, "Name of the bond.", applied_to=ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", example='"bond0"'
     )
     nics: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC, at_least=1),
         "The NICs of the bond.",
-        "etcnet: `HOST` in `options`; ifupdown2: `bond-slaves`",
-        '["eth0", "eth1"]',
+        applied_to="etcnet: `HOST` in `options`; ifupdown2: `bond-slaves`",
+        example='["eth0", "eth1"]',
     )
     mode: str | None = declare_toml_key(
         kinds.make_enum_value_type(
             "active-backup", "802.3ad", "balance-rr", "balance-xor", "broadcast", "balance-tlb", "balance-alb"
         ),
         'How the NICs share the traffic. "802.3ad" (LACP) needs a switch that is configured for it.',
-        "etcnet: `BONDMODE` in `options`; ifupdown2: `bond-mode`",
-        '"802.3ad"',
+        applied_to="etcnet: `BONDMODE` in `options`; ifupdown2: `bond-mode`",
+        example='"802.3ad"',
         default=None,
         derived='"active-backup" for a new bond',
     )
     primary: str | None = declare_toml_key(
         kinds.NIC,
         'The preferred NIC in "active-backup" mode, used whenever its link is up.',
-        "etcnet: `BONDOPTIONS`; ifupdown2: `bond-primary`",
-        '"eth0"',
+        applied_to="etcnet: `BONDOPTIONS`; ifupdown2: `bond-primary`",
+        example='"eth0"',
         default=None,
         derived="the active NIC stays active until its link goes down",
     )
     miimon: int | None = declare_toml_key(
-        kinds.make_integer_value_type(10, 10000, "milliseconds"),
+        kinds.make_integer_value_type(10, 10000, unit="milliseconds"),
         "How often the link of each NIC is checked.",
-        "etcnet: `BONDOPTIONS`; ifupdown2: `bond-miimon`",
-        "100",
+        applied_to="etcnet: `BONDOPTIONS`; ifupdown2: `bond-miimon`",
+        example="100",
         default=None,
         derived="100 for a new bond",
     )
     hash_policy: str | None = declare_toml_key(
         kinds.make_enum_value_type("layer2", "layer2+3", "layer3+4"),
         'How traffic is distributed, for the modes "802.3ad", "balance-xor" and "balance-tlb".',
-        "etcnet: `BONDOPTIONS`; ifupdown2: `bond-xmit-hash-policy`",
-        '"layer3+4"',
+        applied_to="etcnet: `BONDOPTIONS`; ifupdown2: `bond-xmit-hash-policy`",
+        example='"layer3+4"',
         default=None,
         derived='"layer2+3" for a new bond whose mode uses it',
     )
     mtu: int | None = declare_toml_key(
         kinds.MTU,
         "MTU of the bond.",
-        MTU,
-        "9000",
+        applied_to=MTU,
+        example="9000",
         default=None,
         derived="the largest MTU set on the interfaces on top of it",
     )
@@ -128,34 +128,36 @@ class Vlan(Table):
     parent: str = declare_toml_key(
         kinds.NIC,
         "The NIC, bond or VLAN-aware bridge that carries the tagged frames.",
-        "etcnet: `HOST` in `options`; ifupdown2: `vlan-raw-device`",
-        '"bond0"',
+        applied_to="etcnet: `HOST` in `options`; ifupdown2: `vlan-raw-device`",
+        example='"bond0"',
     )
-    id: int = declare_toml_key(kinds.VLAN_ID, "The VLAN ID.", "etcnet: `VID` in `options`; ifupdown2: `vlan-id`", "10")
+    id: int = declare_toml_key(
+        kinds.VLAN_ID, "The VLAN ID.", applied_to="etcnet: `VID` in `options`; ifupdown2: `vlan-id`", example="10"
+    )
     name: str | None = declare_toml_key(
         kinds.VLAN_NAME,
         "Name of the interface.",
-        ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
-        '"bond0.10"',
+        applied_to=ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
+        example='"bond0.10"',
         default=None,
         derived="`<parent>.<id>`",
     )
     address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on this VLAN.",
-        ETCNET_ADDRESS,
-        '"10.10.10.1/24"',
+        applied_to=ETCNET_ADDRESS,
+        example='"10.10.10.1/24"',
         default=None,
     )
     address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on this VLAN.",
-        ETCNET_ADDRESS6,
-        '"fd00:10::1/64"',
+        applied_to=ETCNET_ADDRESS6,
+        example='"fd00:10::1/64"',
         default=None,
     )
     addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on this VLAN")
-    mtu: int | None = declare_toml_key(kinds.MTU, "MTU.", MTU, "9000", default=None, derived=OWN_MTU)
+    mtu: int | None = declare_toml_key(kinds.MTU, "MTU.", applied_to=MTU, example="9000", default=None, derived=OWN_MTU)
 
 
 class CommonVlan(Table):
@@ -173,38 +175,38 @@ class Bridge(Table):
     name: str = declare_toml_key(
         kinds.BRIDGE,
         "The bridge name. Before Proxmox VE 8.2, only `vmbr0` to `vmbr4094` are shown as bridges.",
-        ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
-        '"vmbr1"',
+        applied_to=ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
+        example='"vmbr1"',
     )
     port: str | None = declare_toml_key(
         kinds.NIC,
         "The NIC, bond or VLAN that is the port of the bridge. Without a port, guests on the bridge reach only "
         "each other and the node.",
-        "etcnet: `HOST` in `options`; ifupdown2: `bridge-ports`",
-        '"eth1"',
+        applied_to="etcnet: `HOST` in `options`; ifupdown2: `bridge-ports`",
+        example='"eth1"',
         default=None,
         derived="no port",
     )
     ports: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC),
         "Additional ports of the bridge. Two ports on the same network create a loop.",
-        PORTS,
-        '["eth2"]',
+        applied_to=PORTS,
+        example='["eth2"]',
         default=(),
         derived="none",
     )
     address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on the bridge.",
-        ETCNET_ADDRESS,
-        '"10.1.0.1/24"',
+        applied_to=ETCNET_ADDRESS,
+        example='"10.1.0.1/24"',
         default=None,
     )
     address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on the bridge.",
-        ETCNET_ADDRESS6,
-        '"fd00:1::1/64"',
+        applied_to=ETCNET_ADDRESS6,
+        example='"fd00:1::1/64"',
         default=None,
     )
     addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on the bridge")
@@ -213,36 +215,36 @@ class Bridge(Table):
         "Whether guests on the bridge reach other networks through NAT with the node's IPv4 address. The bridge "
         "needs an `address`, which is the guests' gateway, and must have no port. IPv6 is routed if `address6` is "
         "set.",
-        "an iptables rule and `net.ipv4.ip_forward`; etcnet: `ifup-post` and `sysctl.conf` of the bridge; "
+        applied_to="an iptables rule and `net.ipv4.ip_forward`; etcnet: `ifup-post` and `sysctl.conf` of the bridge; "
         "ifupdown2: `post-up`",
-        "true",
+        example="true",
         default=False,
     )
     routed: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the node routes between the bridge and other networks, for guests whose addresses are "
         "routed to the node or belong to its own network. The bridge needs an `address` or `address6`, and no port.",
-        "`net.ipv4.ip_forward`, `net.ipv6.conf.all.forwarding` and `proxy_arp`, etcnet: in `sysctl.conf` of the "
-        "bridge; ifupdown2: `post-up`",
-        "true",
+        applied_to="`net.ipv4.ip_forward`, `net.ipv6.conf.all.forwarding` and `proxy_arp`, "
+        "etcnet: in `sysctl.conf` of the bridge; ifupdown2: `post-up`",
+        example="true",
         default=False,
     )
     mtu: int | None = declare_toml_key(
-        kinds.MTU, "MTU of the bridge and of its port.", MTU, "9000", default=None, derived=OWN_MTU
+        kinds.MTU, "MTU of the bridge and of its port.", applied_to=MTU, example="9000", default=None, derived=OWN_MTU
     )
     vlan_aware: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the bridge is VLAN-aware, so that guests can use VLAN tags on it.",
-        "ifupdown2: `bridge-vlan-aware yes`",
-        "true",
+        applied_to="ifupdown2: `bridge-vlan-aware yes`",
+        example="true",
         default=None,
         derived="a new bridge is not VLAN-aware",
     )
     vlans: str | None = declare_toml_key(
         kinds.VLAN_RANGES,
         "The VLANs that a VLAN-aware bridge allows: IDs and ranges, separated by spaces.",
-        "ifupdown2: `bridge-vids`",
-        '"10 20-29"',
+        applied_to="ifupdown2: `bridge-vids`",
+        example='"10 20-29"',
         default=None,
         derived=f"`{kinds.ALL_VLANS}` for a new bridge",
     )
@@ -252,28 +254,28 @@ class Interface(Table):
     """A NIC with its own address, for example for a corosync link or a storage network."""
 
     name: str = declare_toml_key(
-        kinds.NIC, "Name of the NIC.", ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", '"eth2"'
+        kinds.NIC, "Name of the NIC.", applied_to=ETCNET_OPTIONS + "; ifupdown2: `iface <name>`", example='"eth2"'
     )
     address: ipaddress.IPv4Interface | None = declare_toml_key(
         kinds.IPV4_CIDR,
         "IPv4 address of the node on this NIC.",
-        ETCNET_ADDRESS,
-        '"10.10.20.1/24"',
+        applied_to=ETCNET_ADDRESS,
+        example='"10.10.20.1/24"',
         default=None,
     )
     address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address of the node on this NIC.",
-        ETCNET_ADDRESS6,
-        '"fd00:20::1/64"',
+        applied_to=ETCNET_ADDRESS6,
+        example='"fd00:20::1/64"',
         default=None,
     )
     addresses: tuple[IPInterface, ...] = declare_extra_addresses_setting("on this NIC")
     mtu: int | None = declare_toml_key(
         kinds.MTU,
         "MTU of the NIC.",
-        MTU,
-        "9000",
+        applied_to=MTU,
+        example="9000",
         default=None,
         derived="the largest MTU set on the interfaces on top of it",
     )
@@ -285,16 +287,16 @@ class Network(Table):
     gateway: ipaddress.IPv4Address | None = declare_toml_key(
         kinds.IPV4,
         "Default gateway.",
-        ETCNET_ROUTE,
-        '"10.0.0.1"',
+        applied_to=ETCNET_ROUTE,
+        example='"10.0.0.1"',
         default=None,
         derived="no default route",
     )
     gateway6: ipaddress.IPv6Address | None = declare_toml_key(
         kinds.IPV6,
         "Default gateway for IPv6.",
-        ETCNET_ROUTE6,
-        '"fd00::1"',
+        applied_to=ETCNET_ROUTE6,
+        example='"fd00::1"',
         default=None,
         derived="no IPv6 default route",
     )
@@ -302,8 +304,8 @@ class Network(Table):
         kinds.NIC,
         "The NIC, bond or VLAN that is the port of the main bridge. Here and in every other key, you can give a "
         "NIC by its MAC address; the scripts then find it regardless of its name.",
-        "etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`",
-        '"eth0"',
+        applied_to="etcnet: `HOST` in `options` of the bridge; ifupdown2: `bridge-ports`",
+        example='"eth0"',
         default=None,
         derived="unless the node sets its own, pvegen does not manage the main bridge, "
         "and the node must already have its address",
@@ -311,8 +313,8 @@ class Network(Table):
     ports: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NIC),
         "Ports of the main bridge in addition to `nic`. Two ports on the same network create a loop.",
-        PORTS,
-        '["eth1"]',
+        applied_to=PORTS,
+        example='["eth1"]',
         default=(),
         derived="none",
     )
@@ -320,58 +322,64 @@ class Network(Table):
         kinds.make_enum_value_type("bridge", "nic"),
         'The interface that carries each node\'s main address. "bridge" creates the main bridge on top of `nic`. '
         '"nic" uses `nic` itself, without a main bridge; guests then need separate masqueraded or routed bridges.',
-        "the interface that gets the address",
-        '"nic"',
+        applied_to="the interface that gets the address",
+        example='"nic"',
         default="bridge",
     )
     address_vlan: int | None = declare_toml_key(
         kinds.VLAN_ID,
         "The VLAN of the nodes' main addresses, on top of the main bridge or, if there is none, on `nic`.",
-        "an interface `<main bridge>.<id>` with the address",
-        "10",
+        applied_to="an interface `<main bridge>.<id>` with the address",
+        example="10",
         default=None,
         derived="untagged",
     )
     bridge_name: str = declare_toml_key(
         kinds.BRIDGE,
         "The name of the main bridge, which carries the node's main address.",
-        ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
-        '"vmbr0"',
+        applied_to=ETCNET_OPTIONS + "; ifupdown2: `iface <name>`",
+        example='"vmbr0"',
         default="vmbr0",
     )
     mtu: int | None = declare_toml_key(
-        kinds.MTU, "MTU of the main bridge and of its port.", MTU, "9000", default=None, derived=OWN_MTU
+        kinds.MTU,
+        "MTU of the main bridge and of its port.",
+        applied_to=MTU,
+        example="9000",
+        default=None,
+        derived=OWN_MTU,
     )
     vlan_aware: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the main bridge is VLAN-aware, so that guests can use VLAN tags on it.",
-        "ifupdown2: `bridge-vlan-aware yes`",
-        "true",
+        applied_to="ifupdown2: `bridge-vlan-aware yes`",
+        example="true",
         default=None,
         derived="a new bridge is not VLAN-aware",
     )
     vlans: str | None = declare_toml_key(
         kinds.VLAN_RANGES,
         "The VLANs that a VLAN-aware main bridge allows.",
-        "ifupdown2: `bridge-vids`",
-        '"10 20-29"',
+        applied_to="ifupdown2: `bridge-vids`",
+        example='"10 20-29"',
         default=None,
         derived=f"`{kinds.ALL_VLANS}` for a new bridge",
     )
     nameservers: tuple[IPAddress, ...] = declare_toml_key(
         ListOf(kinds.IP),
         "The DNS servers, in the order in which they are queried.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; "
+        applied_to="etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-nameservers`; "
         "without `nic` or resolvconf: `/etc/resolv.conf`",
-        '["10.0.0.1"]',
+        example='["10.0.0.1"]',
         default=(),
         unmanaged=True,
     )
     search: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.DOMAIN),
         "The DNS search domains.",
-        "etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`; without `nic` or resolvconf: `/etc/resolv.conf`",
-        '["example.org"]',
+        applied_to="etcnet: `resolv.conf` of the bridge; ifupdown2: `dns-search`; "
+        "without `nic` or resolvconf: `/etc/resolv.conf`",
+        example='["example.org"]',
         default=(),
         derived="the cluster's domain, if `nameservers` is set",
     )
@@ -379,8 +387,8 @@ class Network(Table):
         ListOf(kinds.HOSTS_LINE),
         "Further lines of `/etc/hosts`, for machines other than the nodes. They are written before packages are "
         'installed, also with `names = "dns"`. A line that you delete is removed.',
-        "the block in `/etc/hosts`",
-        '["192.0.2.9 backup.example.org backup"]',
+        applied_to="the block in `/etc/hosts`",
+        example='["192.0.2.9 backup.example.org backup"]',
         default=(),
     )
     bond: tuple[Bond, ...] = declare_table_array(

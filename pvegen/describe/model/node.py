@@ -53,24 +53,24 @@ class Node(Table):
     name: str = declare_toml_key(
         kinds.NODE_NAME,
         "Host name, without domain. Never change it after the node is in a cluster.",
-        "`/etc/hosts`; the script refuses to run if `uname -n` differs",
-        '"pve1"',
+        applied_to="`/etc/hosts`; the script refuses to run if `uname -n` differs",
+        example='"pve1"',
     )
     mac: str | None = declare_toml_key(
         kinds.MAC,
         "The permanent MAC address of the main bridge's NIC, or of any member if that is a bond. "
         "Without `nic`, any NIC matches. `cat "
         "/sys/class/net/<nic>/address` shows it.",
-        "the script refuses to run if the MAC address differs",
-        '"52:54:00:12:34:56"',
+        applied_to="the script refuses to run if the MAC address differs",
+        example='"52:54:00:12:34:56"',
         default=None,
         derived="not checked",
     )
     machine_id: str | None = declare_toml_key(
         kinds.MACHINE_ID,
         "The machine ID, from `/etc/machine-id`.",
-        "the script refuses to run if `/etc/machine-id` differs",
-        '"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
+        applied_to="the script refuses to run if `/etc/machine-id` differs",
+        example='"3c9a1f0e7b5d4826a1b2c3d4e5f60718"',
         default=None,
         derived="not checked",
     )
@@ -78,24 +78,24 @@ class Node(Table):
         kinds.ADDRESS_OR_KEEP,
         "The node's main IPv4 address. Without `nic`, the node must already have it, on any interface. "
         '"keep" keeps the current address of `nic`.',
-        ETCNET_ADDRESS + "; `/etc/hosts`",
-        '"10.0.0.251/24"',
+        applied_to=ETCNET_ADDRESS + "; `/etc/hosts`",
+        example='"10.0.0.251/24"',
     )
     hosts_address: ipaddress.IPv4Address | None = declare_toml_key(
         kinds.IPV4,
         "The IPv4 address that the node's name resolves to. pvegen connects to it over SSH, unless `--host` names "
         'another destination, and it is the default for corosync link 0. Needed if `address` is "keep", or if the '
         "name belongs to another interface.",
-        "`/etc/hosts` of all nodes",
-        '"10.0.0.251"',
+        applied_to="`/etc/hosts` of all nodes",
+        example='"10.0.0.251"',
         default=None,
         derived="`address` without its prefix",
     )
     address6: ipaddress.IPv6Interface | None = declare_toml_key(
         kinds.IPV6_CIDR,
         "IPv6 address, in addition to the IPv4 address.",
-        ETCNET_ADDRESS6,
-        '"fd00::251/64"',
+        applied_to=ETCNET_ADDRESS6,
+        example='"fd00::251/64"',
         default=None,
     )
     addresses: tuple[IPInterface, ...] = declare_toml_key(
@@ -103,8 +103,8 @@ class Node(Table):
         "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and corosync links "
         "do not use them. Without `nic`, the node must already have them on any interface, "
         "and corosync links can use them.",
-        ETCNET_MORE,
-        '["10.0.0.9/24", "fd00::9/64"]',
+        applied_to=ETCNET_MORE,
+        example='["10.0.0.9/24", "fd00::9/64"]',
         default=(),
         derived="none",
     )
@@ -128,47 +128,47 @@ class Node(Table):
     joins: str | None = declare_toml_key(
         kinds.NODE_NAME,
         "The member through which this node joins the cluster. All members are equal.",
-        "`pvecm add <member>`",
-        '"pve2"',
+        applied_to="`pvecm add <member>`",
+        example='"pve2"',
         default=None,
         derived="the first node, which itself creates the cluster",
     )
     nodeid: int | None = declare_toml_key(
         kinds.make_integer_value_type(1, 65535),
         "The corosync node ID.",
-        "`--nodeid`",
-        "1",
+        applied_to="`--nodeid`",
+        example="1",
         default=None,
         derived="pvecm takes the first free number",
     )
     votes: int | None = declare_toml_key(
         kinds.make_integer_value_type(0, 255),
         "The node's number of quorum votes.",
-        "`--votes`",
-        "1",
+        applied_to="`--votes`",
+        example="1",
         default=None,
         derived="one vote",
     )
     ssh_user_key: str | None = declare_toml_key(
         kinds.SSH_PUBLIC_KEY,
         'Public key of root on this node; `sh <node>.sh keys` prints it. Needed if `ssh.trust` is "keys".',
-        "`/root/.ssh/authorized_keys` of the other nodes",
-        '"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
+        applied_to="`/root/.ssh/authorized_keys` of the other nodes",
+        example='"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo root@pve1"',
         default=None,
     )
     ssh_host_keys: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.SSH_PUBLIC_KEY),
         'Public host keys of this node; `sh <node>.sh keys` prints them. Needed if `ssh.trust` is "keys".',
-        "`/root/.ssh/known_hosts` of the other nodes",
-        '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
+        applied_to="`/root/.ssh/known_hosts` of the other nodes",
+        example='["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHO3vRnTsGsMdjmhGt1eJl5vZ1KW1syqRUj+LAyV0OLo"]',
         default=(),
     )
     fingerprint: str | None = declare_toml_key(
         kinds.FINGERPRINT,
         "SHA-256 fingerprint of the certificate of this node's web interface, for nodes that join through it "
         'with `cluster.join = "api"`; `sh <node>.sh fingerprint` prints it. It changes with the certificate.',
-        "`pvecm add <member> --fingerprint <fingerprint>`",
-        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
+        applied_to="`pvecm add <member> --fingerprint <fingerprint>`",
+        example='"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
         default=None,
         derived="pass it with `--fingerprint` when the other node joins",
     )
@@ -176,47 +176,47 @@ class Node(Table):
         kinds.BOOLEAN,
         "Whether the web interface must present a certificate that you supply. `sh <node>.sh secret certificate` "
         "installs it with its key. If false, an existing certificate is left unchanged.",
-        "`pvenode cert set`, which writes `/etc/pve/local/pveproxy-ssl.pem` and its key",
-        "true",
+        applied_to="`pvenode cert set`, which writes `/etc/pve/local/pveproxy-ssl.pem` and its key",
+        example="true",
         default=None,
         derived="false",
     )
     subscription: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether this node must have a Proxmox VE subscription.",
-        "`pvesh set /nodes/<node>/subscription`",
-        "true",
+        applied_to="`pvesh set /nodes/<node>/subscription`",
+        example="true",
         default=None,
         derived="`cluster.subscription`",
     )
     description: str | None = declare_node_option(
-        "description", NOTES, "The node's notes in the web interface, in Markdown.", '"Rack 4"'
+        "description", NOTES, "The node's notes in the web interface, in Markdown.", example='"Rack 4"'
     )
     wakeonlan: str | None = declare_node_option(
         "wakeonlan",
         kinds.MAC,
         "The MAC address to which other nodes send wake-on-LAN packets for this node. It does not enable wake-on-LAN "
         "in the NIC or the firmware.",
-        '"52:54:00:12:34:56"',
+        example='"52:54:00:12:34:56"',
     )
     startall_onboot_delay: int | None = declare_node_option(
         "startall_onboot_delay",
-        kinds.make_integer_value_type(0, 300, "seconds"),
+        kinds.make_integer_value_type(0, 300, unit="seconds"),
         "The delay before the node starts its guests at boot.",
-        "60",
+        example="60",
     )
     ballooning_target: int | None = declare_node_option(
         "ballooning_target",
         kinds.make_integer_value_type(0, 100),
         "The node's memory usage, in percent, up to which ballooning gives memory to VMs.",
-        "70",
+        example="70",
     )
     ceph_disks: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_DISK),
         "The disks to use as Ceph OSDs, by their persistent names (see `ls -l /dev/disk/by-id`). The script "
         "refuses a disk that is not empty.",
-        "`pveceph osd create` for each of them",
-        '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
+        applied_to="`pveceph osd create` for each of them",
+        example='["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB2CD"]',
         default=(),
     )
     osd: tuple[Osd, ...] = declare_table_array(
@@ -225,8 +225,8 @@ class Node(Table):
     zfs_arc_max: int | None = declare_toml_key(
         ARC_SIZE,
         "Limit of the memory that ZFS uses as a cache (the ARC).",
-        "`/etc/modprobe.d/zfs.conf` and the running kernel; the initramfs if the root file system is ZFS",
-        '"8GiB"',
+        applied_to="`/etc/modprobe.d/zfs.conf` and the running kernel; the initramfs if the root file system is ZFS",
+        example='"8GiB"',
         default=None,
         unmanaged=True,
         risk=Risk.ZFS_TUNING,

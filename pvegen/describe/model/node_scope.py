@@ -28,8 +28,8 @@ def declare_nodes_key() -> Any:
     return declare_toml_key(
         _SCOPE,
         "The nodes that get this entry. On them, it replaces an entry of the same name or path that has no `nodes`.",
-        "the scripts of these nodes",
-        '["pve1"]',
+        applied_to="the scripts of these nodes",
+        example='["pve1"]',
         default=(),
         derived="all nodes",
     )

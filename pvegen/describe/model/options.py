@@ -13,7 +13,9 @@ def declare_options(*kinds: str) -> dict[str, Key]:
     for kind in kinds:
         for name, option in load_options()[kind].items():
             types = ", ".join(f"`{one}`" for one in option.types)
-            lands = f"`/etc/pve/{FILES[kind]}`: `{option.name}`" + (f": `{option.part}`" if option.part else "")
+            applied_to = f"`/etc/pve/{FILES[kind]}`: `{option.name}`" + (f": `{option.part}`" if option.part else "")
             doc = f"{types}: {option.doc}" if types else option.doc
-            keys[name] = declare_optional_key(resolve_kind(option.kind), doc, option.example, lands)
+            keys[name] = declare_optional_key(
+                resolve_kind(option.kind), doc, example=option.example, applied_to=applied_to
+            )
     return keys

@@ -67,8 +67,8 @@ _NAME = r"(?!\.\.(?:/|$))[A-Za-z0-9_@+=,.-]{1,100}"
 SOURCE_FILE = make_regex_value_type(
     "path of a file in the description's folder",
     f"{_NAME}(?:/{_NAME})*",
-    "invalid_source_path",
-    255,
+    error_name="invalid_source_path",
+    max_length=255,
     make=lambda found: SourceFile(found[0]),
 )
 """Parses only the path. The converter then reads the content."""

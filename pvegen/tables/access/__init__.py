@@ -20,12 +20,12 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("realm", "exclusive"),
-            Deletion("role", "exclusive"),
-            Deletion("group", "exclusive"),
-            Deletion("user", "exclusive"),
-            Deletion("token", "exclusive"),
-            Deletion("pool", "exclusive"),
-            Deletion("acl", "exclusive"),
+            Deletion("realm", fate="exclusive"),
+            Deletion("role", fate="exclusive"),
+            Deletion("group", fate="exclusive"),
+            Deletion("user", fate="exclusive"),
+            Deletion("token", fate="exclusive"),
+            Deletion("pool", fate="exclusive"),
+            Deletion("acl", fate="exclusive"),
         ),
     )

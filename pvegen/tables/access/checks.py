@@ -86,15 +86,17 @@ def _check_realm_keys(context: CheckContext, here: Path, realm: Realm) -> None:
     allowed = [key for key in (*realm_type.needs, *realm_type.takes, "comment", "default") if key]
     for name in explicit_keys:
         if name not in ("name", "type", *allowed):
-            context.report("key_of_other_realm_type", (*here, name), "key", key=name, type=realm.type, takes=allowed)
+            context.report(
+                "key_of_other_realm_type", (*here, name), underline="key", key=name, type=realm.type, takes=allowed
+            )
 
     missing = [name for name in realm_type.needs if name not in explicit_keys and context.is_valid((*here, name))]
     if missing:
-        context.report("missing_realm_keys", here, "key", type=realm.type, keys=missing)
+        context.report("missing_realm_keys", here, underline="key", type=realm.type, keys=missing)
 
     for name in pve_access.SYNC:
         if getattr(realm, name) is not None and realm.sync_time is None and context.is_valid((*here, "sync_time")):
-            context.report("sync_option_without_sync_time", (*here, name), "key", key=name)
+            context.report("sync_option_without_sync_time", (*here, name), underline="key", key=name)
 
 
 def _check_realm_support(context: CheckContext, here: Path, realm: Realm) -> None:
@@ -110,7 +112,7 @@ def _check_realm_support(context: CheckContext, here: Path, realm: Realm) -> Non
         if name == "mode":
             context.report("target_lacks_option", (*here, name), key=realm.mode, since=since)
         else:
-            context.report("target_lacks_option", (*here, name), "key", key=name, since=since)
+            context.report("target_lacks_option", (*here, name), underline="key", key=name, since=since)
 
 
 def _check_single_default_realm(context: CheckContext) -> None:
@@ -162,7 +164,7 @@ def _check_user(context: CheckContext, here: Path, user: User) -> None:
             known=sorted(_list_known_realms(context)),
         )
     if user.needs_password is not None and realm != "pve":
-        context.report("needs_password_in_other_realm", (*here, "needs_password"), "key", value=user.name)
+        context.report("needs_password_in_other_realm", (*here, "needs_password"), underline="key", value=user.name)
 
     insensitive = {other.name for other in context.description.realm if other.case_sensitive is False}
     if (
@@ -193,13 +195,23 @@ def _check_keys_that_realms_set(context: CheckContext, here: Path, user: User) -
         has_realm_group = fills_groups and any(group.endswith(f"-{realm.name}") for group in user.groups or ())
         if has_realm_group or (is_users_realm and user.groups is not None and realm.overwrites_groups):
             context.report(
-                "key_overwritten_by_realm", (*here, "groups"), "key", key="groups", value=user.name, realm=realm.name
+                "key_overwritten_by_realm",
+                (*here, "groups"),
+                underline="key",
+                key="groups",
+                value=user.name,
+                realm=realm.name,
             )
 
         sync_drops_expiry = realm.removes_properties and user.expire != NEVER
         if is_users_realm and user.expire is not None and (sync_drops_expiry or "expire" in realm.synced_properties):
             context.report(
-                "key_overwritten_by_realm", (*here, "expire"), "key", key="expire", value=user.name, realm=realm.name
+                "key_overwritten_by_realm",
+                (*here, "expire"),
+                underline="key",
+                key="expire",
+                value=user.name,
+                realm=realm.name,
             )
 
 
@@ -211,7 +223,7 @@ def _check_api_tokens(context: CheckContext) -> None:
     for number, token in enumerate(context.description.token):
         here: Path = ("token", number)
         if context.target_lacks_feature(pve_access.TOKENS_SINCE):
-            context.report("target_lacks_api_tokens", here, "key", since=pve_access.TOKENS_SINCE)
+            context.report("target_lacks_api_tokens", here, underline="key", since=pve_access.TOKENS_SINCE)
             continue
         if not context.is_valid((*here, "name"), (*here, "user"), ("acl",)):
             continue
@@ -222,7 +234,7 @@ def _check_api_tokens(context: CheckContext) -> None:
         token_acls = [acl for acl in acls if name in acl.tokens]
         has_privilege_separation = token.privsep is not False
         if has_privilege_separation and not token_acls:
-            context.report("token_without_permissions", here, "key", value=name)
+            context.report("token_without_permissions", here, underline="key", value=name)
         elif token.user in described and token.user != "root@pam":
             # A token never has more permissions than its user.
             user_acls = _select_user_acls(described[token.user], acls)
@@ -231,7 +243,7 @@ def _check_api_tokens(context: CheckContext) -> None:
             else:
                 has_access = bool(user_acls)
             if not has_access:
-                context.report("token_user_without_permissions", here, "key", value=name, user=token.user)
+                context.report("token_user_without_permissions", here, underline="key", value=name, user=token.user)
 
 
 def _select_user_acls(user: User, acls: Iterable[Acl]) -> list[Acl]:
@@ -269,7 +281,7 @@ def _check_acl_propagation_conflicts(context: CheckContext) -> None:
                 first_propagates, first_acl = first_grants.setdefault((acl.path, key, name, role), (propagates, here))
                 if propagates != first_propagates and context.is_valid((*here, "propagate"), (*first_acl, "propagate")):
                     facts = {"value": name, "role": role, "where": acl.path, "first": LineReference(first_acl)}
-                    context.report("conflicting_propagate", here, "key", **facts)
+                    context.report("conflicting_propagate", here, underline="key", **facts)
 
 
 def _check_acl_path(context: CheckContext, here: Path, acl: Acl) -> None:
@@ -298,7 +310,7 @@ def _check_acl(context: CheckContext, here: Path, acl: Acl) -> None:
 def _check_acl_subjects(context: CheckContext, here: Path, acl: Acl) -> None:
     has_subjects = acl.groups or acl.users or acl.tokens
     if not has_subjects and context.is_valid((*here, "groups"), (*here, "users"), (*here, "tokens")):
-        context.report("permission_without_holders", here, "key", where=acl.path)
+        context.report("permission_without_holders", here, underline="key", where=acl.path)
     for key, number, name in _iter_acl_subjects(acl):
         # Root's tokens are allowed: with privilege separation, a token has only its own permissions.
         if name == "root@pam":

@@ -16,123 +16,130 @@ class Realm(Table):
     OPTIONS = declare_options("realm", "sync")
 
     name: str = declare_toml_key(
-        kinds_cluster.REALM_NAME, "The realm name. Users log in as name@realm.", "`<type>: <name>`", '"corp"'
+        kinds_cluster.REALM_NAME,
+        "The realm name. Users log in as name@realm.",
+        applied_to="`<type>: <name>`",
+        example='"corp"',
     )
     type: str = declare_toml_key(
         kinds.make_enum_value_type(*pve_access.REALMS),
         "The realm type: Active Directory, LDAP, OpenID Connect, or one of the built-in realms `pam` and `pve`, "
         "which always exist.",
-        "`<type>: <name>`",
-        '"ad"',
+        applied_to="`<type>: <name>`",
+        example='"ad"',
     )
     comment: str | None = declare_optional_key(
-        kinds_cluster.TEXT, "The name shown in the login dialog.", '"Our domain"'
+        kinds_cluster.TEXT, "The name shown in the login dialog.", example='"Our domain"'
     )
     default: bool | None = declare_optional_key(
-        kinds.BOOLEAN, "Whether the login dialog preselects this realm.", "true"
+        kinds.BOOLEAN, "Whether the login dialog preselects this realm.", example="true"
     )
-    domain: str | None = declare_optional_key(kinds.DOMAIN, "`ad`: the domain.", '"corp.example.org"', unmanaged=False)
+    domain: str | None = declare_optional_key(
+        kinds.DOMAIN, "`ad`: the domain.", example='"corp.example.org"', unmanaged=False
+    )
     server1: str | None = declare_optional_key(
-        kinds.SERVER, "`ad`, `ldap`: the server.", '"dc1.corp.example.org"', unmanaged=False
+        kinds.SERVER, "`ad`, `ldap`: the server.", example='"dc1.corp.example.org"', unmanaged=False
     )
     server2: str | None = declare_optional_key(
-        kinds.SERVER, "`ad`, `ldap`: the fallback server.", '"dc2.corp.example.org"'
+        kinds.SERVER, "`ad`, `ldap`: the fallback server.", example='"dc2.corp.example.org"'
     )
     port: int | None = declare_optional_key(
-        kinds.make_integer_value_type(1, 65535), "`ad`, `ldap`: the servers' port.", "636"
+        kinds.make_integer_value_type(1, 65535), "`ad`, `ldap`: the servers' port.", example="636"
     )
     mode: str | None = declare_optional_key(
         kinds.make_enum_value_type("ldap", "ldaps", "ldap+starttls"),
         "`ad`, `ldap`: the protocol; `ldap` sends passwords unencrypted.",
-        '"ldaps"',
-        "`mode`; before PVE 6.2 `secure`",
+        example='"ldaps"',
+        applied_to="`mode`; before PVE 6.2 `secure`",
     )
     verify: bool | None = declare_optional_key(
-        kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", "true"
+        kinds.BOOLEAN, "`ad`, `ldap`: whether to verify the servers' certificates.", example="true"
     )
     base_dn: str | None = declare_optional_key(
         kinds_cluster.DIRECTORY,
         "`ldap`, optional for `ad`: where in the directory to search for users.",
-        '"ou=people,dc=example,dc=org"',
+        example='"ou=people,dc=example,dc=org"',
         unmanaged=False,
     )
     user_attr: str | None = declare_optional_key(
         kinds_cluster.ATTRIBUTE,
         "`ldap`, optional for `ad`: the attribute that holds the login.",
-        '"uid"',
+        example='"uid"',
         unmanaged=False,
     )
     bind_dn: str | None = declare_optional_key(
         kinds_cluster.DIRECTORY,
         "`ad`, `ldap`: the account for searches. Its password is not in the description.",
-        '"cn=pve,dc=example,dc=org"',
+        example='"cn=pve,dc=example,dc=org"',
     )
     filter: str | None = declare_optional_key(
         kinds_cluster.DIRECTORY,
         "`ad`, `ldap`: which users a sync imports.",
-        '"(memberOf=cn=pve,dc=example,dc=org)"',
+        example='"(memberOf=cn=pve,dc=example,dc=org)"',
     )
     case_sensitive: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`ad`, `ldap`: whether logins are case-sensitive.",
-        "false",
-        "`case-sensitive`",
+        example="false",
+        applied_to="`case-sensitive`",
     )
     sync_time: str | None = declare_optional_key(
         kinds_cluster.TIME,
         "`ad`, `ldap`: time of the daily import of users and groups from the directory.",
-        '"04:00"',
-        "`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
+        example='"04:00"',
+        applied_to="`/etc/pve/jobs.cfg`: `realm-sync: sync-<name>`, `schedule`",
         derived="run `pveum realm sync` manually",
         unmanaged=False,
     )
     sync_scope: str | None = declare_optional_key(
         kinds.make_enum_value_type("users", "groups", "both"),
         "`ad`, `ldap`: what is imported at `sync_time`.",
-        '"users"',
-        "`/etc/pve/jobs.cfg`: `scope`",
+        example='"users"',
+        applied_to="`/etc/pve/jobs.cfg`: `scope`",
         derived="a new sync imports both",
     )
     sync_removes: tuple[str, ...] | None = declare_optional_key(
         ListOf(kinds.make_enum_value_type("acl", "entry", "properties")),
         "`ad`, `ldap`: what to remove for users and groups that no longer exist in the directory: their "
         "permissions (`acl`), the entry itself (`entry`), or locally changed properties (`properties`).",
-        '["acl", "entry"]',
-        "`/etc/pve/jobs.cfg`: `remove-vanished`",
+        example='["acl", "entry"]',
+        applied_to="`/etc/pve/jobs.cfg`: `remove-vanished`",
         derived="a new sync removes nothing",
     )
     issuer_url: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`openid`: the provider.",
-        '"https://login.example.org/realms/main"',
-        "`issuer-url`",
+        example='"https://login.example.org/realms/main"',
+        applied_to="`issuer-url`",
         unmanaged=False,
     )
     client_id: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`openid`: the client ID at the provider. The client key is not in the description.",
-        '"pve"',
-        "`client-id`",
+        example='"pve"',
+        applied_to="`client-id`",
         unmanaged=False,
     )
     username_claim: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`openid`: the claim that becomes the user name; cannot be changed later.",
-        '"username"',
-        "`username-claim`",
+        example='"username"',
+        applied_to="`username-claim`",
         unmanaged=False,
     )
     autocreate: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`openid`: whether a first login creates the user, without permissions.",
-        "true",
+        example="true",
     )
-    scopes: str | None = declare_optional_key(kinds_cluster.LINE, "`openid`: the scopes to request.", '"email profile"')
+    scopes: str | None = declare_optional_key(
+        kinds_cluster.LINE, "`openid`: the scopes to request.", example='"email profile"'
+    )
     groups_claim: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`openid`: the claim that lists the user's groups.",
-        '"groups"',
-        "`groups-claim`",
+        example='"groups"',
+        applied_to="`groups-claim`",
     )
 
     # These keys come from OPTIONS.
@@ -168,12 +175,12 @@ class Role(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", "`role:`", '"Operator"')
+    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", applied_to="`role:`", example='"Operator"')
     privileges: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.PRIVILEGE, at_least=1),
         "The privileges that the role grants.",
-        "`role:`",
-        '["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
+        applied_to="`role:`",
+        example='["VM.Audit", "VM.Console", "VM.PowerMgmt"]',
     )
 
 
@@ -182,8 +189,10 @@ class Group(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", "`group:`", '"admins"')
-    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"Who runs the cluster"', "`group:`")
+    name: str = declare_toml_key(kinds_cluster.GROUP_NAME, "The name.", applied_to="`group:`", example='"admins"')
+    comment: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "A comment.", example='"Who runs the cluster"', applied_to="`group:`"
+    )
 
 
 class User(Table):
@@ -191,41 +200,51 @@ class User(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    name: str = declare_toml_key(kinds_cluster.USER_NAME, "The login, with its realm.", "`user:`", '"ivan@corp"')
+    name: str = declare_toml_key(
+        kinds_cluster.USER_NAME, "The login, with its realm.", applied_to="`user:`", example='"ivan@corp"'
+    )
     groups: tuple[str, ...] | None = declare_optional_key(
         ListOf(kinds_cluster.GROUP_NAME),
         "All groups that the user is in, apart from those that the user's "
         "[realm manages](../../ldap.md#what-a-sync-changes).",
-        '["admins"]',
-        "`group:`",
+        example='["admins"]',
+        applied_to="`group:`",
     )
     enable: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Whether the user may log in.",
-        "true",
-        "`user:`",
+        example="true",
+        applied_to="`user:`",
         derived="a new user is enabled",
     )
     expire: str | None = declare_optional_key(
         kinds_cluster.MOMENT,
         "The date or UTC timestamp at which the account expires. An existing expiry that is less than a day earlier "
         "is kept, because the web interface moves it to midnight.",
-        '"2027-01-31"',
-        "`user:`",
+        example='"2027-01-31"',
+        applied_to="`user:`",
     )
     needs_password: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "For a user of the realm `pve`: whether `verify` fails until the user has a password. Set it to false for "
         "a user who only owns API tokens. An existing password is kept.",
-        "false",
-        "`/etc/pve/priv/shadow.cfg`",
+        example="false",
+        applied_to="`/etc/pve/priv/shadow.cfg`",
         derived="true, unless the user has a described token",
         unmanaged=False,
     )
-    firstname: str | None = declare_optional_key(kinds_cluster.TEXT, "First name.", '"Ivan"', "`user:`")
-    lastname: str | None = declare_optional_key(kinds_cluster.TEXT, "Last name.", '"Petrov"', "`user:`")
-    email: str | None = declare_optional_key(kinds_cluster.MAIL, "Email address.", '"ivan@example.org"', "`user:`")
-    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"On call"', "`user:`")
+    firstname: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "First name.", example='"Ivan"', applied_to="`user:`"
+    )
+    lastname: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "Last name.", example='"Petrov"', applied_to="`user:`"
+    )
+    email: str | None = declare_optional_key(
+        kinds_cluster.MAIL, "Email address.", example='"ivan@example.org"', applied_to="`user:`"
+    )
+    comment: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "A comment.", example='"On call"', applied_to="`user:`"
+    )
 
 
 class Token(Table):
@@ -233,27 +252,35 @@ class Token(Table):
 
     FILE = "`/etc/pve/user.cfg`: "
 
-    user: str = declare_toml_key(kinds_cluster.USER_NAME, "The user that owns the token.", "`token:`", '"monitor@pve"')
+    user: str = declare_toml_key(
+        kinds_cluster.USER_NAME, "The user that owns the token.", applied_to="`token:`", example='"monitor@pve"'
+    )
     name: str = declare_toml_key(
-        kinds_cluster.TOKEN_NAME, "The token name, at least two characters long.", "`token:`", '"prometheus"'
+        kinds_cluster.TOKEN_NAME,
+        "The token name, at least two characters long.",
+        applied_to="`token:`",
+        example='"prometheus"',
     )
     privsep: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Privilege separation: whether the token has its own permissions, limited by those of its user. If false, "
         "it has all permissions of its user.",
-        "false",
-        "`token:`",
+        example="false",
+        applied_to="`token:`",
         derived="a new token has privilege separation",
     )
     expire: str | None = declare_optional_key(
         kinds_cluster.MOMENT,
         "The date or UTC timestamp at which the token expires. An existing expiry that is less than a day earlier is "
         "kept.",
-        '"2027-01-31"',
-        "`token:`",
+        example='"2027-01-31"',
+        applied_to="`token:`",
     )
     comment: str | None = declare_optional_key(
-        kinds_cluster.TEXT, "A comment, such as the program that uses the token.", '"Prometheus on mon1"', "`token:`"
+        kinds_cluster.TEXT,
+        "A comment, such as the program that uses the token.",
+        example='"Prometheus on mon1"',
+        applied_to="`token:`",
     )
 
     def identify(self) -> str:
@@ -267,43 +294,46 @@ class Acl(Table):
     FILE = "`/etc/pve/user.cfg`: "
 
     path: str = declare_toml_key(
-        kinds_cluster.RIGHTS_PATH, "The object path, such as `/vms` or `/storage/data`.", "`acl:`", '"/vms"'
+        kinds_cluster.RIGHTS_PATH,
+        "The object path, such as `/vms` or `/storage/data`.",
+        applied_to="`acl:`",
+        example='"/vms"',
     )
     roles: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.GROUP_NAME, at_least=1),
         "All roles that the groups, users and tokens have on the path.",
-        "`acl:`",
-        '["PVEVMAdmin"]',
+        applied_to="`acl:`",
+        example='["PVEVMAdmin"]',
     )
     groups: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.GROUP_NAME),
         "The groups that get the roles.",
-        '["admins"]',
-        "`acl:`",
+        example='["admins"]',
+        applied_to="`acl:`",
         default=(),
         unmanaged=False,
     )
     users: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.USER_NAME),
         "The users that get the roles.",
-        '["ivan@corp"]',
-        "`acl:`",
+        example='["ivan@corp"]',
+        applied_to="`acl:`",
         default=(),
         unmanaged=False,
     )
     tokens: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.TOKEN_ID),
         "The API tokens that get the roles.",
-        '["monitor@pve!prometheus"]',
-        "`acl:`",
+        example='["monitor@pve!prometheus"]',
+        applied_to="`acl:`",
         default=(),
         unmanaged=False,
     )
     propagate: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "Whether the permissions also apply to everything below the path.",
-        "false",
-        "`acl:`",
+        example="false",
+        applied_to="`acl:`",
         derived="new permissions propagate",
     )
 
@@ -314,14 +344,19 @@ class Pool(Table):
     FILE = "`/etc/pve/user.cfg`: "
 
     name: str = declare_toml_key(
-        kinds_cluster.POOL_NAME, "The pool name. `web/shop` is a pool nested in the pool `web`.", "`pool:`", '"web"'
+        kinds_cluster.POOL_NAME,
+        "The pool name. `web/shop` is a pool nested in the pool `web`.",
+        applied_to="`pool:`",
+        example='"web"',
     )
-    comment: str | None = declare_optional_key(kinds_cluster.TEXT, "A comment.", '"The web shop"', "`pool:`")
+    comment: str | None = declare_optional_key(
+        kinds_cluster.TEXT, "A comment.", example='"The web shop"', applied_to="`pool:`"
+    )
     storages: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.STORAGE_ID),
         "Storages to add to the pool. Its guests and other storages are left unchanged.",
-        '["data"]',
-        "`pool:`",
+        example='["data"]',
+        applied_to="`pool:`",
         default=(),
         unmanaged=False,
     )

@@ -29,7 +29,7 @@ TABLES = ("realm", "role", "group", "user", "token", "pool", "acl")
 def plan_access_step(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step `access`, if the description has any of its tables."""
     is_needed = any(getattr(view.description, table) for table in TABLES)
-    return [Step("access", "access", plan_access_control_step(view, target))] if is_needed else []
+    return [Step(name="access", snippet="access", values=plan_access_control_step(view, target))] if is_needed else []
 
 
 def list_access_secrets(view: View, _: NodeView) -> Iterator[str]:

@@ -13,14 +13,21 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("account", "undone", example=f'[[account]]\nname = "anna"\nkeys = {LOGIN_KEY_EXAMPLE}'),
-            Deletion("linux_group", "stays"),
+            Deletion("account", fate="undone", example=f'[[account]]\nname = "anna"\nkeys = {LOGIN_KEY_EXAMPLE}'),
+            Deletion("linux_group", fate="stays"),
             Deletion(
-                "ssh.root_keys", "undone", name_item=split_login_key, example=f"ssh.root_keys = {LOGIN_KEY_EXAMPLE}"
+                "ssh.root_keys",
+                fate="undone",
+                name_item=split_login_key,
+                example=f"ssh.root_keys = {LOGIN_KEY_EXAMPLE}",
             ),
-            Deletion("ssh.disable_password_login", "undone", example="ssh.disable_password_login = true"),
+            Deletion("ssh.disable_password_login", fate="undone", example="ssh.disable_password_login = true"),
         ),
-        undo_steps=(UndoStep("host", "accounts"), UndoStep("host", "root-keys"), UndoStep("host", "password-login")),
+        undo_steps=(
+            UndoStep(stage="host", name="accounts"),
+            UndoStep(stage="host", name="root-keys"),
+            UndoStep(stage="host", name="password-login"),
+        ),
         further_keys=("ssh.root_keys", "ssh.disable_password_login", "node.ssh.disable_password_login"),
         also_used_by=("exclusive",),
     )

@@ -30,17 +30,23 @@ PUBLIC_KEY_PATTERN = (
     r" AAAA[A-Za-z0-9+/]{36,}={0,2}(?: .{1,200})?"
 )
 LOGIN_KEY = kinds.make_regex_value_type(
-    "SSH public key", f"(?:{_KEY_OPTIONS} )?{PUBLIC_KEY_PATTERN}", "invalid_login_key", 8000
+    "SSH public key", f"(?:{_KEY_OPTIONS} )?{PUBLIC_KEY_PATTERN}", error_name="invalid_login_key", max_length=8000
 )._replace(faults=_find_invalid_key_characters)
 LOGIN_KEY_EXAMPLE = '["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGFubmEtZXhhbXBsZS1rZXktbm90LWEtcmVhbC1vbmUu anna@laptop"]'
 # The names that the shadow tools of both Debian and ALT accept (is_valid_name in chkname.c).
 _NAME = "[a-z_][a-z0-9_.-]*"
-ACCOUNT_NAME = kinds.make_regex_value_type("account name", _NAME, "invalid_account_or_group_name", 32)
-GROUP_NAME = kinds.make_regex_value_type("Linux group name", _NAME, "invalid_account_or_group_name", 32)
-SHELL = kinds.make_regex_value_type("absolute path", "(?:/[A-Za-z0-9_.+-]+)+", "invalid_login_shell", 200)
-_COMMENT = kinds.make_regex_value_type("text without a colon", "[^:]+", "invalid_account_comment", 80)._replace(
-    free=True
+ACCOUNT_NAME = kinds.make_regex_value_type(
+    "account name", _NAME, error_name="invalid_account_or_group_name", max_length=32
 )
+GROUP_NAME = kinds.make_regex_value_type(
+    "Linux group name", _NAME, error_name="invalid_account_or_group_name", max_length=32
+)
+SHELL = kinds.make_regex_value_type(
+    "absolute path", "(?:/[A-Za-z0-9_.+-]+)+", error_name="invalid_login_shell", max_length=200
+)
+_COMMENT = kinds.make_regex_value_type(
+    "text without a colon", "[^:]+", error_name="invalid_account_comment", max_length=80
+)._replace(free=True)
 UID = kinds.make_integer_value_type(500, 60000)
 GID = kinds.make_integer_value_type(1, 2**31 - 1)
 # The accounts of Debian's base-passwd, and those that Proxmox VE adds. The script refuses any other system account.
@@ -52,8 +58,8 @@ SYSTEM_ACCOUNTS = frozenset((
 
 def split_key_options(line: str) -> tuple[str, str]:
     """Return the options of a line of authorized_keys, which may be empty, and the public key with its comment."""
-    found = re.match(f"({_KEY_OPTIONS}) (?!AAAA)", line)
-    return (found[1], line[found.end() :]) if found else ("", line)
+    found = re.match(f"(?P<options>{_KEY_OPTIONS}) (?!AAAA)", line)
+    return (found["options"], line[found.end() :]) if found else ("", line)
 
 
 def compute_fingerprint(key: str) -> str:
@@ -69,8 +75,8 @@ class NodeSsh(Table):
     disable_password_login: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether this node's sshd rejects passwords.",
-        "a block in `sshd_config`",
-        "false",
+        applied_to="a block in `sshd_config`",
+        example="false",
         default=None,
         derived="`ssh.disable_password_login`",
     )
@@ -80,13 +86,16 @@ class LinuxGroup(Table):
     """A Linux group. It stays when it leaves the description, because files may belong to it."""
 
     name: str = declare_toml_key(
-        GROUP_NAME, "The name of the group. Accounts join it with their `groups`.", "`groupadd`", '"developers"'
+        GROUP_NAME,
+        "The name of the group. Accounts join it with their `groups`.",
+        applied_to="`groupadd`",
+        example='"developers"',
     )
     gid: int | None = declare_toml_key(
         GID,
         "The group ID. An existing group with another one is refused.",
-        "`groupadd -g`",
-        "2500",
+        applied_to="`groupadd -g`",
+        example="2500",
         default=None,
         derived="a free one of the system's range, which can differ between nodes",
     )
@@ -100,15 +109,15 @@ class Account(Table):
         ACCOUNT_NAME,
         "The login name. An existing account is taken over, unless it is a system account. It is also the Proxmox VE "
         "user `NAME@pam`, if you describe that.",
-        "`useradd`",
-        '"anna"',
+        applied_to="`useradd`",
+        example='"anna"',
     )
     keys: tuple[str, ...] = declare_toml_key(
         ListOf(LOGIN_KEY),
         "The SSH public keys that can log in. Each may start with options such as `from=`. A key that you delete is "
         "revoked. Keys that were never described stay while the account is described.",
-        "`~/.ssh/authorized_keys`, written with the account's own permissions",
-        LOGIN_KEY_EXAMPLE,
+        applied_to="`~/.ssh/authorized_keys`, written with the account's own permissions",
+        example=LOGIN_KEY_EXAMPLE,
         default=(),
     )
     sudo: bool = declare_toml_key(
@@ -116,23 +125,23 @@ class Account(Table):
         "Whether the account may run any command with sudo, without a password. It needs the package `sudo`. On ALT "
         "the account also joins `wheel`, which may start `sudo` and `su`. For sudo with a password, use `groups` and "
         "`needs_password` instead.",
-        "`/etc/sudoers.d/pvegen-NAME`",
-        "true",
+        applied_to="`/etc/sudoers.d/pvegen-NAME`",
+        example="true",
         default=False,
     )
     groups: tuple[str, ...] = declare_toml_key(
         ListOf(GROUP_NAME),
         "The Linux groups to join. Each must exist, or come from a package or `[[linux_group]]`. The account leaves a "
         "group that you delete, and stays in those that were never described.",
-        "`usermod -a -G`",
-        '["adm"]',
+        applied_to="`usermod -a -G`",
+        example='["adm"]',
         default=(),
     )
     shell: str | None = declare_toml_key(
         SHELL,
         "The login shell.",
-        "`/etc/passwd`",
-        '"/bin/bash"',
+        applied_to="`/etc/passwd`",
+        example='"/bin/bash"',
         default=None,
         derived="a new account gets `/bin/bash`",
         unmanaged=True,
@@ -141,20 +150,25 @@ class Account(Table):
         UID,
         "The user ID, at least `UID_MIN` of the node's `/etc/login.defs`. An existing account with another one "
         "is refused.",
-        "`useradd -u`",
-        "1500",
+        applied_to="`useradd -u`",
+        example="1500",
         default=None,
         derived="the next free one on each node",
     )
     comment: str | None = declare_toml_key(
-        _COMMENT, "The full name, or another comment.", "`/etc/passwd`", '"Anna Berg"', default=None, unmanaged=True
+        _COMMENT,
+        "The full name, or another comment.",
+        applied_to="`/etc/passwd`",
+        example='"Anna Berg"',
+        default=None,
+        unmanaged=True,
     )
     needs_password: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether `verify` fails until the account has a password. Set it on each node with "
         "`sh <node>.sh secret account/NAME`.",
-        "`chpasswd`",
-        "true",
+        applied_to="`chpasswd`",
+        example="true",
         default=None,
         derived="true if the user `NAME@pam` is described and has no described token",
     )

@@ -30,14 +30,14 @@ def plan_login_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     if groups := select_node_entries(description.linux_group, node.name, "name"):
         # A free GID is chosen only after the described ones are taken.
         planned = [[group.name, str(group.gid or "")] for group in sorted(groups, key=lambda group: not group.gid)]
-        steps.append(Step("linux-groups", "linux_groups", {"groups": planned}))
+        steps.append(Step(name="linux-groups", snippet="linux_groups", values={"groups": planned}))
     if accounts or "account" in description.exclusive.tables:
-        steps.append(Step("accounts", "accounts", _plan_accounts(description, target, accounts)))
+        steps.append(Step(name="accounts", snippet="accounts", values=_plan_accounts(description, target, accounts)))
     if description.ssh.root_keys or "ssh.root_keys" in description.exclusive.tables:
-        steps.append(Step("root-keys", "root_keys", _plan_root_keys(view)))
+        steps.append(Step(name="root-keys", snippet="root_keys", values=_plan_root_keys(view)))
     if are_passwords_disabled(description, node.node):
         values = {"unit": target.ssh["unit"], "login_keys": _list_login_keys(description, accounts)}
-        steps.append(Step("password-login", "password_login", values))
+        steps.append(Step(name="password-login", snippet="password_login", values=values))
     return steps
 
 

@@ -12,8 +12,8 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("acme", "stays"),
-            Deletion("node.acmedomain", "stays"),
+            Deletion("acme", fate="stays"),
+            Deletion("node.acmedomain", fate="stays"),
         ),
         further_keys=("node.acme", "node.acmedomain"),
     )

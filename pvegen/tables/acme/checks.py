@@ -40,7 +40,7 @@ def _check_accounts(context: CheckContext) -> None:
         path = ("acme", "account", number)
         missing = [key for key in ("directory", "contact") if not getattr(account, key)]
         if context.target_lacks_feature(acme.SINCE):
-            context.report("target_lacks_option", path, "key", key="[[acme.account]]", since=acme.SINCE)
+            context.report("target_lacks_option", path, underline="key", key="[[acme.account]]", since=acme.SINCE)
         elif missing and context.is_valid(*((*path, key) for key in ("name", *missing))):
             context.report("acme_account_cannot_be_registered", (*path, "name"), value=account.name, keys=missing)
 
@@ -50,14 +50,16 @@ def _check_node_support(context: CheckContext, node: NodeView) -> bool:
     path: Path = (*node.path, "acme")
     is_stated = bool(node.node.acme.list_explicit_keys())
     if is_stated and context.target_lacks_feature(acme.SINCE):
-        context.report("target_lacks_option", path, "key", key="[node.acme]", since=acme.SINCE)
+        context.report("target_lacks_option", path, underline="key", key="[node.acme]", since=acme.SINCE)
     elif node.node.acmedomain and context.target_lacks_feature(acme.PLUGINS_SINCE):
         path = (*node.path, "acmedomain", 0)
-        context.report("target_lacks_option", path, "key", key="[[node.acmedomain]]", since=acme.PLUGINS_SINCE)
+        context.report(
+            "target_lacks_option", path, underline="key", key="[[node.acmedomain]]", since=acme.PLUGINS_SINCE
+        )
     elif list_acme_domains(node.node):
         return True
     elif is_stated and context.is_valid((*path, "domains"), (*node.path, "acmedomain")):
-        context.report("acme_without_domain", path, "key", node=node.name)
+        context.report("acme_without_domain", path, underline="key", node=node.name)
     return False
 
 
@@ -78,9 +80,9 @@ def _check_node_domains(context: CheckContext, node: NodeView) -> None:
 
     if len(node.node.acmedomain) > acme.MAX_DOMAIN_ENTRIES:
         path = (*node.path, "acmedomain", acme.MAX_DOMAIN_ENTRIES)
-        context.report("too_many_acme_domains", path, "key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
+        context.report("too_many_acme_domains", path, underline="key", node=node.name, limit=acme.MAX_DOMAIN_ENTRIES)
     if node.node.fingerprint and node.node.acme.should_order and context.is_valid((*node.path, "fingerprint")):
-        context.report("fingerprint_with_acme", (*node.path, "fingerprint"), "key", node=node.name)
+        context.report("fingerprint_with_acme", (*node.path, "fingerprint"), underline="key", node=node.name)
     if node.node.custom_certificate:
         context.report(
             "custom_certificate_with_acme",

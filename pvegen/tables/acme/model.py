@@ -17,22 +17,26 @@ from pvegen.script.risks import Risk
 from pvegen.tables.collections.model import declare_cluster_object_tables
 
 
-def _make_name_type(name: str, label: str) -> Kind:
+def _make_name_type(name: str, *, label: str) -> Kind:
     """Returns the value type of a DNS name with at least two labels, which is converted to lower case."""
     return kinds.make_regex_value_type(
-        name, rf"{label}(?:\.{label})+", "invalid_acme_domain", 253, lambda found: found[0].lower()
+        name,
+        rf"{label}(?:\.{label})+",
+        error_name="invalid_acme_domain",
+        max_length=253,
+        make=lambda found: found[0].lower(),
     )
 
 
 # The formats pve-acme-domain and pve-acme-alias of PVE::NodeConfig.
-DOMAIN = _make_name_type("fully qualified domain name", "[A-Za-z0-9][A-Za-z0-9_-]*")
-ALIAS = _make_name_type("DNS name", "[A-Za-z0-9_][A-Za-z0-9_-]*")
+DOMAIN = _make_name_type("fully qualified domain name", label="[A-Za-z0-9][A-Za-z0-9_-]*")
+ALIAS = _make_name_type("DNS name", label="[A-Za-z0-9_][A-Za-z0-9_-]*")
 # PVE::ACME allows only HTTPS. The pattern excludes a user name and password.
 _HTTPS_URL = kinds.make_regex_value_type(
     "HTTPS URL",
     r"https://(?:[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(?::[0-9]{1,5})?(?:/[!-~]*)?",
-    "invalid_acme_directory",
-    500,
+    error_name="invalid_acme_directory",
+    max_length=500,
 )
 
 
@@ -48,7 +52,9 @@ def _parse_directory(value: str) -> str:
 
 
 DIRECTORY = _HTTPS_URL._replace(parse=_parse_directory)
-TERMS = kinds.make_regex_value_type("URL", "[a-z][a-z0-9+.-]*:[!-~]+", "invalid_terms_of_service_url", 500)
+TERMS = kinds.make_regex_value_type(
+    "URL", "[a-z][a-z0-9+.-]*:[!-~]+", error_name="invalid_terms_of_service_url", max_length=500
+)
 
 _BEGIN, _END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
 _PEM = rf"\s*{_BEGIN}([A-Za-z0-9+/=\s]{{1,20000}}){_END}\s*"
@@ -112,23 +118,23 @@ class AcmeAccount(Table):
     name: str = declare_toml_key(
         CONFIG_ID,
         'Name of the account. Nodes use `"default"` unless they name another.',
-        "`/etc/pve/priv/acme/<name>`",
-        '"default"',
+        applied_to="`/etc/pve/priv/acme/<name>`",
+        example='"default"',
     )
     directory: str | None = declare_toml_key(
         DIRECTORY,
         "URL of the ACME server's directory. It cannot be changed later.",
-        "`pvesh create /cluster/acme/account --directory`",
-        '"https://ca.example.org/acme/acme/directory"',
+        applied_to="`pvesh create /cluster/acme/account --directory`",
+        example='"https://ca.example.org/acme/acme/directory"',
         default=None,
         derived="the account must already exist",
         risk=Risk.ACME_DIRECTORY,
     )
     contact: tuple[str, ...] = declare_toml_key(
-        ListOf(MAIL, 1),
+        ListOf(MAIL, at_least=1),
         "Contact addresses.",
-        "`--contact`",
-        '["ops@example.org"]',
+        applied_to="`--contact`",
+        example='["ops@example.org"]',
         default=(),
         derived="the account must already exist",
         unmanaged=True,
@@ -137,8 +143,8 @@ class AcmeAccount(Table):
         TERMS,
         "URL of the server's terms of service. **Setting it means that you accept them.** It is used only for the "
         "registration, and must then be the URL that the server announces.",
-        "`--tos_url`",
-        '"https://ca.example.org/terms.pdf"',
+        applied_to="`--tos_url`",
+        example='"https://ca.example.org/terms.pdf"',
         default=None,
         derived="no account is registered at a server that has terms of service",
     )
@@ -146,8 +152,9 @@ class AcmeAccount(Table):
         CERTIFICATE,
         "The root certificate of a private server's HTTPS port, best written as a multi-line string. "
         "**All programs on all nodes then trust this CA**.",
-        "`/usr/local/share/ca-certificates/pvegen-acme-<name>.crt`; on ALT in `/etc/pki/ca-trust/source/anchors`",
-        rf'"{_BEGIN}\nMAcwADAAAwEA\n{_END}"',
+        applied_to="`/usr/local/share/ca-certificates/pvegen-acme-<name>.crt`; "
+        "on ALT in `/etc/pki/ca-trust/source/anchors`",
+        example=rf'"{_BEGIN}\nMAcwADAAAwEA\n{_END}"',
         default=None,
         derived="the nodes must already trust the server",
         unmanaged=True,
@@ -167,8 +174,8 @@ class NodeAcme(Table):
     account: str | None = declare_toml_key(
         CONFIG_ID,
         "The account that orders this node's certificate.",
-        _NODE_CONFIG + "`acme: account=`",
-        '"internal"',
+        applied_to=_NODE_CONFIG + "`acme: account=`",
+        example='"internal"',
         default=None,
         derived=f'"{acme.DEFAULT_ACCOUNT}"',
     )
@@ -176,16 +183,16 @@ class NodeAcme(Table):
         ListOf(DOMAIN),
         "Domains that the ACME server validates through port 80 of this node (http-01). Together with "
         "`[[node.acmedomain]]`, they replace all other ACME domains of the node.",
-        _NODE_CONFIG + "`acme: domains=`",
-        '["pve1.example.org"]',
+        applied_to=_NODE_CONFIG + "`acme: domains=`",
+        example='["pve1.example.org"]',
         default=(),
         derived="only the domains of `[[node.acmedomain]]`",
     )
     order: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the script orders a certificate if the node has no valid one for its domains, and verifies it.",
-        "`pvenode acme cert order`",
-        "false",
+        applied_to="`pvenode acme cert order`",
+        example="false",
         default=None,
         derived="true",
     )
@@ -202,20 +209,22 @@ class NodeAcme(Table):
 class AcmeDomain(Table):
     """A domain of a node's ACME certificate, with the plugin that validates it."""
 
-    domain: str = declare_toml_key(DOMAIN, "The domain.", _NODE_CONFIG + "`acmedomain<n>`", '"web.example.org"')
+    domain: str = declare_toml_key(
+        DOMAIN, "The domain.", applied_to=_NODE_CONFIG + "`acmedomain<n>`", example='"web.example.org"'
+    )
     plugin: str = declare_toml_key(
         CONFIG_ID,
         'The `[[acme.plugin]]` that validates the domain through DNS, or `"standalone"` for http-01.',
-        _NODE_CONFIG + "`acmedomain<n>: plugin=`",
-        '"zone"',
+        applied_to=_NODE_CONFIG + "`acmedomain<n>: plugin=`",
+        example='"zone"',
         default=acme.STANDALONE,
     )
     alias: str | None = declare_toml_key(
         ALIAS,
         "The plugin creates its record below this name instead. `_acme-challenge.<domain>` must be a CNAME for "
         "`_acme-challenge.<alias>`.",
-        _NODE_CONFIG + "`acmedomain<n>: alias=`",
-        '"web.acme.example.net"',
+        applied_to=_NODE_CONFIG + "`acmedomain<n>: alias=`",
+        example='"web.acme.example.net"',
         default=None,
         derived="none",
     )

@@ -1,7 +1,6 @@
 """The ACME steps: trusting private servers, the cluster's accounts and plugins, and a node's own certificate.
 
-In the template values, `maker` is the node that sets up the cluster's accounts and plugins. `needs` and `since` have
-the minimum Proxmox VE versions that the script must check.
+Each `_plan_*` function returns the variables for the shell template of one step, such as `acme_ca.step.sh`.
 """
 
 from __future__ import annotations
@@ -11,7 +10,7 @@ from typing import Any
 
 from pvegen.describe.derivation.views import NodeView, View
 from pvegen.describe.model.node import Node
-from pvegen.pve import acme
+from pvegen.pve import acme as pve_acme
 from pvegen.pve.versions import get_min_version_to_check_on_node
 from pvegen.script import Step
 from pvegen.tables.acme.derivation import list_acme_domains
@@ -29,18 +28,21 @@ _RENEWAL_UNIT = "pvegen-acme-renew"
 
 def plan_acme_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]:
     """Yields the ACME steps of a node's script. They follow the firewall, which must let the ACME server in."""
-    described = view.description.acme
-    if any(account.ca for account in described.account):
-        yield Step("acme-ca", "acme_ca", _plan_trusted_cas(view, target))
-    if described.account or described.plugin:
-        yield Step("acme", "acme", _plan_accounts_and_plugins(view, target))
-    if list_acme_domains(node.node):
-        yield Step("acme-certificate", "acme_certificate", _plan_certificate(view, target, node))
-        if node.node.acme.should_order and not target.services["renewal_timer"]:
-            yield Step("acme-renewal", "acme_renewal", {"unit": _RENEWAL_UNIT})
+    accounts, plugins = view.description.acme.account, view.description.acme.plugin
+    if any(account.ca for account in accounts):
+        yield Step(name="acme-ca", snippet="acme_ca", values=_plan_trusted_cas(view, target))
+    if accounts or plugins:
+        yield Step(name="acme", snippet="acme", values=_plan_accounts_and_plugins(view, target))
+
+    node_table = node.node
+    if list_acme_domains(node_table):
+        yield Step(name="acme-certificate", snippet="acme_certificate", values=_plan_certificate(view, target, node))
+        has_built_in_renewal = bool(target.services["renewal_timer"])
+        if node_table.acme.should_order and not has_built_in_renewal:
+            yield Step(name="acme-renewal", snippet="acme_renewal", values={"unit": _RENEWAL_UNIT})
 
 
-def list_plugin_secrets(view: View, _: NodeView) -> list[str]:
+def list_plugin_secrets(view: View, _node: NodeView) -> list[str]:
     """Returns the names by which the script's `secret` command knows the DNS plugins."""
     return [f"acme/{plugin.id}" for plugin in view.description.acme.plugin]
 
@@ -53,35 +55,41 @@ def _plan_trusted_cas(view: View, target: Target) -> dict[str, Any]:
 
 
 def _plan_accounts_and_plugins(view: View, target: Target) -> dict[str, Any]:
-    described = view.description.acme
-    values = plan_object_group("acme", view, target)
-    if described.account and (since := get_min_version_to_check_on_node(target, acme.SINCE)):
-        values["needs"].append({"what": "ACME", "since": since})
-    accounts = [
+    accounts, plugins = view.description.acme.account, view.description.acme.plugin
+    plugin_values = plan_object_group("acme", view, target)
+    version_checks = list(plugin_values["needs"])
+    if accounts and (min_version := get_min_version_to_check_on_node(target, since=pve_acme.SINCE)):
+        version_checks.append({"what": "ACME", "since": min_version})
+
+    account_values = [
         {
             "name": account.name,
             "directory": account.directory or "",
             "contacts": ",".join(account.contact),
             "terms": account.tos_url or "",
         }
-        for account in described.account
+        for account in accounts
     ]
-    return values | {"plugins": [plugin.id for plugin in described.plugin], "accounts": accounts}
+    plugin_ids = [plugin.id for plugin in plugins]
+    return {**plugin_values, "needs": version_checks, "plugins": plugin_ids, "accounts": account_values}
 
 
 def _plan_certificate(view: View, target: Target, node: NodeView) -> dict[str, Any]:
-    settings = node.node.acme
-    accounts = view.description.acme.account
+    node_table = node.node
+    node_that_registers_accounts = view.nodes[0]
+    min_version = pve_acme.PLUGINS_SINCE if node_table.acmedomain else pve_acme.SINCE
+    # At most one: the node's account need not be in the description.
+    own_accounts = [
+        account for account in view.description.acme.account if account.name == node_table.acme.account_name
+    ]
     return {
-        "maker": view.nodes[0].name,
-        "since": get_min_version_to_check_on_node(target, acme.PLUGINS_SINCE if node.node.acmedomain else acme.SINCE),
-        "settings": "".join(f"{line}\n" for line in _format_node_settings(node.node)),
+        "maker": node_that_registers_accounts.name,
+        "since": get_min_version_to_check_on_node(target, since=min_version),
+        "settings": "".join(f"{line}\n" for line in _format_node_settings(node_table)),
         "timer": target.services["renewal_timer"] or f"{_RENEWAL_UNIT}.timer",
-        "order": settings.should_order,
+        "order": node_table.acme.should_order,
         "address": node.host_address or node.name,
-        "directory": [
-            account.directory for account in accounts if account.name == settings.account_name and account.directory
-        ],
+        "directory": [account.directory for account in own_accounts if account.directory],
     }
 
 

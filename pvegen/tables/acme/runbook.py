@@ -16,9 +16,14 @@ from pvegen.tables.runbook_parts import Port, RunbookParts
 def _list_ports(view: View) -> list[Port]:
     """Return the ports of the ACME servers, and the port on which they validate the http-01 challenge."""
     servers = [urlsplit(account.directory) for account in view.description.acme.account if account.directory]
-    ports = list(dict.fromkeys(Port("out", "acme", f"tcp {url.port or 443}", url.hostname or "") for url in servers))
+    ports = list(
+        dict.fromkeys(
+            Port(direction="out", purpose="acme", ports=f"tcp {url.port or 443}", to=url.hostname or "")
+            for url in servers
+        )
+    )
     if uses_http_challenge(view.description):
-        ports.append(Port("acme", "acme_challenge", f"tcp {HTTP_PORT}"))
+        ports.append(Port(direction="acme", purpose="acme_challenge", ports=f"tcp {HTTP_PORT}"))
     return ports
 
 

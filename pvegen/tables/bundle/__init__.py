@@ -14,8 +14,11 @@ class Keys(TableKeys):
     OUTLINE = Outline(
         deletions=(
             Deletion(
-                "bundle.signers", "undone", name_item=split_login_key, example=f"bundle.signers = {LOGIN_KEY_EXAMPLE}"
+                "bundle.signers",
+                fate="undone",
+                name_item=split_login_key,
+                example=f"bundle.signers = {LOGIN_KEY_EXAMPLE}",
             ),
         ),
-        undo_steps=(UndoStep("host", "bundle"),),
+        undo_steps=(UndoStep(stage="host", name="bundle"),),
     )

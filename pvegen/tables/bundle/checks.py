@@ -11,4 +11,4 @@ def check_signers(context: CheckContext) -> None:
     signers = context.description.bundle.signers
     check_public_keys(context, ("bundle", "signers"), signers)
     if signers and context.target and not context.target.ssh["signatures"]:
-        context.report("signatures_unsupported", ("bundle", "signers"), "key")
+        context.report("signatures_unsupported", ("bundle", "signers"), underline="key")

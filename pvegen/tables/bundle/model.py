@@ -7,9 +7,9 @@ from pvegen.describe.model.declarations import Table, declare_toml_key
 from pvegen.describe.model.kinds import ListOf
 from pvegen.tables.accounts.model import LOGIN_KEY, LOGIN_KEY_EXAMPLE, PUBLIC_KEY_PATTERN
 
-_SIGNER = kinds.make_regex_value_type("SSH public key", PUBLIC_KEY_PATTERN, "invalid_bundle_signer", 8000)._replace(
-    faults=LOGIN_KEY.faults
-)
+_SIGNER = kinds.make_regex_value_type(
+    "SSH public key", PUBLIC_KEY_PATTERN, error_name="invalid_bundle_signer", max_length=8000
+)._replace(faults=LOGIN_KEY.faults)
 
 
 class BundleSigning(Table):
@@ -18,8 +18,8 @@ class BundleSigning(Table):
     signers: tuple[str, ...] = declare_toml_key(
         ListOf(_SIGNER),
         "The SSH public keys whose bundles `pvegen-bundle` runs as root. A key that you delete is revoked.",
-        "`/var/lib/pvegen/<cluster>/bundle-signers`, and `/usr/local/sbin/pvegen-bundle`",
-        LOGIN_KEY_EXAMPLE,
+        applied_to="`/var/lib/pvegen/<cluster>/bundle-signers`, and `/usr/local/sbin/pvegen-bundle`",
+        example=LOGIN_KEY_EXAMPLE,
         default=(),
         derived="none",
     )

@@ -18,4 +18,4 @@ def plan_signers(view: View, _target: Target, _node: NodeView) -> list[Step]:
         return []
     template = Path(__file__).with_name("launcher.sh").read_text("utf-8")
     launcher = template.replace("@cluster@", shlex.quote(view.description.cluster.name))
-    return [Step("bundle", "bundle", {"signers": signers, "launcher": launcher})]
+    return [Step(name="bundle", snippet="bundle", values={"signers": signers, "launcher": launcher})]

@@ -12,9 +12,9 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("ceph", "stays"),
-            Deletion("node.ceph_disks", "stays"),
-            Deletion("node.osd", "stays"),
+            Deletion("ceph", fate="stays"),
+            Deletion("node.ceph_disks", fate="stays"),
+            Deletion("node.osd", fate="stays"),
         ),
         further_keys=("node.ceph_disks", "node.osd"),
     )

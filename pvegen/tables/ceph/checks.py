@@ -36,11 +36,11 @@ def check_ceph(context: CheckContext) -> None:
 
     place = here if explicit_keys else disk_paths[0]
     if context.target_lacks_feature(SINCE):
-        context.report("target_lacks_ceph", place, "key", since=SINCE)
+        context.report("target_lacks_ceph", place, underline="key", since=SINCE)
         return
     missing = [key for key in ("network", "monitors") if key not in explicit_keys and context.is_valid((*here, key))]
     if missing:
-        context.report("incomplete_ceph_description", place, "key", keys=missing)
+        context.report("incomplete_ceph_description", place, underline="key", keys=missing)
 
     _check_daemon_nodes(context)
     _check_pool_names(context)
@@ -134,7 +134,7 @@ def _check_device_classes(context: CheckContext) -> None:
         pool = next(pool for pool in ceph.pool if with_class[0] in pool.split_settings())
         key: Path = ("device_class",) if pool.device_class else ("erasure_coding", "device_class")
         path = ("ceph", "pool", ceph.pool.index(pool), *key)
-        context.report("device_class_on_some_pools", path, "key", pool=with_class[0], others=without_class)
+        context.report("device_class_on_some_pools", path, underline="key", pool=with_class[0], others=without_class)
 
 
 def _check_erasure_coding(context: CheckContext) -> None:
@@ -146,9 +146,9 @@ def _check_erasure_coding(context: CheckContext) -> None:
         if not (pool.is_erasure_coded or context.is_written(here)) or not context.is_valid((*here, "k"), (*here, "m")):
             continue
         if not pool.erasure_coding.k or not pool.erasure_coding.m:
-            context.report("incomplete_erasure_coding", here, "key")
+            context.report("incomplete_erasure_coding", here, underline="key")
         elif pool.name in reserved:
-            context.report("erasure_coding_not_for_guests", here, "key", pool=pool.name)
+            context.report("erasure_coding_not_for_guests", here, underline="key", pool=pool.name)
         elif pool.erasure_coding.m == 1:
             context.report("erasure_coding_with_one_coding_chunk", (*here, "m"), pool=pool.name)
 
@@ -160,13 +160,15 @@ def _check_settings(context: CheckContext) -> None:
     for section, name, value in settings:
         path = ("ceph", "config", section, name)
         if name not in SETTINGS:
-            context.report("unsupported_ceph_option", path, "key", name=name)
+            context.report("unsupported_ceph_option", path, underline="key", name=name)
         elif not is_allowed_in_section(name, section):
-            context.report("ceph_option_in_wrong_section", path, "key", name=name, section=SETTINGS[name].section)
+            context.report(
+                "ceph_option_in_wrong_section", path, underline="key", name=name, section=SETTINGS[name].section
+            )
         elif normalize_setting(name, value) is None:
             context.report("invalid_ceph_option_value", path, name=name, form=SETTINGS[name].kind.name)
         elif name in MCLOCK_LIMITS and not overrides_mclock and not context.target_lacks_feature(_CEPH_17_SINCE):
-            context.report("ceph_option_reset_by_mclock", path, "key", name=name)
+            context.report("ceph_option_reset_by_mclock", path, underline="key", name=name)
 
 
 def _check_nodes_with_disks(context: CheckContext) -> None:
@@ -192,7 +194,9 @@ def _check_nodes_with_disks(context: CheckContext) -> None:
         k, m = pool.erasure_coding.k, pool.erasure_coding.m
         if k and m and count < k + m:
             path = ("ceph", "pool", number, "erasure_coding")
-            context.report("fewer_osd_nodes_than_chunks", path, "key", pool=pool.name, chunks=k + m, count=count)
+            context.report(
+                "fewer_osd_nodes_than_chunks", path, underline="key", pool=pool.name, chunks=k + m, count=count
+            )
 
 
 def _check_file_systems(context: CheckContext) -> None:

@@ -24,8 +24,8 @@ def _check_osd(context: CheckContext, here: Path, osd: Osd) -> None:
         if not context.is_valid((*here, key), (*here, size_key)):
             return
         if key in devices and context.target_lacks_feature(_SINCE):
-            context.report("target_lacks_option", (*here, key), "key", key=key, since=_SINCE)
+            context.report("target_lacks_option", (*here, key), underline="key", key=key, since=_SINCE)
         elif key not in devices and getattr(osd, size_key):
-            context.report("key_requires_other_key", (*here, size_key), "key", key=size_key, keys=[key])
+            context.report("key_requires_other_key", (*here, size_key), underline="key", key=size_key, keys=[key])
     if osd.wal_dev and osd.wal_dev == osd.db_dev:
         context.report("osd_wal_on_db_device", (*here, "wal_dev"))

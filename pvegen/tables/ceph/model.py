@@ -17,12 +17,16 @@ _FILE = "`/etc/pve/ceph.conf`: "
 
 
 # Ceph accepts these characters (MonCommands.h, "osd crush set-device-class"). "-" alone means no class in the scripts.
-DEVICE_CLASS = kinds.make_regex_value_type("device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", "invalid_device_class", 40)
+DEVICE_CLASS = kinds.make_regex_value_type(
+    "device class", "[A-Za-z0-9][A-Za-z0-9_.-]*", error_name="invalid_device_class", max_length=40
+)
 POOL_NAME = kinds.make_regex_value_type(
-    "Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", "value_not_single_word", 100
+    "Ceph pool name", "[.]mgr|[A-Za-z0-9][A-Za-z0-9_.-]*", error_name="value_not_single_word", max_length=100
 )
 # The fs-name option of a storage must be able to name it (pve-configid in PVE::JSONSchema).
-FS_NAME = kinds.make_regex_value_type("CephFS name", "[A-Za-z][A-Za-z0-9_-]+", "invalid_cephfs_name", 80)
+FS_NAME = kinds.make_regex_value_type(
+    "CephFS name", "[A-Za-z][A-Za-z0-9_-]+", error_name="invalid_cephfs_name", max_length=80
+)
 _SIZE_FORM = 'size such as "2TiB", or bytes'
 _LARGEST_SIZE = 1 << 60
 ERASURE_CHUNKS = {"k": kinds.make_integer_value_type(2, 32), "m": kinds.make_integer_value_type(1, 16)}
@@ -45,8 +49,10 @@ TARGET_SIZE = Kind(
 )
 
 
-def _declare_setting(kind: kinds.Kind, doc: str, lands: str, example: str, initial: str) -> Any:
-    return declare_toml_key(kind, doc, lands, example, default=None, derived=initial, unmanaged=True)
+def _declare_setting(kind: kinds.Kind, doc: str, *, applied_to: str, example: str, initial: str) -> Any:
+    return declare_toml_key(
+        kind, doc, applied_to=applied_to, example=example, default=None, derived=initial, unmanaged=True
+    )
 
 
 class ErasureCoding(Table):
@@ -55,22 +61,22 @@ class ErasureCoding(Table):
     k: int | None = declare_toml_key(
         ERASURE_CHUNKS["k"],
         "Number of data chunks. Required. It can never change.",
-        "`ceph osd erasure-code-profile set`",
-        "4",
+        applied_to="`ceph osd erasure-code-profile set`",
+        example="4",
         default=None,
     )
     m: int | None = declare_toml_key(
         ERASURE_CHUNKS["m"],
         "Number of coding chunks: that many nodes can be lost. Required. It can never change.",
-        "`ceph osd erasure-code-profile set`",
-        "2",
+        applied_to="`ceph osd erasure-code-profile set`",
+        example="2",
         default=None,
     )
     device_class: str | None = declare_toml_key(
         DEVICE_CLASS,
         "The class of the OSDs that hold the chunks. For an existing pool, the script only reports a difference.",
-        "`ceph osd erasure-code-profile set`: `crush-device-class`",
-        '"hdd"',
+        applied_to="`ceph osd erasure-code-profile set`: `crush-device-class`",
+        example='"hdd"',
         default=None,
         derived="`device_class` of the pool",
     )
@@ -90,65 +96,65 @@ class CephPool(Table):
         POOL_NAME,
         "Name of the pool. `NAME_data` and `NAME_metadata` are the pools of the file system `NAME`, and `.mgr` is the "
         "pool that Ceph 17 and later create for the managers. Any other pool is for guest disks.",
-        "`pveceph pool create`",
-        '"fast"',
+        applied_to="`pveceph pool create`",
+        example='"fast"',
     )
     size: int | None = _declare_setting(
         kinds.make_integer_value_type(2, 7, error_name="invalid_ceph_pool_size"),
         "Number of copies, each on another node. Lowering it deletes copies, and raising it moves data.",
-        "`--size`; `ceph osd pool set` for an existing pool",
-        "3",
-        "`size` of `[ceph]` for a new pool",
+        applied_to="`--size`; `ceph osd pool set` for an existing pool",
+        example="3",
+        initial="`size` of `[ceph]` for a new pool",
     )
     min_size: int | None = _declare_setting(
         kinds.make_integer_value_type(1, 7),
         "Number of copies that must be available for reads and writes. **1 can lose data**.",
-        "`--min_size`; `ceph osd pool set` for an existing pool",
-        "2",
-        "`min_size` of `[ceph]` for a new pool",
+        applied_to="`--min_size`; `ceph osd pool set` for an existing pool",
+        example="2",
+        initial="`min_size` of `[ceph]` for a new pool",
     )
     pg_autoscale_mode: str | None = _declare_setting(
         kinds.make_enum_value_type("on", "off", "warn"),
         "Whether Ceph adjusts the number of placement groups, or only warns.",
-        "`--pg_autoscale_mode`; `ceph osd pool set` for an existing pool",
-        '"on"',
-        '"on" for a new pool',
+        applied_to="`--pg_autoscale_mode`; `ceph osd pool set` for an existing pool",
+        example='"on"',
+        initial='"on" for a new pool',
     )
     device_class: str | None = _declare_setting(
         DEVICE_CLASS,
         "The class of the OSDs that hold the pool, as `ceph osd tree` shows it. Changing it moves the pool's data.",
-        "`--crush_rule`, with the rule `replicated_<class>` unless an equal one exists",
-        '"ssd"',
-        "a new pool uses all OSDs",
+        applied_to="`--crush_rule`, with the rule `replicated_<class>` unless an equal one exists",
+        example='"ssd"',
+        initial="a new pool uses all OSDs",
     )
     pg_num: int | None = _declare_setting(
         kinds.make_integer_value_type(1, 32768),
         'Number of placement groups, best a power of two. An existing pool gets it only with `pg_autoscale_mode` "off" '
         'or "warn", which moves data.',
-        "`--pg_num`; `ceph osd pool set` for an existing pool",
-        "128",
-        "32 for a new pool, or `pg_num_min` if that is more",
+        applied_to="`--pg_num`; `ceph osd pool set` for an existing pool",
+        example="128",
+        initial="32 for a new pool, or `pg_num_min` if that is more",
     )
     pg_num_min: int | None = _declare_setting(
         kinds.make_integer_value_type(0, 32768),
         "The fewest placement groups that the autoscaler leaves. An existing pool must already have that many.",
-        "`ceph osd pool set`",
-        "16",
-        "none for a new pool",
+        applied_to="`ceph osd pool set`",
+        example="16",
+        initial="none for a new pool",
     )
     target_size: int | None = _declare_setting(
         TARGET_SIZE,
         "How much data the autoscaler expects in the pool; 0 removes the estimate.",
-        "`ceph osd pool set`: `target_size_bytes`",
-        '"2TiB"',
-        "none for a new pool",
+        applied_to="`ceph osd pool set`: `target_size_bytes`",
+        example='"2TiB"',
+        initial="none for a new pool",
     )
     target_size_ratio: str | None = _declare_setting(
         make_decimal_value_type(0, 1000),
         "The pool's expected size in relation to other pools with this key. It overrides `target_size`.",
-        "`ceph osd pool set`",
-        "0.5",
-        "none for a new pool",
+        applied_to="`ceph osd pool set`",
+        example="0.5",
+        initial="none for a new pool",
     )
     erasure_coding: ErasureCoding = declare_table(
         ErasureCoding,
@@ -180,7 +186,7 @@ class CephPool(Table):
 
 OSD_DEVICE_KEYS = ("db_dev", "wal_dev")
 """The keys of an OSD's further devices. KEY_size is the size of its volume there."""
-VOLUME_SIZE = kinds.make_integer_value_type(1, 65536, "GiB")
+VOLUME_SIZE = kinds.make_integer_value_type(1, 65536, unit="GiB")
 
 
 class Osd(Table):
@@ -192,51 +198,51 @@ class Osd(Table):
     dev: str = declare_toml_key(
         kinds_cluster.CEPH_DISK,
         "The disk, as in `ceph_disks`, where it is then not listed.",
-        "`pveceph osd create`",
-        '"/dev/disk/by-id/nvme-Samsung_PM9A3_S64HNE0T"',
+        applied_to="`pveceph osd create`",
+        example='"/dev/disk/by-id/nvme-Samsung_PM9A3_S64HNE0T"',
     )
     crush_device_class: str | None = _declare_setting(
         DEVICE_CLASS,
         "The device class. For an existing OSD, the script only reports a difference.",
-        "`--crush-device-class`",
-        '"nvme"',
-        "Ceph detects the class of a new OSD",
+        applied_to="`--crush-device-class`",
+        example='"nvme"',
+        initial="Ceph detects the class of a new OSD",
     )
     encrypted: bool | None = _declare_setting(
         kinds.BOOLEAN,
         "Whether the disk is encrypted with a key that the monitors keep. It cannot be changed later.",
-        "`--encrypted`",
-        "true",
-        "a new OSD is not encrypted",
+        applied_to="`--encrypted`",
+        example="true",
+        initial="a new OSD is not encrypted",
     )
     db_dev: str | None = _declare_setting(
         kinds_cluster.CEPH_DISK,
         "A faster disk for the OSD's database and write-ahead log (WAL). Several OSDs can share it, and **all of them "
         "are lost with it**. It must be empty, or hold only DB and WAL volumes of this Ceph cluster.",
-        "`--db_dev`",
-        '"/dev/disk/by-id/nvme-Micron_7450_22403BC4"',
-        "a new OSD has its database on `dev`",
+        applied_to="`--db_dev`",
+        example='"/dev/disk/by-id/nvme-Micron_7450_22403BC4"',
+        initial="a new OSD has its database on `dev`",
     )
     db_dev_size: int | None = _declare_setting(
         VOLUME_SIZE,
         "Size of the OSD's volume on `db_dev`. Ceph's option `bluestore_block_db_size` is not used.",
-        "`--db_dev_size`",
-        "200",
-        "10% of `dev` for a new OSD",
+        applied_to="`--db_dev_size`",
+        example="200",
+        initial="10% of `dev` for a new OSD",
     )
     wal_dev: str | None = _declare_setting(
         kinds_cluster.CEPH_DISK,
         "A disk for the WAL alone, with the same rules as `db_dev`. It is useful only if it is faster than that.",
-        "`--wal_dev`",
-        '"/dev/disk/by-id/nvme-INTEL_SSDPF21Q400GB_PHAL1203"',
-        "a new OSD has its WAL with its database",
+        applied_to="`--wal_dev`",
+        example='"/dev/disk/by-id/nvme-INTEL_SSDPF21Q400GB_PHAL1203"',
+        initial="a new OSD has its WAL with its database",
     )
     wal_dev_size: int | None = _declare_setting(
         VOLUME_SIZE,
         "Size of the OSD's volume on `wal_dev`. Ceph's option `bluestore_block_wal_size` is not used.",
-        "`--wal_dev_size`",
-        "4",
-        "1% of `dev` for a new OSD",
+        applied_to="`--wal_dev_size`",
+        example="4",
+        initial="1% of `dev` for a new OSD",
     )
 
     def get_devices(self) -> dict[str, str]:
@@ -253,8 +259,8 @@ class CephFs(Table):
         FS_NAME,
         "Name of the file system. A new one gets the pools `<name>_data` and `<name>_metadata`, whose settings "
         "`[[ceph.pool]]` can describe.",
-        "`pveceph fs create --name`",
-        '"cephfs"',
+        applied_to="`pveceph fs create --name`",
+        example='"cephfs"',
     )
 
     def list_pool_names(self) -> tuple[str, str]:
@@ -279,8 +285,8 @@ def _declare_section(section: str) -> Any:
     return declare_toml_key(
         MapOf(_OPTION_NAME, _OPTION_VALUE),
         f"For all daemons: any option below, and {names}." if section == "global" else f"{names}.",
-        f"`ceph config set {section}`",
-        _OPTION_EXAMPLES[section],
+        applied_to=f"`ceph config set {section}`",
+        example=_OPTION_EXAMPLES[section],
         default=None,
         unmanaged=True,
     )
@@ -303,15 +309,15 @@ class Ceph(Table):
     network: IPNetwork | None = declare_toml_key(
         kinds.NETWORK,
         "The Ceph public network. Every node that runs a Ceph service needs an address in it.",
-        _FILE + "`public_network`",
-        '"10.10.10.0/24"',
+        applied_to=_FILE + "`public_network`",
+        example='"10.10.10.0/24"',
         default=None,
     )
     cluster_network: IPNetwork | None = declare_toml_key(
         kinds.NETWORK,
         "The network for replication between OSDs.",
-        _FILE + "`cluster_network`",
-        '"10.10.20.0/24"',
+        applied_to=_FILE + "`cluster_network`",
+        example='"10.10.20.0/24"',
         default=None,
         unmanaged=True,
         derived="a new Ceph cluster uses `network`",
@@ -319,44 +325,44 @@ class Ceph(Table):
     size: int | None = _declare_setting(
         kinds.make_integer_value_type(2, 7, error_name="invalid_ceph_pool_size"),
         "Number of copies in new pools. For an existing Ceph cluster, the script only reports a difference.",
-        _FILE + "`osd_pool_default_size`",
-        "3",
-        "3 for a new Ceph cluster",
+        applied_to=_FILE + "`osd_pool_default_size`",
+        example="3",
+        initial="3 for a new Ceph cluster",
     )
     min_size: int | None = _declare_setting(
         kinds.make_integer_value_type(1, 7),
         "Number of copies that new pools need for reads and writes. **1 can lose data**.",
-        _FILE + "`osd_pool_default_min_size`",
-        "2",
-        "2 for a new Ceph cluster",
+        applied_to=_FILE + "`osd_pool_default_min_size`",
+        example="2",
+        initial="2 for a new Ceph cluster",
     )
     monitors: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NODE_NAME),
         "The nodes that run a monitor. More than half of them must be up, so use at least three.",
-        "`pveceph mon create` on each of them",
-        '["pve1", "pve2", "pve3"]',
+        applied_to="`pveceph mon create` on each of them",
+        example='["pve1", "pve2", "pve3"]',
         default=(),
     )
     managers: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NODE_NAME),
         "The nodes that run a manager. One is active, and the others are on standby.",
-        "`pveceph mgr create` on each of them",
-        '["pve1", "pve2"]',
+        applied_to="`pveceph mgr create` on each of them",
+        example='["pve1", "pve2"]',
         default=(),
         derived="the nodes with a monitor",
     )
     pools: tuple[str, ...] = declare_toml_key(
         ListOf(kinds_cluster.CEPH_POOL),
         "The pools for guest disks. Storages of type `rbd` refer to them. For settings, use `[[ceph.pool]]`.",
-        "`pveceph pool create`",
-        '["guests"]',
+        applied_to="`pveceph pool create`",
+        example='["guests"]',
         default=(),
     )
     metadata_servers: tuple[str, ...] = declare_toml_key(
         ListOf(kinds.NODE_NAME),
         "The nodes that run a CephFS metadata server. Each file system uses one, and the others are on standby.",
-        "`pveceph mds create` on each of them",
-        '["pve1", "pve2"]',
+        applied_to="`pveceph mds create` on each of them",
+        example='["pve1", "pve2"]',
         default=(),
     )
     pool: tuple[CephPool, ...] = declare_table_array(

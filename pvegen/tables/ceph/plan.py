@@ -20,7 +20,7 @@ from pvegen.targets import Target
 def plan_ceph_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step `ceph`, if the node has a role in Ceph."""
     values = plan_ceph_step(view, target, node)
-    return [Step("ceph", "ceph", values)] if values else []
+    return [Step(name="ceph", snippet="ceph", values=values)] if values else []
 
 
 def plan_ceph_step(view: View, target: Target, node: NodeView) -> dict[str, Any]:

@@ -37,7 +37,7 @@ _STANDARD_RULE = re.compile(
     r"(?:set_\S+ [0-9]+ )*take default(?:~(?P<device_class>\S+))? chooseleaf_(?:firstn|indep) 0 host emit"
 )
 # k and m of a pool that RBD can use. These are the default plugins of Ceph's releases.
-_ERASURE_CODING = re.compile(r"([0-9]{1,3}) ([0-9]{1,3}) (?:jerasure|isa) overwrites")
+_ERASURE_CODING = re.compile(r"(?P<k>[0-9]{1,3}) (?P<m>[0-9]{1,3}) (?:jerasure|isa) overwrites")
 # "ceph fs new" sets these for the metadata pool (FsNewHandler in FSCommands.cc).
 _METADATA_OPTIONS = {"pg_autoscale_bias", "pg_num_min", "recovery_priority"}
 
@@ -200,7 +200,7 @@ def _find_erasure_profiles(facts: CephFacts) -> dict[str, dict[str, Any]]:
         match = _ERASURE_CODING.fullmatch(" ".join(words))
         if not match or pool != data_pool or metadata_pool not in guest_pools or name in guest_pools:
             continue
-        profile = {"k": int(match[1]), "m": int(match[2])}
+        profile = {"k": int(match["k"]), "m": int(match["m"])}
         is_valid = all(is_valid_for_value_type(ERASURE_CHUNKS[key], count) for key, count in profile.items())
         if is_valid and is_valid_for_value_type(POOL_NAME, name):
             profiles[name] = profile

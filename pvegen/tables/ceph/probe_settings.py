@@ -34,8 +34,8 @@ def import_settings(lines: Iterable[str], in_file: Collection[str]) -> tuple[dic
 def _parse_value(text: str) -> bool | int | float | str:
     if text in ("true", "false"):
         return text == "true"
-    if found := re.fullmatch("([0-9]{1,18})(?:[.]0+)?", text):
-        return int(found[1])
+    if found := re.fullmatch("(?P<integer>[0-9]{1,18})(?:[.]0+)?", text):
+        return int(found["integer"])
     if re.fullmatch("[0-9]+[.][0-9]+", text):
         return float(text)
     return text

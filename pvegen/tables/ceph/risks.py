@@ -30,7 +30,7 @@ def assess(edit: Edit) -> list[ChangedStep]:
     if edit.path[0] == "ceph":
         nodes = [node for node in edit.new.scripts if node in edit.old.scripts]
     else:
-        nodes = [edit.old.description.node[int(edit.path[1])].name]
+        nodes = [edit.old.description.node[edit.entry_index].name]
 
     if edit.path[:2] == ("ceph", "config"):
         only_deletes = (edit.now or {}).items() <= (edit.was or {}).items()
@@ -112,7 +112,8 @@ def _find_table_name(path: Path, new_value: Any, old: Ceph) -> str:
     """Returns the name of the [[ceph.pool]] or [[ceph.fs]] at a path, or "". `new_value` names an added table."""
     if path[:2] not in (("ceph", "pool"), ("ceph", "fs")):
         return ""
-    tables, number = getattr(old, str(path[1])), int(path[2])
+    _ceph, array_name, index = path[:3]
+    tables, number = getattr(old, str(array_name)), int(index)
     return str(tables[number].name if number < len(tables) else new_value)
 
 

@@ -18,10 +18,12 @@ def _list_ports(view: View) -> list[Port]:
     if ceph.network is None or not view.is_cluster:
         return []
     public = str(ceph.network)
-    found = [Port("nodes", "ceph_monitors", _CEPH_MONITORS, public)]
-    found.append(Port("nodes", "ceph_daemons", _CEPH_DAEMONS, public))
+    found = [Port(direction="nodes", purpose="ceph_monitors", ports=_CEPH_MONITORS, to=public)]
+    found.append(Port(direction="nodes", purpose="ceph_daemons", ports=_CEPH_DAEMONS, to=public))
     if ceph.cluster_network not in (None, ceph.network):
-        found.append(Port("nodes", "ceph_replication", _CEPH_DAEMONS, str(ceph.cluster_network)))
+        found.append(
+            Port(direction="nodes", purpose="ceph_replication", ports=_CEPH_DAEMONS, to=str(ceph.cluster_network))
+        )
     return found
 
 

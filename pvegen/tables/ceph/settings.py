@@ -30,7 +30,7 @@ class Setting(NamedTuple):
     kind: Kind
 
 
-def _make_memory_type(least_mib: int) -> Kind:
+def _make_memory_type(*, least_mib: int) -> Kind:
     name = f'size from {least_mib} MiB, such as "8GiB", or bytes'
 
     def parse(value: int | str) -> int:
@@ -62,7 +62,7 @@ SETTINGS = {
     "mon_osd_down_out_interval": Setting("mon", _integer(60, _YEAR)),
     "mon_target_pg_per_osd": Setting("mgr", _integer(30, 250)),
     "target_max_misplaced_ratio": Setting("mgr", _make_float_type(0.001, 1)),
-    "osd_memory_target": Setting("osd", _make_memory_type(896)),
+    "osd_memory_target": Setting("osd", _make_memory_type(least_mib=896)),
     "osd_mclock_profile": Setting("osd", _one_of("balanced", "high_client_ops", "high_recovery_ops")),
     MCLOCK_OVERRIDE: Setting("osd", kinds.BOOLEAN),
     "osd_max_backfills": Setting("osd", _integer(1, 100)),
@@ -81,7 +81,7 @@ SETTINGS = {
     "osd_scrub_auto_repair": Setting("osd", kinds.BOOLEAN),
     "bluestore_compression_mode": Setting("osd", _one_of("none", "passive", "aggressive", "force")),
     "bluestore_compression_algorithm": Setting("osd", _one_of("snappy", "zlib", "zstd", "lz4")),
-    "mds_cache_memory_limit": Setting("mds", _make_memory_type(256)),
+    "mds_cache_memory_limit": Setting("mds", _make_memory_type(least_mib=256)),
 }
 
 

@@ -7,6 +7,6 @@ from pvegen.tables.keys import Deletion, Outline, TableKeys
 
 class Keys(TableKeys):
     OUTLINE = Outline(
-        deletions=(Deletion("node.custom_certificate", "stays"),),
+        deletions=(Deletion("node.custom_certificate", fate="stays"),),
         further_keys=("node.custom_certificate",),
     )

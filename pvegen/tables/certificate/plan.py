@@ -22,7 +22,7 @@ def plan_certificate_step(view: View, target: Target, node: NodeView) -> list[St
         "node_names": " ".join(dict.fromkeys(name for name in (node.fqdn, node.name, address) if name)),
         "fingerprint": node.node.fingerprint or "",
     }
-    return [Step(NAME, "certificate", values)]
+    return [Step(name=NAME, snippet="certificate", values=values)]
 
 
 def list_certificate_secrets(_: View, node: NodeView) -> list[str]:

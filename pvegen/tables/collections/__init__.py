@@ -20,12 +20,12 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("mapping", "exclusive"),
-            Deletion("metrics", "exclusive"),
-            Deletion("notifications", "exclusive"),
-            Deletion("ha", "exclusive"),
-            Deletion("replication", "exclusive"),
-            Deletion("sdn", "exclusive"),
+            Deletion("mapping", fate="exclusive"),
+            Deletion("metrics", fate="exclusive"),
+            Deletion("notifications", fate="exclusive"),
+            Deletion("ha", fate="exclusive"),
+            Deletion("replication", fate="exclusive"),
+            Deletion("sdn", fate="exclusive"),
         ),
         also_used_by=("acme", "backup"),
     )

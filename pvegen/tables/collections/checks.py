@@ -42,14 +42,16 @@ def _check_version_supports_object(context: CheckContext, collection: Collection
         context.report(
             "feature_removed_from_target",
             here,
-            "key",
+            underline="key",
             key=f"[[{collection.name}]]",
             gone=gone,
             instead=instead,
             advice=advice,
         )
     elif context.target_lacks_feature(collection.since):
-        context.report("target_lacks_option", here, "key", key=f"[[{collection.name}]]", since=collection.since)
+        context.report(
+            "target_lacks_option", here, underline="key", key=f"[[{collection.name}]]", since=collection.since
+        )
     elif context.target_lacks_feature(since):
         context.report("target_lacks_option", (*here, "type"), key=table.type, since=since)
     else:
@@ -76,7 +78,7 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
             context.report(
                 "key_of_other_object_type",
                 path,
-                "key",
+                underline="key",
                 key=name,
                 table=collection.name,
                 type=object_type,
@@ -87,14 +89,14 @@ def _check_object_keys(context: CheckContext, collection: Collection, here: Path
             context.report(
                 "feature_removed_from_target",
                 path,
-                "key",
+                underline="key",
                 key=name,
                 gone=definition.until,
                 instead="[[ha.rule]]",
                 advice=advice,
             )
         elif context.target_lacks_feature(since):
-            context.report("target_lacks_option", path, "key", key=name, since=since)
+            context.report("target_lacks_option", path, underline="key", key=name, since=since)
         else:
             _check_object_references(context, collection, path, definition, getattr(table, name))
 
@@ -111,7 +113,12 @@ def _check_required_keys(context: CheckContext, collection: Collection, here: Pa
         missing.append(" or ".join(map(spell_key, collection.needs_one_of)))
     if missing:
         context.report(
-            "missing_object_keys", here, "key", table=collection.name, type=object_type or collection.type, keys=missing
+            "missing_object_keys",
+            here,
+            underline="key",
+            table=collection.name,
+            type=object_type or collection.type,
+            keys=missing,
         )
 
 

@@ -16,8 +16,8 @@ _MAX_LENGTHS = {"name": 32, "target": 32, "mailto": 64, "comment": 128}
 
 _LABEL = "[A-Za-z0-9]+(?:-+[A-Za-z0-9]+)*"
 _IPV6 = "(?:[0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f.]*"
-# A host name or an IP address, with an optional port and path, such as "https://chat.example.org:8443/hook".
-_URL = rf"https?://(?:(?:{_LABEL}(?:\.{_LABEL})*|\[{_IPV6}\])(?::(?P<port>\d{{1,5}}))?|{_IPV6})(?:/.*)?"
+_URL_HOST = rf"{_LABEL}(?:\.{_LABEL})*|\[{_IPV6}\]"
+_URL = rf"https?://(?:(?:{_URL_HOST})(?::(?P<port>\d{{1,5}}))?|{_IPV6})(?:/.*)?"
 _DAY = "(?:(?:mon|fri|sun)(?:day)?|tue(?:sday)?|wed(?:nesday)?|thu(?:rsday)?|sat(?:urday)?)"
 _DAYS = rf"{_DAY}(?:\.\.{_DAY})?"
 # The hour and the optional minute of a time such as "8:30" or "17".

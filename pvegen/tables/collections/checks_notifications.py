@@ -35,9 +35,9 @@ def check_notifications(context: CheckContext) -> None:
         if not job.mailto or not context.is_valid(path, ("backup", number, "notification_mode")):
             continue
         if job.notification_mode == "notification-system":
-            context.report("mailto_ignored", path, "key", id=job.id)
+            context.report("mailto_ignored", path, underline="key", id=job.id)
         elif job.notification_mode != "legacy-sendmail" and backup_matchers:
-            context.report("mailto_bypasses_matchers", path, "key", id=job.id, matchers=backup_matchers)
+            context.report("mailto_bypasses_matchers", path, underline="key", id=job.id, matchers=backup_matchers)
 
 
 def _split_values(text: str) -> list[str]:

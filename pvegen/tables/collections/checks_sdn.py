@@ -52,11 +52,13 @@ def _list_nodes_with_default_dnsmasq(context: CheckContext, zone: Any) -> list[s
 def _check_vnet_tag(context: CheckContext, here: Path, vnet: Any, zone_type: str) -> None:
     """Check that a VNet's tag and vlanaware settings are valid for its zone type."""
     if zone_type in _TAGGED and vnet.tag is None:
-        context.report("missing_object_keys", here, "key", table="sdn.vnet", type=zone_type, keys=["tag"])
+        context.report("missing_object_keys", here, underline="key", table="sdn.vnet", type=zone_type, keys=["tag"])
     if zone_type == "simple" and vnet.tag is not None:
-        context.report("vnet_key_not_for_zone_type", (*here, "tag"), "key", key="tag", type=zone_type)
+        context.report("vnet_key_not_for_zone_type", (*here, "tag"), underline="key", key="tag", type=zone_type)
     if zone_type == "evpn" and vnet.vlanaware:
-        context.report("vnet_key_not_for_zone_type", (*here, "vlanaware"), "key", key="vlanaware", type=zone_type)
+        context.report(
+            "vnet_key_not_for_zone_type", (*here, "vlanaware"), underline="key", key="vlanaware", type=zone_type
+        )
 
 
 def _check_subnet_addresses(context: CheckContext, here: Path, subnet: Any) -> None:

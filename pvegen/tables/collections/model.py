@@ -30,8 +30,8 @@ def _declare_cluster_object_keys(collection: Collection) -> dict[str, Key]:
         keys[name] = declare_toml_key(
             resolve_kind(definition.kind),
             definition.doc,
-            destination,
-            definition.example,
+            applied_to=destination,
+            example=definition.example,
             default=REQUIRED if is_required else None,
             unmanaged=not is_required,
         )

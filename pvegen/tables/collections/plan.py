@@ -46,9 +46,9 @@ def plan_cluster_object_steps(view: View, target: Target, node: NodeView) -> Ite
             if name == "ha":
                 values["ha_services"] = list_required_services(view, node)
                 values["placements"] = list(list_placements(view))
-            yield Step(name, name, values)
+            yield Step(name=name, snippet=name, values=values)
             if name == "sdn":
-                yield Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name})
+                yield Step(name="sdn-running", snippet="sdn_running", values={"maker": view.nodes[0].name})
 
 
 def plan_object_group(name: str, view: View, target: Target) -> dict[str, Any]:

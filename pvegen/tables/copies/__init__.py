@@ -12,4 +12,4 @@ class Keys(TableKeys):
         Copies, "Scheduled, encrypted copies of `/etc/pve` on a storage, from which a lost node can be restored."
     )
 
-    OUTLINE = Outline(deletions=(Deletion("copies", "ends"),))
+    OUTLINE = Outline(deletions=(Deletion("copies", fate="ends"),))

@@ -20,7 +20,7 @@ def check_copy_storage(context: CheckContext) -> None:
     name = context.description.copies.storage
     if name is None:
         if context.is_written(("copies",)) and not context.has_invalid_entry(("copies",)):
-            context.report("copies_without_storage", ("copies",), "key")
+            context.report("copies_without_storage", ("copies",), underline="key")
     elif name in (*pve_storage.OWN, *pve_storage.INSTALLER_STORAGES):
         context.report("copies_on_system_disk", _PATH, value=name)
     elif context.is_valid(("storage",), ("node",)):

@@ -15,24 +15,24 @@ class Copies(Table):
     storage: str | None = declare_toml_key(
         kinds_cluster.STORAGE_ID,
         "A file-based storage that all nodes have, and that is not on the system disk. The table requires it.",
-        "the folder `pvegen-copies` of this storage",
-        '"nas"',
+        applied_to="the folder `pvegen-copies` of this storage",
+        example='"nas"',
         default=None,
         derived="without a `[copies]` table there are no scheduled copies",
     )
     every: str | None = declare_toml_key(
         kinds_cluster.CALENDAR,
         'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
-        "`/etc/systemd/system/pvegen-copy.timer`: `OnCalendar`",
-        '"03:00"',
+        applied_to="`/etc/systemd/system/pvegen-copy.timer`: `OnCalendar`",
+        example='"03:00"',
         default=None,
         derived=f'`"{DEFAULT_SCHEDULE}"`',
     )
     keep: int | None = declare_toml_key(
         kinds.make_integer_value_type(1, 1000),
         "How many copies each node keeps. It removes only those that its present installation has written.",
-        "the nodes' scripts",
-        "30",
+        applied_to="the nodes' scripts",
+        example="30",
         default=None,
         derived=str(DEFAULT_KEEP),
     )

@@ -23,7 +23,7 @@ def plan_copies(view: View, _: Target, __: NodeView) -> list[Step]:
         "keep": stated.keep or DEFAULT_KEEP,
         "maker": view.nodes[0].name,
     }
-    return [Step("copy", "copy", values)]
+    return [Step(name="copy", snippet="copy", values=values)]
 
 
 def list_copy_secrets(view: View, _: NodeView) -> list[str]:

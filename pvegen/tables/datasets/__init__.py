@@ -11,4 +11,4 @@ class Keys(TableKeys):
     dataset: tuple[Dataset, ...] = declare_table_array(Dataset, "ZFS datasets and their properties.")
 
     # A zfspool storage gets its dataset without a [[dataset]].
-    OUTLINE = Outline(deletions=(Deletion("dataset", "stays"),), also_used_by=("storage",))
+    OUTLINE = Outline(deletions=(Deletion("dataset", fate="stays"),), also_used_by=("storage",))

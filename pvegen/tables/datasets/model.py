@@ -12,7 +12,9 @@ from pvegen.describe.model.node_scope import declare_nodes_key
 from pvegen.pve import disks
 
 DATASET_PATTERN = "[A-Za-z][A-Za-z0-9_.:-]*(?:/[A-Za-z0-9_][A-Za-z0-9_.:-]*)*"
-DATASET_NAME = kinds.make_regex_value_type("dataset name", DATASET_PATTERN, "invalid_dataset_name", 200)
+DATASET_NAME = kinds.make_regex_value_type(
+    "dataset name", DATASET_PATTERN, error_name="invalid_dataset_name", max_length=200
+)
 SIZE_UNITS = {"T": 1 << 40, "G": 1 << 30, "M": 1 << 20, "K": 1 << 10}
 _SIZE = "([1-9][0-9]{0,6}) ?([KMGT])(?:iB)?"
 _BLOCK_SIZES = tuple(1 << power for power in range(9, 21))
@@ -23,7 +25,10 @@ def _parse_size(value: int | str) -> int:
     if isinstance(value, int):
         return value
     found = re.fullmatch(_SIZE, value)
-    return int(found[1]) * SIZE_UNITS[found[2]] if found else -1
+    if not found:
+        return -1
+    number, unit = found.groups()
+    return int(number) * SIZE_UNITS[unit]
 
 
 def _parse_block_size(value: int | str) -> int:
@@ -57,8 +62,8 @@ _QUOTA = Kind(
 )
 
 
-def _declare_property(kind: Kind, doc: str, example: str) -> Any:
-    return declare_toml_key(kind, doc, "`zfs set`", example, default=None, unmanaged=True)
+def _declare_property(kind: Kind, doc: str, *, example: str) -> Any:
+    return declare_toml_key(kind, doc, applied_to="`zfs set`", example=example, default=None, unmanaged=True)
 
 
 class Dataset(Table):
@@ -67,35 +72,41 @@ class Dataset(Table):
     name: str = declare_toml_key(
         DATASET_NAME,
         "The dataset, starting with its pool. Missing parents are created too. A pool's name means its top dataset.",
-        "`zfs create`",
-        '"tank/media"',
+        applied_to="`zfs create`",
+        example='"tank/media"',
     )
     compression: str | None = _declare_property(
-        kinds.make_enum_value_type(*disks.COMPRESSIONS), "Compression algorithm for new data.", '"lz4"'
+        kinds.make_enum_value_type(*disks.COMPRESSIONS), "Compression algorithm for new data.", example='"lz4"'
     )
     recordsize: int | None = _declare_property(
-        _BLOCK_SIZE, 'Largest block size of new files. ZFS defaults to "128K".', '"1M"'
+        _BLOCK_SIZE, 'Largest block size of new files. ZFS defaults to "128K".', example='"1M"'
     )
     special_small_blocks: int | None = _declare_property(
         _BLOCK_LIMIT,
         'New blocks up to this size go to the `special` device. With "128K" and the default record size, all do.',
-        '"16K"',
+        example='"16K"',
     )
-    quota: int | str | None = _declare_property(_QUOTA, "Space limit, including snapshots and children.", '"2T"')
-    refquota: int | str | None = _declare_property(_QUOTA, "Space limit, without snapshots and children.", '"1T"')
-    atime: bool | None = _declare_property(kinds.BOOLEAN, "Whether reading a file updates its access time.", "false")
+    quota: int | str | None = _declare_property(
+        _QUOTA, "Space limit, including snapshots and children.", example='"2T"'
+    )
+    refquota: int | str | None = _declare_property(
+        _QUOTA, "Space limit, without snapshots and children.", example='"1T"'
+    )
+    atime: bool | None = _declare_property(
+        kinds.BOOLEAN, "Whether reading a file updates its access time.", example="false"
+    )
     sync: str | None = _declare_property(
         kinds.make_enum_value_type("standard", "always", "disabled"),
         'Which writes wait for the disk. With "disabled", a power cut loses the last seconds of confirmed writes.',
-        '"standard"',
+        example='"standard"',
     )
     xattr: str | None = _declare_property(
         kinds.make_enum_value_type("sa", "dir", "off"),
         'Where extended attributes are stored: in the inode ("sa"), or in hidden directories.',
-        '"sa"',
+        example='"sa"',
     )
     acltype: str | None = _declare_property(
-        kinds.make_enum_value_type("posix", "off"), "Whether files can have POSIX ACLs.", '"posix"'
+        kinds.make_enum_value_type("posix", "off"), "Whether files can have POSIX ACLs.", example='"posix"'
     )
     nodes: tuple[str, ...] = declare_nodes_key()
 

@@ -24,7 +24,7 @@ def plan_datasets_step(view: View, _: Target, node: NodeView) -> list[Step]:
             name = name.rpartition("/")[0]
 
     datasets = [_plan_dataset(name, described.get(name)) for name in sorted(names)]
-    return [Step("datasets", "datasets", {"datasets": datasets})] if datasets else []
+    return [Step(name="datasets", snippet="datasets", values={"datasets": datasets})] if datasets else []
 
 
 def _list_storage_datasets(view: View, node: NodeView) -> list[str]:

@@ -9,7 +9,7 @@ _KEYS = ("node.zfs", "node.lvmthin", "node.directory", "node.zfs_arc_max")
 
 class Keys(TableKeys):
     OUTLINE = Outline(
-        deletions=tuple(Deletion(key, "stays") for key in _KEYS),
+        deletions=tuple(Deletion(key, fate="stays") for key in _KEYS),
         further_keys=_KEYS,
         # No disk may be used twice, by a pool, an OSD or the installer.
         also_used_by=("node.ceph_disks", "node.osd"),

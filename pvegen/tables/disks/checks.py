@@ -31,7 +31,7 @@ def check_local_disks(context: CheckContext) -> None:
         pools = list_local_pools(context.view, node)
         if context.target_lacks_feature(disks.SINCE):
             for pool in pools:
-                context.report("target_lacks_local_pools", pool.path, "key", since=disks.SINCE)
+                context.report("target_lacks_local_pools", pool.path, underline="key", since=disks.SINCE)
             continue
 
         names: set[tuple[str, str]] = set()
@@ -83,7 +83,7 @@ def _check_zfs_options(context: CheckContext, path: Path, zfs: Zfs) -> None:
     """Reports a number of disks that the RAID level cannot use, and keys that the target or a root pool cannot have."""
     for key in disks.VDEV_CLASSES:
         if zfs.name == disks.ROOT_POOL and getattr(zfs, key):
-            context.report("extra_device_in_root_pool", (*path, key), "key", pool=zfs.name, key=key)
+            context.report("extra_device_in_root_pool", (*path, key), underline="key", pool=zfs.name, key=key)
     if zfs.compression == "zstd" and context.target_lacks_feature(disks.ZSTD_SINCE):
         context.report("target_lacks_option", (*path, "compression"), key="zstd", since=disks.ZSTD_SINCE)
     if not context.is_valid((*path, "raidlevel"), (*path, "devices")):

@@ -13,13 +13,13 @@ from pvegen.script.risks import Risk
 
 # A storage ID (parse_id in PVE::JSONSchema). The limit keeps the device-mapper name of a thin pool valid.
 POOL_NAME = kinds.make_regex_value_type(
-    "pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", "invalid_local_pool_name", 30
+    "pool name", "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]", error_name="invalid_local_pool_name", max_length=30
 )
 WHOLE_DISK = kinds.make_regex_value_type(
     "whole disk in /dev/disk/by-id",
     "/dev/disk/by-id/(?!.*-part[0-9]+$)[A-Za-z0-9][A-Za-z0-9_.:+@=-]*",
-    "not_whole_disk_by_id",
-    250,
+    error_name="not_whole_disk_by_id",
+    max_length=250,
 )
 SIZE = "([1-9][0-9]{0,6}) ?([MGT])(?:iB)?"
 _BYTES_PER_UNIT = {"M": 1 << 20, "G": 1 << 30, "T": 1 << 40}
@@ -52,21 +52,23 @@ ARC_SIZE = Kind(
 )
 
 
-def _declare_name(doc: str, api_path: str, example: str) -> Any:
-    return declare_toml_key(POOL_NAME, doc, f"`pvesh create /nodes/<node>/disks/{api_path} --name`", example)
+def _declare_name(doc: str, *, api_path: str, example: str) -> Any:
+    return declare_toml_key(
+        POOL_NAME, doc, applied_to=f"`pvesh create /nodes/<node>/disks/{api_path} --name`", example=example
+    )
 
 
 def _declare_device(example: str) -> Any:
     doc = "The disk, as `ls -l /dev/disk/by-id` shows it. It must be empty, and **formatting is irreversible**."
-    return declare_toml_key(WHOLE_DISK, doc, "`--device`", example)
+    return declare_toml_key(WHOLE_DISK, doc, applied_to="`--device`", example=example)
 
 
 def _declare_add_storage() -> Any:
     return declare_toml_key(
         kinds.BOOLEAN,
         "Whether the node gets a storage with the pool's name. None is added if a `[[storage]]` already uses the pool.",
-        "`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
-        "false",
+        applied_to="`/etc/pve/storage.cfg`: the storage, and this node among its `nodes`",
+        example="false",
         default=True,
         risk=Risk.CLUSTER_WIDE,
     )
@@ -75,7 +77,9 @@ def _declare_add_storage() -> Any:
 def _declare_extra_devices(key: str, doc: str, *names: str) -> Any:
     doc += " The disks must be empty, and **formatting is irreversible**."
     example = "[" + ", ".join(f'"/dev/disk/by-id/{name}"' for name in names) + "]"
-    return declare_toml_key(ListOf(WHOLE_DISK), doc, f"`zpool add <name> {key}`", example, default=(), unmanaged=True)
+    return declare_toml_key(
+        ListOf(WHOLE_DISK), doc, applied_to=f"`zpool add <name> {key}`", example=example, default=(), unmanaged=True
+    )
 
 
 class Zfs(Table):
@@ -83,25 +87,27 @@ class Zfs(Table):
 
     DUPLICATE_ERROR = "duplicate_local_pool"
 
-    name: str = _declare_name("Name of the pool and of its storage. The pool is mounted on `/<name>`.", "zfs", '"tank"')
+    name: str = _declare_name(
+        "Name of the pool and of its storage. The pool is mounted on `/<name>`.", api_path="zfs", example='"tank"'
+    )
     raidlevel: str = declare_toml_key(
         kinds.make_enum_value_type(*disks.MINIMUM_DISKS),
         "RAID level. `single` takes one disk, `mirror` at least 2, `raidz` 3, `raidz2` 4 and `raidz3` 5. `raid10` "
         "takes an even number from 4 on, and mirrors the first and second disk, the third and fourth, and so on.",
-        "`--raidlevel`",
-        '"mirror"',
+        applied_to="`--raidlevel`",
+        example='"mirror"',
     )
     devices: tuple[str, ...] = declare_toml_key(
-        ListOf(WHOLE_DISK, 1),
+        ListOf(WHOLE_DISK, at_least=1),
         "The disks, as `ls -l /dev/disk/by-id` shows them. They must be empty, and **formatting is irreversible**.",
-        "`--devices`",
-        '["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB3EF", "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB4GH"]',
+        applied_to="`--devices`",
+        example='["/dev/disk/by-id/ata-ST4000NM0035_ZC1AB3EF", "/dev/disk/by-id/ata-ST4000NM0035_ZC1AB4GH"]',
     )
     ashift: int | None = declare_toml_key(
         kinds.make_integer_value_type(9, 16),
         "Sector size as a power of two: 12 means 4 KiB. It cannot be changed later.",
-        "`--ashift`",
-        "12",
+        applied_to="`--ashift`",
+        example="12",
         default=None,
         derived="12 for a new pool",
         unmanaged=True,
@@ -109,8 +115,8 @@ class Zfs(Table):
     compression: str | None = declare_toml_key(
         kinds.make_enum_value_type(*disks.COMPRESSIONS),
         "Compression algorithm. A change applies to data that is written afterwards.",
-        "`--compression`; `zfs set compression` for an existing pool",
-        '"lz4"',
+        applied_to="`--compression`; `zfs set compression` for an existing pool",
+        example='"lz4"',
         default=None,
         derived='`"on"` for a new pool',
         unmanaged=True,
@@ -138,7 +144,9 @@ class LvmThin(Table):
 
     DUPLICATE_ERROR = "duplicate_local_pool"
 
-    name: str = _declare_name("Name of the volume group, of its thin pool and of the storage.", "lvmthin", '"fast"')
+    name: str = _declare_name(
+        "Name of the volume group, of its thin pool and of the storage.", api_path="lvmthin", example='"fast"'
+    )
     device: str = _declare_device('"/dev/disk/by-id/nvme-Samsung_SSD_980_S64DNL0T"')
     add_storage: bool = _declare_add_storage()
 
@@ -149,14 +157,14 @@ class Directory(Table):
     DUPLICATE_ERROR = "duplicate_local_pool"
 
     name: str = _declare_name(
-        "Name of the storage. The disk is mounted on `/mnt/pve/<name>`.", "directory", '"archive"'
+        "Name of the storage. The disk is mounted on `/mnt/pve/<name>`.", api_path="directory", example='"archive"'
     )
     device: str = _declare_device('"/dev/disk/by-id/ata-ST8000NM000A_WKD1AB5J"')
     filesystem: str | None = declare_toml_key(
         kinds.make_enum_value_type("ext4", "xfs"),
         "File system. It cannot be changed later.",
-        "`--filesystem`",
-        '"xfs"',
+        applied_to="`--filesystem`",
+        example='"xfs"',
         default=None,
         derived='`"ext4"` for a new directory',
         unmanaged=True,

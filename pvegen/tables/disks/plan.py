@@ -30,7 +30,7 @@ def plan_disks_step(view: View, _: Target, node: NodeView) -> list[Step]:
         "distinct": [*disks, *node.node.osd_disks, *node.node.osd_devices] if disks else [],
         "storages": [pool.name for pool in pools if pool.storage],
     }
-    return [Step("disks", "disks", values)]
+    return [Step(name="disks", snippet="disks", values=values)]
 
 
 def is_provided_by_pool(storage: Storage, view: View, node: NodeView) -> bool:

@@ -45,11 +45,11 @@ def import_local_disks(facts: Facts, node: Table, storages: list[Table]) -> dict
     """
     lines = [line.split() for line in facts.lines["disk"]]
     notes: dict[Path, list[str]] = {}
-    for (size,) in _select_lines(lines, "arc", 1):
+    for (size,) in _select_lines(lines, "arc", count=1):
         if size.isdecimal() and len(size) < 20:
             node["zfs_arc_max"] = _format_size(int(size))
 
-    for group, pool, host in _select_lines(lines, "lvmthin-host", 3):
+    for group, pool, host in _select_lines(lines, "lvmthin-host", count=3):
         if owner := find_other_member(facts, host):
             lines = [words for words in lines if words[:3] != ["lvmthin", group, pool]]
             comment = import_message("disks_lvmthin_of_other_node", name=f"{group}/{pool}", owner=owner)
@@ -88,7 +88,7 @@ def _list_zfs_comments(lines: list[list[str]], node: Table) -> Iterator[str]:
     for (pool, kind), names in extras.items():
         yield import_message(f"disks_zfs_{kind}", name=pool, names=", ".join(names))
 
-    if options := [name for (name,) in _select_lines(lines, "zfs-option", 1) if name not in node]:
+    if options := [name for (name,) in _select_lines(lines, "zfs-option", count=1) if name not in node]:
         yield import_message("disks_zfs_options", names=", ".join(options))
 
 
@@ -101,7 +101,7 @@ def _list_device_comments(facts: Facts) -> Iterator[str]:
             yield import_message("disks_device_left", name=device.names[0], type=device.type)
 
 
-def _select_lines(lines: list[list[str]], topic: str, count: int) -> list[list[str]]:
+def _select_lines(lines: list[list[str]], topic: str, *, count: int) -> list[list[str]]:
     """Returns the values of the lines that consist of TOPIC and COUNT more words."""
     return [words[1:] for words in lines if words[:1] == [topic] and len(words) == count + 1]
 
@@ -116,9 +116,9 @@ def _format_size(size: int) -> int | str:
 
 def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "zfs POOL COMPRESSION ASHIFT" and "vdev POOL VDEV DEVICE". A pool on a whole disk uses its partition 1."""
-    for name, compression, ashift in _select_lines(lines, "zfs", 3):
+    for name, compression, ashift in _select_lines(lines, "zfs", count=3):
         vdevs: dict[str, list[str]] = {}
-        for pool, vdev, device in _select_lines(lines, "vdev", 3):
+        for pool, vdev, device in _select_lines(lines, "vdev", count=3):
             if pool == name:
                 vdevs.setdefault(vdev, []).append(find_whole_disk(facts, device))
 
@@ -135,7 +135,7 @@ def _read_zfs_pools(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
 def _import_extra_devices(facts: Facts, lines: list[list[str]], name: str, table: Table) -> list[str]:
     """Adds the lines "zfs-device POOL CLASS VDEV DEVICE" to a pool's table. Returns those that no key can describe."""
     classes: dict[str, dict[str, str]] = {}
-    for pool, key, vdev, device in _select_lines(lines, "zfs-device", 4):
+    for pool, key, vdev, device in _select_lines(lines, "zfs-device", count=4):
         if pool == name:
             classes.setdefault(key, {})[find_whole_disk(facts, device)] = vdev
 
@@ -160,7 +160,7 @@ def _find_raid_level(vdevs: dict[str, list[str]]) -> str | None:
 def _read_thin_pools(lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "lvmthin GROUP POOL DEVICE", of which there is one line for each disk of the volume group."""
     pools: dict[tuple[str, str], list[str]] = {}
-    for group, pool, device in _select_lines(lines, "lvmthin", 3):
+    for group, pool, device in _select_lines(lines, "lvmthin", count=3):
         pools.setdefault((group, pool), []).append(device)
     for (group, pool), devices in pools.items():
         if group == pool and len(devices) == 1:
@@ -171,5 +171,5 @@ def _read_thin_pools(lines: list[list[str]]) -> Iterator[_Pool]:
 
 def _read_directories(facts: Facts, lines: list[list[str]]) -> Iterator[_Pool]:
     """Reads "directory NAME FILESYSTEM DEVICE"."""
-    for name, filesystem, device in _select_lines(lines, "directory", 3):
+    for name, filesystem, device in _select_lines(lines, "directory", count=3):
         yield "directory", name, {"device": find_whole_disk(facts, device), "filesystem": filesystem}

@@ -12,4 +12,4 @@ class Keys(TableKeys):
         Exclusive, "The tables whose undescribed objects are removed, and the objects that are left to other tools."
     )
 
-    OUTLINE = Outline(deletions=(Deletion("exclusive", "stays"),))
+    OUTLINE = Outline(deletions=(Deletion("exclusive", fate="stays"),))

@@ -8,7 +8,9 @@ from pvegen.describe.model.kinds import ListOf
 from pvegen.pve.removal import HOST_KINDS, list_exclusive_tables
 
 _TABLE = kinds.make_enum_value_type(*list_exclusive_tables(), *HOST_KINDS, "firewall")
-_PATTERN = kinds.make_regex_value_type("object name, with `*` for any text", r"\S+", "invalid_exception_name", 400)
+_PATTERN = kinds.make_regex_value_type(
+    "object name, with `*` for any text", r"\S+", error_name="invalid_exception_name", max_length=400
+)
 
 
 class Exclusive(Table):
@@ -20,8 +22,8 @@ class Exclusive(Table):
         "`realm` includes the sync jobs, and `firewall` its rules, aliases, IP sets and groups. "
         "Built-in objects, system accounts and the nodes' own SSH keys are never "
         "removed.",
-        "`check`, `verify` and the plan of the first node",
-        '["user", "group", "token", "role", "acl"]',
+        applied_to="`check`, `verify` and the plan of the first node",
+        example='["user", "group", "token", "role", "acl"]',
         default=(),
         derived="objects that were never described are left alone",
     )
@@ -30,8 +32,8 @@ class Exclusive(Table):
         ListOf(_PATTERN),
         "The deleted or undescribed objects that stay, by their names in plans. `*` matches any text. "
         "An excepted user keeps its tokens, groups and permissions, and the roles that they use.",
-        "`check`, `verify` and the plan of the first node",
-        '["user/terraform@pve", "acl//vms/*"]',
+        applied_to="`check`, `verify` and the plan of the first node",
+        example='["user/terraform@pve", "acl//vms/*"]',
         default=(),
     )
 

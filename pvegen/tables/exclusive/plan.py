@@ -48,10 +48,10 @@ def plan_removal_steps(view: View, target: Target, node: NodeView) -> Iterator[S
     removes_deleted = view.undoes_deletions and node is view.nodes[0]
     if removes_deleted or description.exclusive.object_tables:
         snippet = "deleted_objects" if view.undoes_deletions else "exclusive"
-        yield Step("exclusive", snippet, plan_exclusive_step(view))
+        yield Step(name="exclusive", snippet=snippet, values=plan_exclusive_step(view))
 
     if _has_exclusive_sdn(description) or (removes_deleted and _has_described_sdn(description)):
-        yield Step("sdn-running", "sdn_running", {"maker": view.nodes[0].name})
+        yield Step(name="sdn-running", snippet="sdn_running", values={"maker": view.nodes[0].name})
 
 
 def plan_exclusive_step(view: View) -> dict[str, Any]:

@@ -39,8 +39,8 @@ class Keys(TableKeys):
 
     # The script steps "apt-files" and "files" undo a deleted [[file]]. tables/keys.py explains the fields.
     OUTLINE = Outline(
-        deletions=(Deletion("file", "undone", example=_EXAMPLE), Deletion("values", "stays")),
-        undo_steps=(UndoStep("apt", "apt-files"), UndoStep("host", "files")),
+        deletions=(Deletion("file", fate="undone", example=_EXAMPLE), Deletion("values", fate="stays")),
+        undo_steps=(UndoStep(stage="apt", name="apt-files"), UndoStep(stage="host", name="files")),
         further_keys=("node.values",),
         also_used_by=("account",),
     )

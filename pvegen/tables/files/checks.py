@@ -67,12 +67,12 @@ def _check_kind(context: CheckContext, here: Path, file: File) -> None:
     kinds = [key for key in _KINDS if key in keys]
     if len(kinds) > 1:
         first, second = kinds[:2]
-        context.report("conflicting_file_keys", (*here, second), "key", first=first, second=second)
+        context.report("conflicting_file_keys", (*here, second), underline="key", first=first, second=second)
     elif kinds:
         kind = kinds[0]
         for key in keys:
             if key != kind and key not in _KINDS[kind]:
-                context.report("conflicting_file_keys", (*here, key), "key", first=kind, second=key)
+                context.report("conflicting_file_keys", (*here, key), underline="key", first=kind, second=key)
     elif context.is_valid(*((*here, key) for key in _KINDS)) and not context.has_invalid_entry((*here, "lines")):
         context.report("file_without_content", here)
 
@@ -115,7 +115,7 @@ def _check_reload_and_restart(context: CheckContext, here: Path, file: File) -> 
         return
     name = unit.removesuffix(".service")
     if file.reload and file.restart:
-        context.report("conflicting_file_keys", (*here, key), "key", first="reload", second=key)
+        context.report("conflicting_file_keys", (*here, key), underline="key", first="reload", second=key)
     elif host_paths.get_boot_follow_up(file.path):
         context.report("reload_for_file_read_at_boot", (*here, key), value=file.path, name=key)
     elif matches_unit(name, (*NEEDED_UNITS, *SHUTDOWN_UNITS)) and not matches_unit(name, _RELOADABLE):
@@ -141,7 +141,10 @@ def _check_login_file(context: CheckContext, here: Path, file: File) -> None:
         context.report("secret_cannot_be_validated", (*here, "secret"), program=program)
     if file.lines or file.link:
         context.report(
-            "login_file_not_fully_described", (*here, "lines" if file.lines else "link"), "key", program=program
+            "login_file_not_fully_described",
+            (*here, "lines" if file.lines else "link"),
+            underline="key",
+            program=program,
         )
     if file.owner not in (None, "root", "0"):
         context.report("login_file_writable_by_others", (*here, "owner"), program=program)
@@ -154,14 +157,14 @@ def _check_download(context: CheckContext, here: Path, file: File) -> None:
     if not file.url:
         return
     if not file.sha256 and context.is_valid((*here, "sha256")):
-        context.report("key_requires_other_key", (*here, "url"), "key", key="url", keys=["sha256"])
+        context.report("key_requires_other_key", (*here, "url"), underline="key", key="url", keys=["sha256"])
     if (
         host_paths.get_validating_program(file.path)
         or host_paths.is_apt_path(file.path)
         or host_paths.get_boot_follow_up(file.path)
         or CHRONY_FILE.fullmatch(file.path)
     ):
-        context.report("download_cannot_be_checked", (*here, "url"), "key", value=file.path)
+        context.report("download_cannot_be_checked", (*here, "url"), underline="key", value=file.path)
 
 
 def _check_nesting(context: CheckContext, files: list[File], places: dict[File, Path]) -> None:

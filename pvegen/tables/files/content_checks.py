@@ -69,12 +69,14 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
 
         line = file.data.count(b"\n", 0, placeholder.start()) + 1
         if not name:
-            context.report("invalid_template_placeholder", place, "key", value=placeholder[0].decode(), number=line)
+            context.report(
+                "invalid_template_placeholder", place, underline="key", value=placeholder[0].decode(), number=line
+            )
         elif context.is_valid(("values", name), (*node.path, "values", name)):
             context.report(
                 "unknown_template_name",
                 place,
-                "key",
+                underline="key",
                 value=name,
                 number=line,
                 node=node.name,
@@ -83,7 +85,7 @@ def _check_template(context: CheckContext, here: Path, file: File, node: NodeVie
         return False
 
     if filled_size > MAX_SIZE:
-        context.report("filled_template_too_large", place, "key", node=node.name)
+        context.report("filled_template_too_large", place, underline="key", node=node.name)
     return filled_size <= MAX_SIZE
 
 
@@ -97,7 +99,7 @@ def _check_lines(context: CheckContext, here: Path, lines: dict[str, str]) -> No
             context.report("invalid_file_line", (*here, "lines", start))
         for other, other_line in lines.items():
             if other != start and (other.startswith(start) or other_line.startswith(start) or other_line == line):
-                context.report("overlapping_lines", (*here, "lines", start), "key", value=start, other=other)
+                context.report("overlapping_lines", (*here, "lines", start), underline="key", value=start, other=other)
                 return
 
 

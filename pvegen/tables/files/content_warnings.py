@@ -47,7 +47,7 @@ def warn_about_contents(context: CheckContext) -> None:
 def _check_template_syntax(context: CheckContext, here: Path, file: File) -> None:
     """Check that the text has no template syntax that would reach the node unchanged."""
     if file.template is None and b"{{" in file.data and context.is_valid((*here, "template")):
-        context.report("placeholder_outside_template", locate_text(here, file), "key", value=file.path)
+        context.report("placeholder_outside_template", locate_text(here, file), underline="key", value=file.path)
     if not file.template:
         return
 
@@ -55,16 +55,16 @@ def _check_template_syntax(context: CheckContext, here: Path, file: File) -> Non
     found = _JINJA_COMMENT_START.search(file.data, endpos=last_comment_end) or _JINJA_STATEMENT.search(file.data)
     if found:
         number = file.data.count(b"\n", 0, found.start()) + 1
-        context.report("jinja_in_template", locate_text(here, file), "key", value=file.path, number=number)
+        context.report("jinja_in_template", locate_text(here, file), underline="key", value=file.path, number=number)
 
 
 def _check_line_endings(context: CheckContext, here: Path, file: File) -> None:
     """Check that the kernel, cron and sudo can read the lines of a file that is meant for them."""
     is_cron_table = bool(_CRON_PATH.fullmatch(file.path))
     if re.match(rb"#!.*\r\n", file.data) or (is_cron_table and b"\r\n" in file.data):
-        context.report("script_with_crlf", locate_text(here, file), "key", value=file.path)
+        context.report("script_with_crlf", locate_text(here, file), underline="key", value=file.path)
     if (is_cron_table or file.path.startswith("/etc/sudoers.d/")) and file.data and not file.data.endswith(b"\n"):
-        context.report("missing_final_newline", locate_text(here, file), "key", value=file.path)
+        context.report("missing_final_newline", locate_text(here, file), underline="key", value=file.path)
 
 
 def _list_values(here: Path, values: Mapping[str, str | int] | None) -> Iterator[tuple[Path, str]]:
@@ -84,7 +84,7 @@ def _check_unfilled_names(context: CheckContext, texts: Iterator[tuple[Path, str
     for place, text in texts:
         for name in map(get_placeholder_name, PLACEHOLDER.finditer(text.encode())):
             if name in values:
-                context.report("placeholder_never_filled", place, "key", value=name)
+                context.report("placeholder_never_filled", place, underline="key", value=name)
 
 
 def _check_line_keys(context: CheckContext, here: Path, file: File, values: dict[str, str]) -> None:
@@ -99,4 +99,6 @@ def _check_line_keys(context: CheckContext, here: Path, file: File, values: dict
             continue
         if not matches_key(line, key) and not matches_key(unfilled_lines[key], key):
             entry = " = ".join(map(format_toml_value, correct_entry(key, unfilled_lines[key])))
-            context.report("line_without_its_key", (*here, "lines", key), "key", value=key, right=VerbatimText(entry))
+            context.report(
+                "line_without_its_key", (*here, "lines", key), underline="key", value=key, right=VerbatimText(entry)
+            )

@@ -9,8 +9,10 @@ import re
 
 # The indentation and an optional "#", ";" or "//", such as the "# " of "# Port 22".
 _COMMENT_SIGN = re.compile(r"[ \t]*(?:(?:[#;]+|//)[ \t]*(?=.))?")
+_REGEX_SYNTAX = r"\\s|\[\[:\w+:\]\]|[^\w/]"
+_NAME_CHARACTER = r"[\w/-]|\\\.|\.(?![*+])"
 # The first name in a regular expression such as "^#?\s*net\.ipv4\s*=".
-_NAME_IN_PATTERN = re.compile(r"(?:\\s|\[\[:\w+:\]\]|[^\w/])*((?:[\w/-]|\\\.|\.(?![*+]))*)")
+_NAME_IN_PATTERN = re.compile(f"(?:{_REGEX_SYNTAX})*(?P<name>(?:{_NAME_CHARACTER})*)")
 
 
 def matches_key(line: str, key: str) -> bool:
@@ -30,8 +32,8 @@ def correct_entry(key: str, line: str) -> tuple[str, str]:
     """Return the key and the line that were probably meant by a line that does not match its key."""
     # The key may have been meant as a regular expression.
     pattern = _NAME_IN_PATTERN.match(key) if key.startswith("^") else None
-    if pattern and pattern[1]:
-        key = pattern[1].replace("\\", "")
+    if pattern and pattern["name"]:
+        key = pattern["name"].replace("\\", "")
         if matches_key(line, key):
             return key, line
 

@@ -46,19 +46,27 @@ def _parse_value(value: str | int) -> str | int:
     return _parse_content(value) if isinstance(value, str) else value
 
 
-PATH = make_regex_value_type("absolute path", f"(?:/{_NAME})+", "invalid_file_path", 240)._replace(
-    faults=_find_invalid_path_characters
-)
+PATH = make_regex_value_type(
+    "absolute path", f"(?:/{_NAME})+", error_name="invalid_file_path", max_length=240
+)._replace(faults=_find_invalid_path_characters)
 CONTENT = Kind("any text", "string", _parse_content, {"type": "string"}, faults=lambda _: [])
-MODE = make_regex_value_type("octal mode", "[0-7]{3,4}", "invalid_file_mode", make=lambda found: found[0].zfill(4))
-OWNER = make_regex_value_type("name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", "invalid_file_owner")
-UNIT = make_regex_value_type("systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", "invalid_unit_to_reload", 100)
+MODE = make_regex_value_type(
+    "octal mode", "[0-7]{3,4}", error_name="invalid_file_mode", make=lambda found: found[0].zfill(4)
+)
+OWNER = make_regex_value_type(
+    "name or number", "[A-Za-z_][A-Za-z0-9_.-]{0,31}|0|[1-9][0-9]{0,8}", error_name="invalid_file_owner"
+)
+UNIT = make_regex_value_type(
+    "systemd unit", "[A-Za-z0-9][A-Za-z0-9_@.-]*(?<![@.])", error_name="invalid_unit_to_reload", max_length=100
+)
 LINE = Kind("line of text", "string", _parse_line, {"type": "string"}, faults=lambda _: [])
 LINK_TARGET = make_regex_value_type(
-    "path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", "invalid_link_target", 240
+    "path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", error_name="invalid_link_target", max_length=240
 )._replace(faults=_find_invalid_path_characters)
 ARGUMENT = Kind("text", "string", _parse_content, {"type": "string"}, faults=_find_unprintable_characters)
-VALUE_NAME = make_regex_value_type("value name", "[a-z][a-z0-9_]*", "invalid_template_value_name", 40)
+VALUE_NAME = make_regex_value_type(
+    "value name", "[a-z][a-z0-9_]*", error_name="invalid_template_value_name", max_length=40
+)
 VALUE = Kind(
     "text or integer",
     "integer or string",
@@ -73,8 +81,8 @@ def declare_values_key(doc: str) -> Any:
     return declare_toml_key(
         MapOf(VALUE_NAME, VALUE),
         doc,
-        "each `[[file]]` with `template = true`",
-        '{ relay = "mail.example.org" }',
+        applied_to="each `[[file]]` with `template = true`",
+        example='{ relay = "mail.example.org" }',
         default=None,
         derived="none",
     )
@@ -94,23 +102,23 @@ class File(Table):
         PATH,
         "The path on the node. Missing parent directories are created. A path that pvegen or Proxmox VE manages is "
         "refused, and so is one that leads through a symbolic link.",
-        "the file",
-        '"/etc/fail2ban/jail.d/proxmox.conf"',
+        applied_to="the file",
+        example='"/etc/fail2ban/jail.d/proxmox.conf"',
     )
     source: SourceFile | None = declare_toml_key(
         SOURCE_FILE,
         "The file to copy, byte for byte. It must be inside the description's folder, and can have up to 1 MiB; all "
         "source files together can have 4 MiB. Mark it `-text` in `.gitattributes` if git might convert its line ends.",
-        "the file",
-        '"files/jail.conf"',
+        applied_to="the file",
+        example='"files/jail.conf"',
         default=None,
         derived="none",
     )
     content: str | None = declare_toml_key(
         CONTENT,
         "The text of the file, in UTF-8. No final newline is added. Line breaks in the description are always LF.",
-        "the file",
-        '"[sshd]\\nenabled = true\\n"',
+        applied_to="the file",
+        example='"[sshd]\\nenabled = true\\n"',
         default=None,
         derived="none",
     )
@@ -119,16 +127,16 @@ class File(Table):
         "The address from which each node downloads the file, through the datacenter's `http_proxy`. Only `apply` does "
         "so, and only if the file has another checksum than `sha256`. The node keeps a second copy for the undo. "
         "`file:///PATH` is a file on the node, such as on a mounted medium.",
-        "the file",
-        '"https://downloads.example.org/agent-1.4"',
+        applied_to="the file",
+        example='"https://downloads.example.org/agent-1.4"',
         default=None,
         derived="none",
     )
     sha256: str | None = declare_toml_key(
         downloads.SHA256,
         "The checksum of the file at `url`, which requires it.",
-        "`sha256sum`",
-        f'"{"0123456789abcdef" * 4}"',
+        applied_to="`sha256sum`",
+        example=f'"{"0123456789abcdef" * 4}"',
         default=None,
         derived="none",
     )
@@ -136,15 +144,15 @@ class File(Table):
         kinds.BOOLEAN,
         "Whether the content comes from `sh NODE.sh secret file/PATH --data-file FILE`. It can have up to 1 MiB. "
         "`verify` fails until it has been given, and after a manual edit.",
-        "the file",
-        "true",
+        applied_to="the file",
+        example="true",
         default=False,
     )
     directory: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the path is a directory, such as a mount point. It is removed again only if it is empty.",
-        "`mkdir`",
-        "true",
+        applied_to="`mkdir`",
+        example="true",
         default=False,
     )
     lines: FrozenMap | None = declare_toml_key(
@@ -155,40 +163,40 @@ class File(Table):
         "appended, in the order of the description. Several matches, a continued line, and a match with another "
         "indentation are refused, unless the file already has the new line; `--overwrite` then compares character "
         "for character. `verify` fails if a later line in the same section has the key.",
-        "the file",
-        '{ "relayhost =" = "relayhost = [mail.example.org]:587" }',
+        applied_to="the file",
+        example='{ "relayhost =" = "relayhost = [mail.example.org]:587" }',
         default=None,
         derived="none",
     )
     link: str | None = declare_toml_key(
         LINK_TARGET,
         "Makes the path a symbolic link to this absolute or relative target, which need not exist.",
-        "`ln -s`",
-        '"/usr/share/munin/plugins/cpu"',
+        applied_to="`ln -s`",
+        example='"/usr/share/munin/plugins/cpu"',
         default=None,
         derived="none",
     )
     absent: bool = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the path must not exist. A file or a link is removed; a directory is refused.",
-        "`rm`",
-        "true",
+        applied_to="`rm`",
+        example="true",
         default=False,
     )
     template: bool | None = declare_toml_key(
         kinds.BOOLEAN,
         "Whether the build fills in names in double braces, in `source`, `content` or the values of `lines`: "
         "`node.name`, `node.fqdn`, `node.address`, `cluster.name`, `cluster.domain`, and those of `[values]`.",
-        "the file",
-        "true",
+        applied_to="the file",
+        example="true",
         default=None,
         derived="nothing is filled in, and `{{` causes a warning",
     )
     mode: str | None = declare_toml_key(
         MODE,
         "The permissions.",
-        "`chmod`",
-        '"0644"',
+        applied_to="`chmod`",
+        example='"0644"',
         default=None,
         derived='a new file gets `"0644"` and a new directory `"0755"`. A secret always gets `"0600"`, and a file for '
         'sudo `"0440"` (on ALT `"0400"`)',
@@ -197,8 +205,8 @@ class File(Table):
     owner: str | None = declare_toml_key(
         OWNER,
         "The user who owns it. An `[[account]]` or a package may create the user in the same run.",
-        "`chown`",
-        '"anna"',
+        applied_to="`chown`",
+        example='"anna"',
         default=None,
         derived="a new file belongs to root",
         unmanaged=True,
@@ -206,8 +214,8 @@ class File(Table):
     group: str | None = declare_toml_key(
         OWNER,
         "The group that owns it.",
-        "`chown`",
-        '"adm"',
+        applied_to="`chown`",
+        example='"adm"',
         default=None,
         derived="a new file belongs to the group root",
         unmanaged=True,
@@ -217,8 +225,8 @@ class File(Table):
         "A program and its arguments, which must accept the new content before the file is changed. `%s` stands for "
         "a copy in another folder. It runs as root, without a shell, and never in `check` or `plan`. If it fails "
         "while a secret file with the same `reload` or `restart` is missing, the file is left as a TO DO.",
-        "a command of `apply` and `secret`",
-        '["logrotate", "--debug", "%s"]',
+        applied_to="a command of `apply` and `secret`",
+        example='["logrotate", "--debug", "%s"]',
         default=(),
         derived="none",
     )
@@ -227,8 +235,8 @@ class File(Table):
         "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. A new "
         "or changed command also runs once. It runs as root, without a shell. An undo does not run it, and leaves "
         "what it has produced.",
-        "a command of `apply` and `secret`",
-        '["postmap", "/etc/postfix/sasl_passwd"]',
+        applied_to="a command of `apply` and `secret`",
+        example='["postmap", "/etc/postfix/sasl_passwd"]',
         default=(),
         derived="none",
     )
@@ -236,8 +244,8 @@ class File(Table):
         UNIT,
         "The unit to reload or restart after the file has changed, if it is running. After a change of a unit file, "
         "systemd always reads it again, and this unit is restarted.",
-        "`systemctl reload-or-try-restart`",
-        '"fail2ban"',
+        applied_to="`systemctl reload-or-try-restart`",
+        example='"fail2ban"',
         default=None,
         derived="sshd for its own files, otherwise none",
     )
@@ -245,8 +253,8 @@ class File(Table):
         UNIT,
         "The unit to restart after the file has changed, if it is running. Use it instead of `reload` for a setting "
         "that the service reads only at its start, as with most files in `/etc/default`.",
-        "`systemctl try-restart`",
-        '"prometheus-node-exporter"',
+        applied_to="`systemctl try-restart`",
+        example='"prometheus-node-exporter"',
         default=None,
         derived="none",
     )

@@ -30,7 +30,13 @@ def plan_apt_files(view: View, target: Target, node: NodeView) -> list[Step]:
     files = [file for file in _list_files(view, node) if _precedes_packages(file)]
     if not files:
         return []
-    return [Step("apt-files", "apt_files", _plan_values("apt_files", files, target, collect_values(view, node)))]
+    return [
+        Step(
+            name="apt-files",
+            snippet="apt_files",
+            values=_plan_values("apt_files", files, target, collect_values(view, node)),
+        )
+    ]
 
 
 def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
@@ -55,7 +61,7 @@ def plan_files(view: View, target: Target, node: NodeView) -> list[Step]:
     proxy = view.description.datacenter.http_proxy
     if proxy and any(file.url for file in files):
         values["proxy"] = proxy
-    return [Step("files", "files", values)]
+    return [Step(name="files", snippet="files", values=values)]
 
 
 def list_file_secrets(view: View, node: NodeView) -> list[str]:

@@ -31,7 +31,7 @@ def _leaves_attribute_unchanged(edit: Edit) -> bool:
     if not is_key_deleted or not edit.list_keys()[0].is_unmanaged_if_omitted:
         return False
 
-    file = edit.old.description.file[int(edit.path[1])]
+    file = edit.old.description.file[edit.entry_index]
     has_default_mode = file.secret or get_validating_program(file.path) == "sudo"
     returns_to_default = edit.path[-1] == "mode" and has_default_mode
     return not returns_to_default
@@ -55,7 +55,7 @@ def _assess_step(edit: Edit, node: str, step: str, risk: Risk) -> Risk:
         return risk
 
     # The name of an added entry is its path, followed by a number if that occurs several times.
-    path = edit.now.split()[0] if edit.kind == "added" else edit.old.description.file[int(edit.path[1])].path
+    path = edit.now.split()[0] if edit.kind == "added" else edit.old.description.file[edit.entry_index].path
     old = [file for file in select_node_entries(edit.old.description.file, node, "path") if file.path == path]
     new = [file for file in select_node_entries(edit.new.description.file, node, "path") if file.path == path]
 

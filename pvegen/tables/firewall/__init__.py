@@ -13,7 +13,7 @@ class Keys(TableKeys):
     )
 
     OUTLINE = Outline(
-        deletions=(Deletion("firewall", "exclusive"),),
+        deletions=(Deletion("firewall", fate="exclusive"),),
         further_keys=("node.firewall",),
         also_used_by=("exclusive",),
     )

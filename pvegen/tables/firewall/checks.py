@@ -57,7 +57,7 @@ def _check_management(context: CheckContext) -> None:
     if not firewall.management:
         dependent_paths = _list_settings_that_need_management(context)
         if dependent_paths and context.is_valid(("firewall",), ("firewall", "management")):
-            context.report("firewall_without_management", dependent_paths[0], "key")
+            context.report("firewall_without_management", dependent_paths[0], underline="key")
         return
 
     for number, network in enumerate(firewall.management):
@@ -207,7 +207,9 @@ def _check_rule(context: CheckContext, path: Path, rule: FirewallRule) -> None:
         _check_reference(context, (*path, "action"), rule.action, "group")
         extra_keys = [key for key in rule.list_explicit_keys() if key not in _GROUP_RULE_KEYS]
         for key in extra_keys:
-            context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other='type = "group"')
+            context.report(
+                "conflicting_firewall_rule_keys", (*path, key), underline="key", key=key, other='type = "group"'
+            )
     else:
         verdicts = _FORWARD_VERDICTS if rule.type == "forward" else _VERDICTS
         if rule.action not in verdicts:
@@ -223,19 +225,21 @@ def _check_protocol(context: CheckContext, path: Path, rule: FirewallRule) -> No
     if rule.macro:
         if protocol_keys:
             key = protocol_keys[0]
-            context.report("conflicting_firewall_rule_keys", (*path, key), "key", key=key, other="macro")
+            context.report("conflicting_firewall_rule_keys", (*path, key), underline="key", key=key, other="macro")
         return
 
     for key in ("dport", "sport"):
         if key in protocol_keys and rule.proto not in pve_firewall.PROTOCOLS_WITH_PORTS:
-            context.report("firewall_key_needs_protocol", (*path, key), "key", key=key, protocols='"tcp" or "udp"')
+            context.report(
+                "firewall_key_needs_protocol", (*path, key), underline="key", key=key, protocols='"tcp" or "udp"'
+            )
 
     types = pve_firewall.ICMP_TYPES if rule.proto == "icmp" else pve_firewall.ICMPV6_TYPES
     if rule.icmp_type and rule.proto not in pve_firewall.ICMP_VERSIONS:
         context.report(
             "firewall_key_needs_protocol",
             (*path, "icmp_type"),
-            "key",
+            underline="key",
             key="icmp_type",
             protocols='"icmp" or "ipv6-icmp"',
         )

@@ -23,8 +23,8 @@ _NAME = "[A-Za-z][A-Za-z0-9_-]+"
 _MAX_ADDRESSES_LENGTH = 512
 _MAX_PORTS = 15
 
-NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 60, most=60)
-GROUP_NAME = make_regex_value_type("name", _NAME, "invalid_firewall_object_name", 18, most=18)
+NAME = make_regex_value_type("name", _NAME, error_name="invalid_firewall_object_name", max_length=60, most=60)
+GROUP_NAME = make_regex_value_type("name", _NAME, error_name="invalid_firewall_object_name", max_length=18, most=18)
 ACTION = GROUP_NAME._replace(name='"ACCEPT", "DROP", "REJECT", or a security group')
 POLICY = make_enum_value_type("ACCEPT", "DROP", "REJECT")
 LOG_LEVEL = make_enum_value_type(*pve_firewall.LOG_LEVELS)
@@ -33,12 +33,12 @@ ICMP_TYPE = make_enum_value_type(*dict.fromkeys(pve_firewall.ICMP_TYPES + pve_fi
 )
 # The format pve-iface in PVE::JSONSchema, within the length that iptables accepts.
 INTERFACE = make_regex_value_type(
-    "interface name", "[A-Za-z][A-Za-z0-9_]+(?:[.:][0-9]+)?", "invalid_interface_name", 15
+    "interface name", "[A-Za-z][A-Za-z0-9_]+(?:[.:][0-9]+)?", error_name="invalid_interface_name", max_length=15
 )
 _LIMIT = "(?:enable=[01]|burst=[0-9]{1,5}|rate=[1-9][0-9]{0,4}/(?:second|minute|hour|day))"
 # Such as "enable=1,burst=5,rate=1/second". `enable` is required, and may also be a bare 0 or 1 at the start.
 RATE_LIMIT = make_regex_value_type(
-    "rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", "invalid_log_rate_limit"
+    "rate limit", f"(?=.*enable=|[01])(?:[01]|{_LIMIT})(?:,{_LIMIT}){{0,2}}", error_name="invalid_log_rate_limit"
 )
 
 

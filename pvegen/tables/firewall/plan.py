@@ -62,7 +62,7 @@ class _PortRule(NamedTuple):
 def plan_firewall_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step `firewall`, if the description manages the firewall."""
     is_needed = is_firewall_step_needed(view.description.firewall)
-    return [Step("firewall", "firewall", plan_firewall_step(view, target))] if is_needed else []
+    return [Step(name="firewall", snippet="firewall", values=plan_firewall_step(view, target))] if is_needed else []
 
 
 def is_firewall_step_needed(firewall: Firewall) -> bool:
@@ -203,7 +203,7 @@ def list_allowed_lines(firewall: Firewall) -> list[str]:
 def _list_allowed_rules(firewall: Firewall) -> Iterator[_PortRule]:
     for port in firewall.allow or ():
         ports = f"{port.first}:{port.last}" if port.last != port.first else str(port.first)
-        yield _make_rule(port.source, port.protocol, ports)
+        yield _make_rule(source=port.source, protocol=port.protocol, ports=ports)
 
 
 def _format_destination(peer: str) -> str:
@@ -242,7 +242,7 @@ def _format_ipset_member(network: Any) -> str:
     return str(network).removesuffix("/128" if ":" in str(network) else "/32")
 
 
-def _make_rule(source: Any, protocol: str, ports: str) -> _PortRule:
+def _make_rule(*, source: Any, protocol: str, ports: str) -> _PortRule:
     """Return a rule for an address or network, or for any source if that is None."""
     return _PortRule(_format_ipset_member(source) if source else "any", protocol, ports)
 
@@ -263,7 +263,7 @@ def _list_corosync_rules(view: View) -> Iterator[_PortRule]:
         return
     for link, number in zip(view.description.link, assign_link_numbers(view.description), strict=True):
         if number > 0:
-            yield _make_rule(link.network, "udp", _COROSYNC_PORTS)
+            yield _make_rule(source=link.network, protocol="udp", ports=_COROSYNC_PORTS)
 
 
 def _list_sdn_rules(view: View) -> Iterator[_PortRule]:
@@ -274,11 +274,13 @@ def _list_sdn_rules(view: View) -> Iterator[_PortRule]:
     for _, rules in _list_overlay_rules(view):
         yield from rules
     if any(zone.dhcp for zone in list_described_objects(view.description, "sdn.zone")):
-        yield _make_rule(None, "udp", _DHCP_SERVER_PORT)
+        yield _make_rule(source=None, protocol="udp", ports=_DHCP_SERVER_PORT)
     for subnet in _list_dhcp_subnets(view):
         # Without another DNS server, dnsmasq announces itself (configure_subnet in PVE::Network::SDN::Dhcp::Dnsmasq).
         if getattr(subnet, "dhcp-dns-server") in (None, subnet.gateway):
-            yield from (_make_rule(subnet.subnet, protocol, _DNS_PORT) for protocol in ("udp", "tcp"))
+            yield from (
+                _make_rule(source=subnet.subnet, protocol=protocol, ports=_DNS_PORT) for protocol in ("udp", "tcp")
+            )
 
 
 def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[_PortRule]]]:
@@ -288,7 +290,7 @@ def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[_PortRule]]]:
         if controller.type in ("evpn", "bgp") and controller.peers:
             rules = []
             for protocol, port in _BGP_AND_BFD_PORTS:
-                rules += [_make_rule(peer, protocol, port) for peer in controller.peers]
+                rules += [_make_rule(source=peer, protocol=protocol, ports=port) for peer in controller.peers]
             yield f"controllers/{name}", rules
 
     for zone in list_described_objects(view.description, "sdn.zone"):
@@ -299,7 +301,7 @@ def _list_overlay_rules(view: View) -> Iterator[tuple[str, list[_PortRule]]]:
             peers = controllers[str(zone.controller)].peers
         if peers:
             port = str(getattr(zone, "vxlan-port") or _VXLAN_PORT)
-            yield f"zones/{zone.zone}", [_make_rule(peer, "udp", port) for peer in peers]
+            yield f"zones/{zone.zone}", [_make_rule(source=peer, protocol="udp", ports=port) for peer in peers]
 
 
 def _list_dhcp_subnets(view: View) -> list[Any]:
@@ -314,7 +316,7 @@ def _list_acme_rules(view: View) -> Iterator[_PortRule]:
     allowed = view.description.firewall.allow or ()
     is_open = any(port.protocol == "tcp" and port.first <= HTTP_PORT <= port.last for port in allowed)
     if uses_http_challenge(view.description) and not is_open:
-        yield _make_rule(None, "tcp", str(HTTP_PORT))
+        yield _make_rule(source=None, protocol="tcp", ports=str(HTTP_PORT))
 
 
 def _list_ceph_rules(view: View) -> Iterator[_PortRule]:
@@ -325,7 +327,7 @@ def _list_ceph_rules(view: View) -> Iterator[_PortRule]:
     ceph = view.description.ceph
     if ceph.network is not None:
         for network in filter(None, (ceph.network, ceph.cluster_network)):
-            yield from (_make_rule(network, "tcp", ports) for ports in CEPH_PORTS)
+            yield from (_make_rule(source=network, protocol="tcp", ports=ports) for ports in CEPH_PORTS)
         return
 
     interfaces = [interface for node in view.nodes for interface in node.interfaces]
@@ -335,4 +337,4 @@ def _list_ceph_rules(view: View) -> Iterator[_PortRule]:
     uses_local_ceph = any(storage.type in ("rbd", "cephfs") and not storage.monhost for storage in storages)
     if uses_local_ceph or any(str(address.ip) in monitors for address in addresses):
         for address in addresses:
-            yield from (_make_rule(address.network, "tcp", ports) for ports in CEPH_PORTS)
+            yield from (_make_rule(source=address.network, protocol="tcp", ports=ports) for ports in CEPH_PORTS)

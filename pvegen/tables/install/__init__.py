@@ -11,6 +11,6 @@ class Keys(TableKeys):
     install: Install = declare_table(Install, "Settings for the Proxmox VE installer, used by `pvegen answer`.")
 
     OUTLINE = Outline(
-        deletions=(Deletion("install", "stays"),),
+        deletions=(Deletion("install", fate="stays"),),
         further_keys=("node.install",),
     )

@@ -41,7 +41,7 @@ def check_installer_settings(context: CheckContext) -> None:
         tables: dict[Path, Install | None] = {("install",): view.description.install}
         tables |= {(*node.path, "install"): node.node.install for node in view.nodes}
         path = next(path for path, table in tables.items() if has_install_settings(table))
-        context.report("target_lacks_answer_files", path, "key")
+        context.report("target_lacks_answer_files", path, underline="key")
         return
 
     node_by_serial: dict[str, int] = {}
@@ -154,7 +154,7 @@ def _check_zfs_options(context: CheckContext, node: NodeView, settings: Installa
     zfs_keys = [key for key in ZFS_OPTIONS if key in settings.disk_options]
     for key in zfs_keys:
         path = locate_install_key(context.view, node, key)
-        context.report("installer_option_needs_zfs", path, "key", key=key, filesystem=settings.filesystem)
+        context.report("installer_option_needs_zfs", path, underline="key", key=key, filesystem=settings.filesystem)
 
 
 def _check_nic_names(context: CheckContext, node: NodeView, settings: Installation, macs: dict[str, Path]) -> None:
@@ -164,7 +164,7 @@ def _check_nic_names(context: CheckContext, node: NodeView, settings: Installati
         return
     assert context.target is not None
     if not context.target.release["pins_nics_from"]:
-        context.report("target_lacks_nic_naming", path, "key")
+        context.report("target_lacks_nic_naming", path, underline="key")
         return
 
     names: dict[str, Path] = {}

@@ -56,10 +56,10 @@ def _encode_digest(digest: bytes) -> str:
     text = ""
     high, middle, low = 0, 21, 42
     for _ in range(21):
-        text += _encode_base64_digits(digest[high] << 16 | digest[middle] << 8 | digest[low], 4)
+        text += _encode_base64_digits(digest[high] << 16 | digest[middle] << 8 | digest[low], count=4)
         high, middle, low = middle + 1, low + 1, high + 1
-    return text + _encode_base64_digits(digest[63], 2)
+    return text + _encode_base64_digits(digest[63], count=2)
 
 
-def _encode_base64_digits(value: int, count: int) -> str:
+def _encode_base64_digits(value: int, *, count: int) -> str:
     return "".join(_DIGITS[(value >> (6 * place)) & 63] for place in range(count))

@@ -51,7 +51,7 @@ class NicName:
         return f"{self.name}={self.mac}"
 
 
-def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], error_name: str, example: str) -> Kind:
+def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], *, error_name: str, example: str) -> Kind:
     """Return a value type that accepts `words` in upper or lower case, and reports other values as `error_name`."""
 
     def parse(value: str) -> str:
@@ -62,20 +62,27 @@ def _make_case_insensitive_enum_type(name: str, words: tuple[str, ...], error_na
     return Kind(name, "string", parse, {"type": "string", "pattern": f"^(?:{example})$"})
 
 
-COUNTRY = _make_case_insensitive_enum_type("country code, such as ru", COUNTRIES, "invalid_country_code", "[A-Za-z]{2}")
+COUNTRY = _make_case_insensitive_enum_type(
+    "country code, such as ru", COUNTRIES, error_name="invalid_country_code", example="[A-Za-z]{2}"
+)
 KEYBOARD = _make_case_insensitive_enum_type(
     "one of " + ", ".join(f'"{one}"' for one in KEYBOARDS),
     KEYBOARDS,
-    "unsupported_keyboard_layout",
-    "[A-Za-z]{2}(?:-[A-Za-z]{2})?",
+    error_name="unsupported_keyboard_layout",
+    example="[A-Za-z]{2}(?:-[A-Za-z]{2})?",
 )
-MAIL = make_regex_value_type("mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", "invalid_installer_mail_address")
+MAIL = make_regex_value_type(
+    "mail address", rf"(?!{_PLACEHOLDER}$)(?:{_MAIL})", error_name="invalid_installer_mail_address"
+)
 DISK = make_regex_value_type(
-    "disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1", _DISK, "invalid_install_disk", properties=DISK_PROPERTIES
+    "disk, such as sda or ID_SERIAL=QEMU_HARDDISK_1",
+    _DISK,
+    error_name="invalid_install_disk",
+    properties=DISK_PROPERTIES,
 )
 NIC_NAME = make_regex_value_type(
     "name=MAC address, such as lan0=52:54:00:12:34:56",
     _NIC_NAME,
-    "invalid_nic_name_assignment",
-    make=lambda found: NicName(found[1], str(MAC.parse(found[2]))),
+    error_name="invalid_nic_name_assignment",
+    make=lambda found: NicName(name=found[1], mac=str(MAC.parse(found[2]))),
 )

@@ -13,9 +13,11 @@ _ANSWER = "the answer file: "
 ZFS_OPTIONS = ("ashift", "compress", "checksum", "copies")
 
 
-def _declare_disk_option(kind: kinds.Kind, doc: str, name: str, example: str) -> Any:
-    lands = _ANSWER + f"`disk-setup.{'zfs' if name in ZFS_OPTIONS else '<zfs, btrfs or lvm>'}.{name}`"
-    return declare_toml_key(kind, doc, lands, example, default=None, derived="the installer's default")
+def _declare_disk_option(kind: kinds.Kind, doc: str, *, name: str, example: str) -> Any:
+    applied_to = _ANSWER + f"`disk-setup.{'zfs' if name in ZFS_OPTIONS else '<zfs, btrfs or lvm>'}.{name}`"
+    return declare_toml_key(
+        kind, doc, applied_to=applied_to, example=example, default=None, derived="the installer's default"
+    )
 
 
 class Install(Table):
@@ -24,40 +26,40 @@ class Install(Table):
     country: str | None = declare_toml_key(
         kinds_install.COUNTRY,
         "The two-letter code of the country where the nodes are located.",
-        _ANSWER + "`country`",
-        '"ru"',
+        applied_to=_ANSWER + "`country`",
+        example='"ru"',
         default=None,
         derived="required by the installer",
     )
     keyboard: str | None = declare_toml_key(
         kinds_install.KEYBOARD,
         'The keyboard layout of the local console, such as "de" or "fr".',
-        _ANSWER + "`keyboard`",
-        '"en-us"',
+        applied_to=_ANSWER + "`keyboard`",
+        example='"en-us"',
         default=None,
         derived='`"en-us"`',
     )
     mailto: str | None = declare_toml_key(
         kinds_install.MAIL,
         "The address that receives root's mail.",
-        _ANSWER + "`mailto`",
-        '"ops@example.org"',
+        applied_to=_ANSWER + "`mailto`",
+        example='"ops@example.org"',
         default=None,
         derived="required by the installer",
     )
     filesystem: str | None = declare_toml_key(
         kinds.make_enum_value_type("ext4", "xfs", "zfs", "btrfs"),
         "The file system of the system disks.",
-        _ANSWER + "`disk-setup.filesystem`",
-        '"zfs"',
+        applied_to=_ANSWER + "`disk-setup.filesystem`",
+        example='"zfs"',
         default=None,
         derived='`"ext4"`',
     )
     raid: str | None = declare_toml_key(
         kinds.make_enum_value_type("raid0", "raid1", "raid10", "raidz-1", "raidz-2", "raidz-3"),
         "`zfs`, `btrfs`: the RAID level; `raid1` is a mirror.",
-        _ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`",
-        '"raid1"',
+        applied_to=_ANSWER + "`disk-setup.zfs.raid` or `btrfs.raid`",
+        example='"raid1"',
         default=None,
         derived="`raid0` for one disk, `raid1` for two",
     )
@@ -65,38 +67,44 @@ class Install(Table):
         ListOf(kinds_install.DISK),
         "The system disks, **which the installer erases**. Give either kernel names or, for each disk, a udev "
         "property that is unique on the machine. `lsblk -o NAME,SIZE,MODEL,SERIAL` lists the disks.",
-        _ANSWER + "`disk-setup.disk-list` or `filter`",
-        '["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
+        applied_to=_ANSWER + "`disk-setup.disk-list` or `filter`",
+        example='["ID_SERIAL=Samsung_SSD_870_S5RX01"]',
         default=(),
         derived="required by the installer",
     )
     hdsize: int | None = _declare_disk_option(
-        kinds.make_integer_value_type(8, 1000000, "GiB"), "How much of each system disk is used.", "hdsize", "100"
+        kinds.make_integer_value_type(8, 1000000, unit="GiB"),
+        "How much of each system disk is used.",
+        name="hdsize",
+        example="100",
     )
     ashift: int | None = _declare_disk_option(
-        kinds.make_integer_value_type(9, 16), "`zfs`: the sector size as a power of two.", "ashift", "13"
+        kinds.make_integer_value_type(9, 16), "`zfs`: the sector size as a power of two.", name="ashift", example="13"
     )
     compress: str | None = _declare_disk_option(
         kinds.make_enum_value_type("on", "off", "lzjb", "lz4", "zle", "gzip", "zstd"),
         "`zfs`: the compression algorithm.",
-        "compress",
-        '"zstd"',
+        name="compress",
+        example='"zstd"',
     )
     checksum: str | None = _declare_disk_option(
         kinds.make_enum_value_type("on", "fletcher4", "sha256"),
         "`zfs`: the checksum algorithm.",
-        "checksum",
-        '"sha256"',
+        name="checksum",
+        example='"sha256"',
     )
     copies: int | None = _declare_disk_option(
-        kinds.make_integer_value_type(1, 3), "`zfs`: how many copies of each block are stored.", "copies", "2"
+        kinds.make_integer_value_type(1, 3),
+        "`zfs`: how many copies of each block are stored.",
+        name="copies",
+        example="2",
     )
     nic_names: tuple[kinds_install.NicName, ...] = declare_toml_key(
         ListOf(kinds_install.NIC_NAME),
         "Persistent names for one node's NICs, assigned by MAC address. Every NIC that the description refers to "
         "by name needs an entry.",
-        _ANSWER + "`network.interface-name-pinning`, since Proxmox VE 9.1",
-        '["lan0=52:54:00:12:34:56", "lan1=52:54:00:12:34:57"]',
+        applied_to=_ANSWER + "`network.interface-name-pinning`, since Proxmox VE 9.1",
+        example='["lan0=52:54:00:12:34:56", "lan1=52:54:00:12:34:57"]',
         default=(),
         derived="the system's default names",
     )
@@ -104,8 +112,8 @@ class Install(Table):
         kinds.make_enum_value_type("before-network", "network-online", "fully-up"),
         "The stage of the first boot at which to run your program, which `prepare-iso --on-first-boot FILE` puts "
         "on the medium.",
-        _ANSWER + "`first-boot`",
-        '"fully-up"',
+        applied_to=_ANSWER + "`first-boot`",
+        example='"fully-up"',
         default=None,
         derived="no first-boot program",
     )

@@ -11,4 +11,4 @@ class Keys(TableKeys):
     datacenter: Datacenter = declare_table(Datacenter, "Datacenter options.")
     backup: tuple[Backup, ...] = declare_table_array(Backup, "Backup jobs.")
 
-    OUTLINE = Outline(deletions=(Deletion("datacenter", "stays"), Deletion("backup", "exclusive")))
+    OUTLINE = Outline(deletions=(Deletion("datacenter", fate="stays"), Deletion("backup", fate="exclusive")))

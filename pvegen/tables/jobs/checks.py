@@ -42,7 +42,7 @@ def _check_datacenter_options(context: CheckContext) -> None:
         if not context.target_lacks_feature(since):
             continue
         if context.target_lacks_feature(pve_datacenter.OPTIONS[name].since):
-            context.report("target_lacks_option", ("datacenter", name), "key", key=name, since=since)
+            context.report("target_lacks_option", ("datacenter", name), underline="key", key=name, since=since)
         elif name == "language":
             context.report("target_may_lack_language", ("datacenter", name), value=value, since=since)
         else:
@@ -78,7 +78,7 @@ def _check_rebalancing_options(context: CheckContext) -> None:
         return
     for name in options.list_explicit_keys():
         if name.startswith(f"{switch}_"):
-            context.report("rebalancing_tuned_but_not_enabled", ("datacenter", name), "key", key=name)
+            context.report("rebalancing_tuned_but_not_enabled", ("datacenter", name), underline="key", key=name)
 
 
 def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> None:
@@ -86,9 +86,9 @@ def _check_backup_schedule(context: CheckContext, here: Path, job: Backup) -> No
     if job.schedule is not None:
         for name in ("time", "days"):
             if getattr(job, name) is not None:
-                context.report("two_backup_schedules", (*here, name), "key", key=name)
+                context.report("two_backup_schedules", (*here, name), underline="key", key=name)
     elif job.time is None and context.is_valid((*here, "time"), (*here, "schedule")):
-        context.report("backup_without_schedule", here, "key")
+        context.report("backup_without_schedule", here, underline="key")
 
 
 def _check_guest_selection(context: CheckContext, here: Path, job: Backup) -> None:
@@ -99,9 +99,9 @@ def _check_guest_selection(context: CheckContext, here: Path, job: Backup) -> No
 
     chosen = [name for name in ("guests", "pool") if getattr(job, name)]
     if len(chosen) > 1:
-        context.report("conflicting_guest_selection", (*here, "pool"), "key", other="guests")
+        context.report("conflicting_guest_selection", (*here, "pool"), underline="key", other="guests")
     elif chosen and job.exclude:
-        context.report("conflicting_guest_selection", (*here, "exclude"), "key", other=chosen[0])
+        context.report("conflicting_guest_selection", (*here, "exclude"), underline="key", other=chosen[0])
 
     if job.node is not None:
         check_node_is_described(context, (*here, "node"), job.node)
@@ -122,7 +122,7 @@ def _check_backup_support(context: CheckContext, here: Path, job: Backup) -> Non
         if name == "compress":
             context.report("target_lacks_option", (*here, name), key="zstd", since=min_version)
         else:
-            context.report("target_lacks_option", (*here, name), "key", key=name, since=min_version)
+            context.report("target_lacks_option", (*here, name), underline="key", key=name, since=min_version)
 
     has_named_jobs = not context.target_lacks_feature(pve_datacenter.NAMED_JOBS_SINCE)
     if has_named_jobs and context.is_valid((*here, "id")) and not pve_datacenter.is_valid_backup_job_id(job.id):
@@ -135,7 +135,7 @@ def _check_backup_support(context: CheckContext, here: Path, job: Backup) -> Non
             and context.target_lacks_feature(_CRON_RETENTION_SINCE)
             and not context.target_lacks_feature(pve_storage.PRUNE_SINCE)
         ):
-            context.report("target_may_corrupt_backup_option", (*here, name), "key", key=name)
+            context.report("target_may_corrupt_backup_option", (*here, name), underline="key", key=name)
 
 
 def _may_have_backup_retention(context: CheckContext, here: Path, table: object) -> bool:
@@ -157,7 +157,7 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
         elif job.storage not in pve_storage.OWN:
             context.report_undescribed_object(path, "storage", job.storage)
         if not has_retention:
-            context.report("backup_without_retention", here, "key", value=job.storage)
+            context.report("backup_without_retention", here, underline="key", value=job.storage)
         return
 
     number = described_ids.index(job.storage)
@@ -170,7 +170,7 @@ def _check_backup_storage(context: CheckContext, here: Path, job: Backup) -> Non
             "backup_storage_without_backup_content", path, value=job.storage, first=LineReference((*storage_path, "id"))
         )
     if not has_retention and not _may_have_backup_retention(context, storage_path, storage):
-        context.report("backup_without_retention", here, "key", value=job.storage)
+        context.report("backup_without_retention", here, underline="key", value=job.storage)
 
     job_nodes = [job.node] if job.node else [node.name for node in context.view.nodes]
     lacking_nodes = [name for name in job_nodes if storage.nodes and name not in storage.nodes]

@@ -35,9 +35,9 @@ def plan_job_steps(view: View, target: Target, node: NodeView) -> Iterator[Step]
     """Yield the steps `datacenter` and `backup`, if the node's script needs them."""
     # The first node may need the step even without [datacenter], to unset the options that were deleted with it.
     if view.description.datacenter.list_explicit_keys() or (view.undoes_deletions and node is view.nodes[0]):
-        yield Step("datacenter", "datacenter", plan_datacenter_step(view, target))
+        yield Step(name="datacenter", snippet="datacenter", values=plan_datacenter_step(view, target))
     if view.description.backup:
-        yield Step("backup", "backup", plan_backup_jobs_step(view, target, node))
+        yield Step(name="backup", snippet="backup", values=plan_backup_jobs_step(view, target, node))
 
 
 def plan_datacenter_step(view: View, target: Target) -> dict[str, Any]:

@@ -226,7 +226,11 @@ def _parse_vzdump_cron_line(line: str) -> _Job:
     time = f"{hour}:{minute:0>2}"
     schedule = time if weekdays == "*" else f"{weekdays} {time}"
     enabled = "0" if "#" in command else "1"
-    return _Job("vzdump", "", [("schedule", schedule), *_parse_vzdump_arguments(arguments), ("enabled", enabled)])
+    return _Job(
+        type="vzdump",
+        id="",
+        options=[("schedule", schedule), *_parse_vzdump_arguments(arguments), ("enabled", enabled)],
+    )
 
 
 def _parse_vzdump_arguments(arguments: list[str]) -> list[tuple[str, str]]:

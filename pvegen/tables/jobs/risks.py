@@ -24,7 +24,7 @@ def _assess_job(edit: Edit) -> Risk | None:
         return None
 
     if edit.kind == "changed":
-        old = edit.old.description.backup[int(edit.path[1])]
+        old = edit.old.description.backup[edit.entry_index]
         job_id = old.id
     else:
         old = None

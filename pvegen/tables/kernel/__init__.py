@@ -15,15 +15,15 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("kernel.parameters", "undone", example='kernel.parameters = ["iommu=pt"]'),
-            Deletion("kernel.modules", "undone", example='kernel.modules = ["vfio"]'),
-            Deletion("kernel.blacklist", "undone", example='kernel.blacklist = ["nouveau"]'),
-            Deletion("kernel.options", "undone", example='kernel.options.kvm = "ignore_msrs=1"'),
+            Deletion("kernel.parameters", fate="undone", example='kernel.parameters = ["iommu=pt"]'),
+            Deletion("kernel.modules", fate="undone", example='kernel.modules = ["vfio"]'),
+            Deletion("kernel.blacklist", fate="undone", example='kernel.blacklist = ["nouveau"]'),
+            Deletion("kernel.options", fate="undone", example='kernel.options.kvm = "ignore_msrs=1"'),
             # Another value replaces the pin, so all values have one identity.
-            Deletion("kernel.pin", "undone", lambda pin: ("pin", pin), example='kernel.pin = "6.17"'),
-            Deletion("kernel.remove_old", "stays"),
-            Deletion("sysctl", "undone", example='sysctl."net.ipv4.tcp_keepalive_time" = 600'),
+            Deletion("kernel.pin", fate="undone", name_item=lambda pin: ("pin", pin), example='kernel.pin = "6.17"'),
+            Deletion("kernel.remove_old", fate="stays"),
+            Deletion("sysctl", fate="undone", example='sysctl."net.ipv4.tcp_keepalive_time" = 600'),
         ),
-        undo_steps=(UndoStep("host", "kernel"), UndoStep("host", "sysctl")),
+        undo_steps=(UndoStep(stage="host", name="kernel"), UndoStep(stage="host", name="sysctl")),
         further_keys=("node.kernel", "node.sysctl"),
     )

@@ -76,7 +76,9 @@ def _check_target_support(context: CheckContext, table: Path) -> None:
         return
     for key in ("pin", "remove_old"):
         if context.is_written((*table, key)):
-            context.report("target_lacks_kernel_management", (*table, key), "key", key=key, target=context.target.name)
+            context.report(
+                "target_lacks_kernel_management", (*table, key), underline="key", key=key, target=context.target.name
+            )
 
 
 def _check_parameters(context: CheckContext, node: NodeView, kernel: KernelSettings) -> None:
@@ -130,13 +132,13 @@ def _check_sysctl(
     module = next((name for prefix, name in _SYSCTL_MODULES.items() if key.startswith(prefix)), None)
 
     if key == "kernel.hostname" or (key == "kernel.modules_disabled" and value != "0"):
-        context.report("sysctl_breaks_proxmox", path, "key", key=key)
+        context.report("sysctl_breaks_proxmox", path, underline="key", key=key)
     elif _cuts_network(node, key, value):
         context.report("kernel_setting_breaks_network", path, value=f"{key} = {value}", node=node.name)
     elif has_firewall and key in FIREWALL_SYSCTLS and FIREWALL_SYSCTLS[key] != value:
-        context.report("sysctl_overridden_by_firewall", path, "key", key=key)
+        context.report("sysctl_overridden_by_firewall", path, underline="key", key=key)
     elif module and module not in kernel.modules and has_valid_modules:
-        context.report("sysctl_module_loaded_too_late", path, "key", key=key, module=module)
+        context.report("sysctl_module_loaded_too_late", path, underline="key", key=key, module=module)
 
 
 def _cuts_network(node: NodeView, key: str, value: str) -> bool:

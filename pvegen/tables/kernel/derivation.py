@@ -140,11 +140,12 @@ def resets_sysctl(key: str, other: str) -> bool:
 def get_sysctl_interface(key: str) -> str | None:
     """Returns the interface that a sysctl key belongs to, which may be "all" or "default".
 
-    Such a key has the form net.PROTOCOL.conf|neigh.INTERFACE.NAME, with "/" for each dot in the interface's name.
+    The key has "/" for each dot in the interface's name.
     """
-    parts = key.split(".")
-    is_of_interface = len(parts) == 5 and parts[0] == "net" and parts[2] in ("conf", "neigh")
-    return parts[3].replace("/", ".") if is_of_interface else None
+    match key.split("."):
+        case ["net", _protocol, "conf" | "neigh", interface, _name]:
+            return interface.replace("/", ".")
+    return None
 
 
 def _locate_items(items: Sequence[str], path: Path) -> dict[str, Path]:

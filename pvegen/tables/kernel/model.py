@@ -21,19 +21,31 @@ SYSCTL_FILE = "/etc/sysctl.d/zz-pvegen.conf"
 _SETTING = "[A-Za-z0-9][A-Za-z0-9_.-]*(?:=[A-Za-z0-9_.,:=/@+!-]*)?"
 _SYSCTL_TEXT = "[!-~]+(?:[ \t]+[!-~]+)*"
 
-PARAMETER = make_regex_value_type("kernel parameter", _SETTING, "invalid_kernel_parameter", 255)
+PARAMETER = make_regex_value_type("kernel parameter", _SETTING, error_name="invalid_kernel_parameter", max_length=255)
 # The kernel and kmod treat "-" and "_" in a module's name alike.
 MODULE = make_regex_value_type(
-    "module name", "[A-Za-z0-9][A-Za-z0-9_-]*", "invalid_module_name", 55, lambda found: found[0].replace("-", "_")
+    "module name",
+    "[A-Za-z0-9][A-Za-z0-9_-]*",
+    error_name="invalid_module_name",
+    max_length=55,
+    make=lambda found: found[0].replace("-", "_"),
 )
-MODULE_OPTIONS = make_regex_value_type("module options", f"{_SETTING}(?: {_SETTING})*", "invalid_module_options", 1000)
+MODULE_OPTIONS = make_regex_value_type(
+    "module options", f"{_SETTING}(?: {_SETTING})*", error_name="invalid_module_options", max_length=1000
+)
 # A backport has a further part, as in 6.14.8-2-bpo12-pve.
 PIN = make_regex_value_type(
-    "kernel series or release", r"[0-9]+\.[0-9]+(?:\.[0-9]+-[0-9]+(?:-[a-z0-9]+)?-pve)?", "invalid_kernel_pin", 64
+    "kernel series or release",
+    r"[0-9]+\.[0-9]+(?:\.[0-9]+-[0-9]+(?:-[a-z0-9]+)?-pve)?",
+    error_name="invalid_kernel_pin",
+    max_length=64,
 )
 # Below the first level, "/" stands for a dot in an interface name (sysctl.d(5)).
 SYSCTL_KEY = make_regex_value_type(
-    "sysctl key", r"[a-z][a-z0-9_]*(?:\.[A-Za-z0-9_-]+(?:/[A-Za-z0-9_-]+)*)+", "invalid_sysctl_key", 200
+    "sysctl key",
+    r"[a-z][a-z0-9_]*(?:\.[A-Za-z0-9_-]+(?:/[A-Za-z0-9_-]+)*)+",
+    error_name="invalid_sysctl_key",
+    max_length=200,
 )
 
 
@@ -61,16 +73,16 @@ class Kernel(Table):
         ListOf(PARAMETER),
         "Parameters for the kernel command line. Each replaces the existing ones of its name, except those that "
         "add up, such as `console`. They take effect after a reboot.",
-        f"`{GRUB_DROP_IN}` (ALT: `{ALT_GRUB_DEFAULTS}`), and `/etc/kernel/cmdline` with `proxmox-boot-tool`",
-        '["intel_iommu=on", "iommu=pt"]',
+        applied_to=f"`{GRUB_DROP_IN}` (ALT: `{ALT_GRUB_DEFAULTS}`), and `/etc/kernel/cmdline` with `proxmox-boot-tool`",
+        example='["intel_iommu=on", "iommu=pt"]',
         default=(),
         derived="none",
     )
     modules: tuple[str, ...] = declare_toml_key(
         ListOf(MODULE),
         "Modules to load now and at each boot.",
-        f"`{MODULES_FILE}`, `modprobe`",
-        '["vfio_pci"]',
+        applied_to=f"`{MODULES_FILE}`, `modprobe`",
+        example='["vfio_pci"]',
         default=(),
         derived="none",
         risk=Risk.RUNNING_KERNEL,
@@ -79,16 +91,16 @@ class Kernel(Table):
         ListOf(MODULE),
         "Modules that are not loaded automatically. The script refuses the driver of a NIC that is in use, or of "
         "the system disk.",
-        f"`{MODPROBE_FILE}`, and the initramfs",
-        '["nouveau"]',
+        applied_to=f"`{MODPROBE_FILE}`, and the initramfs",
+        example='["nouveau"]',
         default=(),
         derived="none",
     )
     options: Mapping[str, str] | None = declare_toml_key(
         MapOf(MODULE, MODULE_OPTIONS),
         "The options of each module, separated by spaces. A module that is already loaded gets them after a reboot.",
-        f"`{MODPROBE_FILE}`, and the initramfs",
-        '{ vfio_pci = "ids=10de:1b81,10de:10f0" }',
+        applied_to=f"`{MODPROBE_FILE}`, and the initramfs",
+        example='{ vfio_pci = "ids=10de:1b81,10de:10f0" }',
         default=None,
         derived="none",
     )
@@ -96,16 +108,16 @@ class Kernel(Table):
         PIN,
         "The kernel to boot: an installed release, such as `6.14.11-4-pve`, or a series, which `pvegen update` "
         "installs and follows. Not on ALT.",
-        "`proxmox-boot-tool kernel pin`",
-        '"6.14"',
+        applied_to="`proxmox-boot-tool kernel pin`",
+        example='"6.14"',
         default=None,
         derived="no pin, or the one that the node had before",
     )
     remove_old: bool | None = declare_toml_key(
         BOOLEAN,
         "Whether `pvegen update` removes old kernels after a good boot. Not on ALT.",
-        "`update.sh`",
-        "true",
+        applied_to="`update.sh`",
+        example="true",
         default=None,
         derived="`false`",
     )
@@ -116,8 +128,8 @@ def declare_sysctl_key(doc: str) -> Any:
     return declare_toml_key(
         MapOf(SYSCTL_KEY, SYSCTL_VALUE),
         doc,
-        f"`{SYSCTL_FILE}`, and the running kernel",
-        '{ "vm.swappiness" = 10 }',
+        applied_to=f"`{SYSCTL_FILE}`, and the running kernel",
+        example='{ "vm.swappiness" = 10 }',
         default=None,
         derived="none",
     )

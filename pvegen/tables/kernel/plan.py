@@ -74,7 +74,7 @@ def plan_kernel_step(view: View, target: Target, node: NodeView) -> list[Step]:
     }
     if pin:
         values["pin"] = {"name": pin, "is_release": pin.endswith("-pve")}
-    return [Step("kernel", "kernel", values)]
+    return [Step(name="kernel", snippet="kernel", values=values)]
 
 
 def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
@@ -104,7 +104,7 @@ def plan_sysctl_step(view: View, target: Target, node: NodeView) -> list[Step]:
         ],
         "has_etcnet": target.network["manager"] == "etcnet",
     }
-    return [Step("sysctl", "sysctl", values)]
+    return [Step(name="sysctl", snippet="sysctl", values=values)]
 
 
 def _format_file(lines: Iterable[str]) -> str:

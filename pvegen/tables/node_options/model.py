@@ -18,10 +18,10 @@ class NodeOption(NamedTuple):
 
 
 OPTIONS = {
-    "description": NodeOption("description", "5.2"),
-    "wakeonlan": NodeOption("wakeonlan", "5.4"),
-    "startall_onboot_delay": NodeOption("startall-onboot-delay", "6.1"),
-    "ballooning_target": NodeOption("ballooning-target", "8.4"),
+    "description": NodeOption("description", since="5.2"),
+    "wakeonlan": NodeOption("wakeonlan", since="5.4"),
+    "startall_onboot_delay": NodeOption("startall-onboot-delay", since="6.1"),
+    "ballooning_target": NodeOption("ballooning-target", since="8.4"),
 }
 """The options by their keys in [[node]]."""
 
@@ -40,8 +40,10 @@ def _parse_notes(text: str) -> str:
 NOTES = TEXT._replace(name="text with one or more lines", parse=_parse_notes, faults=_find_invalid_notes_characters)
 
 
-def declare_node_option(key: str, kind: Kind, doc: str, example: str) -> Any:
+def declare_node_option(key: str, kind: Kind, doc: str, *, example: str) -> Any:
     """Declares one of `OPTIONS` as a key of [[node]]."""
     name, since = OPTIONS[key]
-    lands = f"`pvenode config set --{name}`, since Proxmox VE {since}"
-    return declare_toml_key(kind, doc, lands, example, default=None, derived="as it was before pvegen set it")
+    applied_to = f"`pvenode config set --{name}`, since Proxmox VE {since}"
+    return declare_toml_key(
+        kind, doc, applied_to=applied_to, example=example, default=None, derived="as it was before pvegen set it"
+    )

@@ -21,4 +21,4 @@ def plan_node_options_step(_: View, target: Target, node: NodeView) -> list[Step
         for key, option in OPTIONS.items()
         if getattr(node.node, key) is not None
     ]
-    return [Step("node-options", "node_options", {"options": options})] if options else []
+    return [Step(name="node-options", snippet="node_options", values={"options": options})] if options else []

@@ -19,10 +19,10 @@ class Keys(TableKeys):
 
     OUTLINE = Outline(
         deletions=(
-            Deletion("packages", "stays"),
-            Deletion("packages.repository", "undone", example=_REPOSITORY),
-            Deletion("packages.install", "installed"),
+            Deletion("packages", fate="stays"),
+            Deletion("packages.repository", fate="undone", example=_REPOSITORY),
+            Deletion("packages.install", fate="installed"),
         ),
-        undo_steps=(UndoStep("packages", "repositories"), UndoStep("packages", "install")),
+        undo_steps=(UndoStep(stage="packages", name="repositories"), UndoStep(stage="packages", name="install")),
         further_keys=("node.packages",),
     )

@@ -34,7 +34,7 @@ def check_apt_repositories(context: CheckContext) -> None:
         if getattr(packages, name) is None or not context.is_valid(path):
             continue
         if target_packages["form"] == "" or (target_packages["form"] == "rpm" and name != "system"):
-            context.report("target_lacks_repository", path, "key", key=name)
+            context.report("target_lacks_repository", path, underline="key", key=name)
 
     if packages.ceph is None or target_packages["form"] in ("", "rpm"):
         return
@@ -55,9 +55,9 @@ def check_installation(context: CheckContext) -> None:
     if packages.proxmox_key is None or context.target is None or not context.is_valid(path, ("packages", "proxmox")):
         return
     if context.target.packages["suite"] != _INSTALLATION_SUITE:
-        context.report("target_lacks_installation", path, "key")
+        context.report("target_lacks_installation", path, underline="key")
     elif packages.proxmox is None or packages.proxmox.at == "enterprise":
-        context.report("installation_without_repository", path, "key")
+        context.report("installation_without_repository", path, underline="key")
     elif armor_public_keys(packages.proxmox_key.data) is None:
         context.report("invalid_openpgp_key", path)
     elif packages.proxmox.at == "no-subscription" and not _has_only_proxmox_keys(packages.proxmox_key.data):
@@ -92,9 +92,9 @@ def _check_package_lists(context: CheckContext, path: Path, packages: Packages |
         return
     form = context.target.packages["form"]
     if packages.components and form == "" and context.is_valid((*path, "components")):
-        context.report("target_lacks_repository", (*path, "components"), "key", key="components")
+        context.report("target_lacks_repository", (*path, "components"), underline="key", key="components")
     if packages.backports and form in ("", "rpm") and context.is_valid((*path, "backports")):
-        context.report("target_lacks_repository", (*path, "backports"), "key", key="backports")
+        context.report("target_lacks_repository", (*path, "backports"), underline="key", key="backports")
 
 
 def _check_repository(context: CheckContext, path: Path, repository: Repository) -> None:
@@ -107,7 +107,9 @@ def _check_repository(context: CheckContext, path: Path, repository: Repository)
     if form == "":
         context.report("target_lacks_repository", (*path, "name"), key=repository.name)
     elif getattr(repository, wrong_key) is not None:
-        context.report("target_lacks_signing_key_option", (*path, wrong_key), "key", key=wrong_key, other=signing_key)
+        context.report(
+            "target_lacks_signing_key_option", (*path, wrong_key), underline="key", key=wrong_key, other=signing_key
+        )
     elif getattr(repository, signing_key) is None:
         context.report("repository_without_signing_key", (*path, "name"), value=repository.name, key=signing_key)
     elif repository.key is not None and armor_public_keys(repository.key.data) is None:

@@ -13,37 +13,52 @@ from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 _FILES = "`/etc/apt/sources.list.d/pvegen-"
 _REPOSITORY_FILE = _FILES + "repository-<name>.list` or `.sources`"
 # Debian's names, and ALT's with capitals and underscores. To APT, a final "-" would mean a removal.
-_PACKAGE = make_regex_value_type("package name", "[A-Za-z0-9][A-Za-z0-9+._-]*[A-Za-z0-9+]", "invalid_package_name", 100)
+_PACKAGE = make_regex_value_type(
+    "package name", "[A-Za-z0-9][A-Za-z0-9+._-]*[A-Za-z0-9+]", error_name="invalid_package_name", max_length=100
+)
 _WORD = "[A-Za-z0-9][A-Za-z0-9_.+-]*"
 _COMPONENT = make_regex_value_type(
-    "APT component", f"{_WORD}(?:/{_WORD})*", "invalid_apt_suite_or_component", 100, what="component"
+    "APT component",
+    f"{_WORD}(?:/{_WORD})*",
+    error_name="invalid_apt_suite_or_component",
+    max_length=100,
+    what="component",
 )
 _SUITE = make_regex_value_type(
-    "APT suite", f"{_WORD}(?:/{_WORD})*/?|[.]?/", "invalid_apt_suite_or_component", 100, what="suite"
+    "APT suite",
+    f"{_WORD}(?:/{_WORD})*/?|[.]?/",
+    error_name="invalid_apt_suite_or_component",
+    max_length=100,
+    what="suite",
 )
-_NAME = make_regex_value_type("repository name", "[a-z0-9][a-z0-9_-]*", "invalid_repository_name", 50)
+_NAME = make_regex_value_type(
+    "repository name", "[a-z0-9][a-z0-9_-]*", error_name="invalid_repository_name", max_length=50
+)
 
 
 class Repository(Table):
     """A further APT repository, such as a vendor's. Deleting the entry removes it from the nodes; its packages stay."""
 
-    name: str = declare_toml_key(_NAME, "A name for its files.", _REPOSITORY_FILE, '"vendor"')
+    name: str = declare_toml_key(_NAME, "A name for its files.", applied_to=_REPOSITORY_FILE, example='"vendor"')
     url: str = declare_toml_key(
-        kinds_cluster.MIRROR, "The repository's URL.", _REPOSITORY_FILE, '"https://packages.example.org/debian"'
+        kinds_cluster.MIRROR,
+        "The repository's URL.",
+        applied_to=_REPOSITORY_FILE,
+        example='"https://packages.example.org/debian"',
     )
     suites: tuple[str, ...] = declare_toml_key(
         ListOf(_SUITE, at_least=1),
         'Its suites. A flat repository has a path that ends in a slash, such as "./", and no components.',
-        _REPOSITORY_FILE,
-        '["stable"]',
+        applied_to=_REPOSITORY_FILE,
+        example='["stable"]',
         default=(),
         derived="the target's release, such as `trixie`; on ALT, `x86_64` and `noarch`",
     )
     components: tuple[str, ...] = declare_toml_key(
         ListOf(_COMPONENT, at_least=1),
         "Its components.",
-        _REPOSITORY_FILE,
-        '["main"]',
+        applied_to=_REPOSITORY_FILE,
+        example='["main"]',
         default=(),
         derived="`main`; on ALT, `classic`",
     )
@@ -51,15 +66,15 @@ class Repository(Table):
         SOURCE_FILE,
         "The file with its public OpenPGP key, binary or ASCII-armored, in the description's folder. Required on "
         "Debian. APT trusts the key for this repository only.",
-        "`/etc/apt/keyrings/pvegen-repository-<name>.asc`, which `Signed-By` names",
-        '"files/vendor.asc"',
+        applied_to="`/etc/apt/keyrings/pvegen-repository-<name>.asc`, which `Signed-By` names",
+        example='"files/vendor.asc"',
         default=None,
     )
     signer: str | None = declare_toml_key(
         _NAME,
         "The name of its signing key in `/etc/apt/vendors.list.d`. Required on ALT, whose APT has no `Signed-By`.",
-        _FILES + "repository-<name>.list`",
-        '"p11"',
+        applied_to=_FILES + "repository-<name>.list`",
+        example='"p11"',
         default=None,
     )
     nodes: tuple[str, ...] = declare_nodes_key()
@@ -72,8 +87,8 @@ class NodePackages(Table):
         ListOf(_PACKAGE),
         "Packages that must be installed, by their exact names. Recommended packages are not added, and installed "
         "ones are not updated. A package stays if its name is deleted here.",
-        "`apt-get install`",
-        '["sudo", "prometheus-node-exporter"]',
+        applied_to="`apt-get install`",
+        example='["sudo", "prometheus-node-exporter"]',
         default=(),
         derived="none",
     )
@@ -81,16 +96,16 @@ class NodePackages(Table):
         ListOf(_PACKAGE),
         "Packages that must not be installed. Their configuration files stay. No other package is removed, so also "
         "name those that depend on these, or that conflict with `install`.",
-        "`apt-get remove`",
-        '["os-prober"]',
+        applied_to="`apt-get remove`",
+        example='["os-prober"]',
         default=(),
         derived="none",
     )
     components: tuple[str, ...] = declare_toml_key(
         ListOf(_COMPONENT),
         "Further components of the base system, from the mirror that the node uses.",
-        _FILES + "components.list` or `.sources`",
-        '["contrib", "non-free"]',
+        applied_to=_FILES + "components.list` or `.sources`",
+        example='["contrib", "non-free"]',
         default=(),
         derived="none",
     )
@@ -98,8 +113,8 @@ class NodePackages(Table):
         kinds.BOOLEAN,
         "Whether to add Debian's backports, from the mirror that the node uses. APT takes a package from there only "
         "if the release lacks it, or an APT pin says so.",
-        _FILES + "components.list` or `.sources`",
-        "true",
+        applied_to=_FILES + "components.list` or `.sources`",
+        example="true",
         default=None,
         derived="not added",
     )
@@ -117,8 +132,8 @@ class Packages(Table):
         kinds_cluster.SOURCE,
         'The Proxmox VE repository: "enterprise", "no-subscription", or the URL of a mirror or a mounted medium '
         "(`file:///...`). Add the component after the URL unless it is `pve-no-subscription`.",
-        _FILES + "proxmox.list` or `.sources`",
-        '"no-subscription"',
+        applied_to=_FILES + "proxmox.list` or `.sources`",
+        example='"no-subscription"',
         default=None,
         unmanaged=True,
     )
@@ -127,40 +142,40 @@ class Packages(Table):
         "The file with that repository's public OpenPGP key, in the description's folder. It allows `pvegen apply` to "
         'install Proxmox VE on nodes with plain Debian 13. `proxmox` must be "no-subscription" or a mirror. '
         "Only a mirror can have other keys than Proxmox's.",
-        "`install_pve.sh`, and from there `/usr/share/keyrings/proxmox-archive-keyring.gpg`; for a mirror also "
-        "`/etc/apt/keyrings/proxmox-mirror.gpg`",
-        '"files/proxmox-archive-keyring-trixie.gpg"',
+        applied_to="`install_pve.sh`, and from there `/usr/share/keyrings/proxmox-archive-keyring.gpg`; "
+        "for a mirror also `/etc/apt/keyrings/proxmox-mirror.gpg`",
+        example='"files/proxmox-archive-keyring-trixie.gpg"',
         default=None,
         derived="no installation",
     )
     ceph: kinds_cluster.PackageRepository | None = declare_toml_key(
         kinds_cluster.SOURCE,
         'The Ceph repository, in the same format as `proxmox`. "enterprise" and "no-subscription" need `ceph_release`.',
-        _FILES + "ceph.list` or `.sources`",
-        '"http://10.0.0.9/debian/ceph-squid"',
+        applied_to=_FILES + "ceph.list` or `.sources`",
+        example='"http://10.0.0.9/debian/ceph-squid"',
         default=None,
         unmanaged=True,
     )
     ceph_release: str | None = declare_toml_key(
         kinds_cluster.CEPH_RELEASE,
         "The Ceph release that the cluster runs or will run.",
-        _FILES + "ceph.list` or `.sources`",
-        '"squid"',
+        applied_to=_FILES + "ceph.list` or `.sources`",
+        example='"squid"',
         default=None,
     )
     system: str | None = declare_toml_key(
         kinds_cluster.MIRROR,
         "The mirror or medium for the base system: Debian, or the ALT branch.",
-        _FILES + "system.list` or `.sources`",
-        '"http://10.0.0.9/debian"',
+        applied_to=_FILES + "system.list` or `.sources`",
+        example='"http://10.0.0.9/debian"',
         default=None,
         unmanaged=True,
     )
     security: str | None = declare_toml_key(
         kinds_cluster.MIRROR,
         "The mirror or medium for Debian's security updates.",
-        _FILES + "security.list` or `.sources`",
-        '"http://10.0.0.9/debian-security"',
+        applied_to=_FILES + "security.list` or `.sources`",
+        example='"http://10.0.0.9/debian-security"',
         default=None,
         unmanaged=True,
     )

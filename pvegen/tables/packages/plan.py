@@ -46,12 +46,14 @@ def plan_package_steps(view: View, target: Target, node: NodeView) -> list[Step]
     if sources := plan_apt_repositories(view, target):
         # The step `packages` must know the components and suites that the step `repositories` adds later.
         further = [*components, backports] if backports else list(components)
-        steps.append(Step("packages", "packages", {"sources": sources, "further": further}))
+        steps.append(Step(name="packages", snippet="packages", values={"sources": sources, "further": further}))
     if components or backports or repositories:
         steps.append(_plan_further_repositories(target, components, backports, repositories))
     if install or remove:
         described = _list_described_sources(view, target, node) if install else []
-        steps.append(Step("install", "install", {"install": install, "remove": remove, "sources": described}))
+        steps.append(
+            Step(name="install", snippet="install", values={"install": install, "remove": remove, "sources": described})
+        )
     if not steps:
         return []
 
@@ -118,7 +120,7 @@ def _plan_further_repositories(
         "files": files,
         "paths": [*component_files, *paths],
     }
-    return Step("repositories", "repositories", values)
+    return Step(name="repositories", snippet="repositories", values=values)
 
 
 def _list_repository_files(table: Repository, target: Target) -> Iterator[dict[str, str]]:

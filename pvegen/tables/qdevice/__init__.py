@@ -10,4 +10,4 @@ from pvegen.tables.qdevice.model import Qdevice
 class Keys(TableKeys):
     qdevice: Qdevice = declare_table(Qdevice, "The QDevice, an external vote for quorum.")
 
-    OUTLINE = Outline(deletions=(Deletion("qdevice", "stays"),))
+    OUTLINE = Outline(deletions=(Deletion("qdevice", fate="stays"),))

@@ -20,7 +20,7 @@ def check_qdevice(context: CheckContext) -> None:
     if address is None or not context.is_valid(path):
         return
     if context.target_lacks_feature(_SINCE):
-        context.report("target_lacks_qdevice", path, "key")
+        context.report("target_lacks_qdevice", path, underline="key")
         return
     if reason := explain_unusable_address(address):
         context.report("address_not_assignable", path, value=address, reason=reason)
@@ -32,4 +32,4 @@ def check_qdevice(context: CheckContext) -> None:
             return
     count = len(context.view.nodes)
     if count > 1 and count % 2 and context.is_valid(("node",)):
-        context.report("qdevice_with_odd_node_count", path, "key", count=count, votes=count - 1)
+        context.report("qdevice_with_odd_node_count", path, underline="key", count=count, votes=count - 1)

@@ -13,8 +13,8 @@ class Qdevice(Table):
     address: IPAddress | None = declare_toml_key(
         kinds.IP,
         "The address of the QDevice host, which must not be a node or a guest of this cluster.",
-        "`pvecm qdevice setup <address>`",
-        '"10.0.0.9"',
+        applied_to="`pvecm qdevice setup <address>`",
+        example='"10.0.0.9"',
         default=None,
         unmanaged=True,
     )

@@ -12,7 +12,7 @@ from pvegen.targets import Target
 def plan_qdevice_steps(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step `qdevice`, if the cluster has a QDevice."""
     values = plan_qdevice_step(view)
-    return [Step("qdevice", "qdevice", values)] if values else []
+    return [Step(name="qdevice", snippet="qdevice", values=values)] if values else []
 
 
 def plan_qdevice_step(view: View) -> dict[str, Any]:

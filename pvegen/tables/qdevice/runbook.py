@@ -15,7 +15,14 @@ _PORTS = {"device": "tcp 5403", "device_setup": "tcp 22"}
 
 def _list_ports(view: View) -> list[Port]:
     device = plan_qdevice_step(view)
-    return [Port("out", purpose, ports, str(device["address"])) for purpose, ports in _PORTS.items()] if device else []
+    return (
+        [
+            Port(direction="out", purpose=purpose, ports=ports, to=str(device["address"]))
+            for purpose, ports in _PORTS.items()
+        ]
+        if device
+        else []
+    )
 
 
 def _build_values(view: View, scripts: Sequence[Script]) -> dict[str, Any]:

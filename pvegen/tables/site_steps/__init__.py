@@ -10,4 +10,4 @@ from pvegen.tables.site_steps.model import SiteStep
 class Keys(TableKeys):
     step: tuple[SiteStep, ...] = declare_table_array(SiteStep, "Steps of your own, for what no table describes.")
 
-    OUTLINE = Outline(deletions=(Deletion("step", "not-undone"),))
+    OUTLINE = Outline(deletions=(Deletion("step", fate="not-undone"),))

@@ -30,7 +30,7 @@ def check_site_steps(context: CheckContext) -> None:
     """Report the faults in the position and the script of each [[step]]."""
     for number, step in enumerate(context.description.step):
         if step.before and step.after:
-            context.report("site_step_before_and_after", ("step", number, "after"), "key")
+            context.report("site_step_before_and_after", ("step", number, "after"), underline="key")
         path: Path = ("step", number, "script")
         if not context.is_valid(path):
             continue

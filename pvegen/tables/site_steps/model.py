@@ -11,8 +11,12 @@ from pvegen.describe.model.source_file import SOURCE_FILE, SourceFile
 SHELL_PREFIX = "site_"
 """Precedes the shell variables and functions of a [[step]]. The shared code has no such names."""
 
-_NAME = kinds.make_regex_value_type("step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", "invalid_site_step_name", 30)
-_VALUE_NAME = kinds.make_regex_value_type("variable name", "[a-z][a-z0-9_]*", "invalid_site_step_value_name", 40)
+_NAME = kinds.make_regex_value_type(
+    "step name", "[a-z][a-z0-9]*(?:-[a-z0-9]+)*", error_name="invalid_site_step_name", max_length=30
+)
+_VALUE_NAME = kinds.make_regex_value_type(
+    "variable name", "[a-z][a-z0-9_]*", error_name="invalid_site_step_value_name", max_length=40
+)
 _VALUE = Kind("text or integer", "integer or string", lambda value: value, {"type": ["string", "integer"]}, free=True)
 _TABLE = kinds.make_enum_value_type("file", "service", "ceph", "storage")
 
@@ -21,35 +25,38 @@ class SiteStep(Table):
     """A step of your own, which is added to the built-in ones."""
 
     name: str = declare_toml_key(
-        _NAME, "The name of the step. Scripts and plans call it `site-<name>`.", "`--only site-<name>`", '"fan-curve"'
+        _NAME,
+        "The name of the step. Scripts and plans call it `site-<name>`.",
+        applied_to="`--only site-<name>`",
+        example='"fan-curve"',
     )
     script: SourceFile = declare_toml_key(
         SOURCE_FILE,
         "A POSIX shell script in the description's folder, which calls the documented functions. It runs as root, "
         "also during `check` and `plan`.",
-        "the node's own part of the script",
-        '"steps/fan-curve.sh"',
+        applied_to="the node's own part of the script",
+        example='"steps/fan-curve.sh"',
     )
     values: FrozenMap | None = declare_toml_key(
         MapOf(_VALUE_NAME, _VALUE),
         "Values for the script, which reads `limit` as `$site_limit`. They are never executed.",
-        "shell variables of the step",
-        "{ limit = 60 }",
+        applied_to="shell variables of the step",
+        example="{ limit = 60 }",
         default=None,
     )
     before: str | None = declare_toml_key(
         _TABLE,
         "The table whose steps this one precedes in each node's script. The description need not have that table.",
-        "the order of the steps",
-        '"service"',
+        applied_to="the order of the steps",
+        example='"service"',
         default=None,
         derived="see `after`",
     )
     after: str | None = declare_toml_key(
         _TABLE,
         "The table whose steps this one follows. Steps with the same position keep the order of the description.",
-        "the order of the steps",
-        '"ceph"',
+        applied_to="the order of the steps",
+        example='"ceph"',
         default=None,
         derived='`"service"`, unless `before` is set',
     )

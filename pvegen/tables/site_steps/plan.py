@@ -30,4 +30,4 @@ def _plan_site_step(step: SiteStep) -> Step:
         "precedes_services": step.position in ("before file", "after file", "before service"),
         "variables": [[SHELL_PREFIX + name, str(value)] for name, value in (step.values or {}).items()],
     }
-    return Step(STEP_PREFIX + step.name, SNIPPET, values)
+    return Step(name=STEP_PREFIX + step.name, snippet=SNIPPET, values=values)

@@ -12,4 +12,4 @@ class Keys(TableKeys):
         Storage, "Cluster-wide storages. The available keys depend on the type."
     )
 
-    OUTLINE = Outline(deletions=(Deletion("storage", "exclusive"), Deletion("storage.download", "stays")))
+    OUTLINE = Outline(deletions=(Deletion("storage", fate="exclusive"), Deletion("storage.download", fate="stays")))

@@ -72,7 +72,7 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
             context.report(
                 "key_of_other_storage_type",
                 (*here, name),
-                "key",
+                underline="key",
                 key=name,
                 type=storage.type,
                 takes=[*kind.needs, *kind.takes],
@@ -90,7 +90,7 @@ def _check_storage_keys(context: CheckContext, here: Path, storage: Storage) -> 
 
     missing = [name for name in needs if name not in storage.list_explicit_keys() and context.is_valid((*here, name))]
     if missing:
-        context.report("missing_storage_keys", here, "key", type=storage.type, keys=missing)
+        context.report("missing_storage_keys", here, underline="key", type=storage.type, keys=missing)
 
 
 def _has_port(portal: str) -> bool:
@@ -108,7 +108,7 @@ def _check_version_supports_storage(context: CheckContext, here: Path, storage: 
         key_since = kind.takes.get(name, kind.since)
         since = pve_storage.get_storage_setting_min_version(storage, name)
         if context.target_lacks_feature(key_since):
-            context.report("target_lacks_option", (*here, name), "key", key=name, since=key_since)
+            context.report("target_lacks_option", (*here, name), underline="key", key=name, since=key_since)
         elif name not in ("content", "download") and context.target_lacks_feature(since):
             context.report("target_lacks_option", (*here, name), key=getattr(storage, name), since=since)
     check_retention_support(context, here, storage)
@@ -121,7 +121,7 @@ def check_retention_support(context: CheckContext, here: Path, table: object) ->
     for name in pve_storage.KEEP:
         if name != "keep_last" and getattr(table, name) is not None:
             context.report(
-                "target_lacks_retention_option", (*here, name), "key", key=name, since=pve_storage.PRUNE_SINCE
+                "target_lacks_retention_option", (*here, name), underline="key", key=name, since=pve_storage.PRUNE_SINCE
             )
 
 
@@ -167,7 +167,7 @@ def _check_storage_location_unique(
             context.report(
                 "storages_share_location",
                 here,
-                "key",
+                underline="key",
                 value=storage.id,
                 other=other,
                 first=LineReference((*first, "id")),

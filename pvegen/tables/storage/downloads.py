@@ -55,7 +55,7 @@ def plan_download_step(view: View, _: Target, node: NodeView) -> list[Step]:
             storages.append(
                 {"id": storage.id, "maker": storage_nodes[0] if is_shared else node.name, "downloads": downloads}
             )
-    return [Step("downloads", "downloads", {"storages": storages})] if storages else []
+    return [Step(name="downloads", snippet="downloads", values={"storages": storages})] if storages else []
 
 
 def _plan_download(download: Download) -> dict[str, Any]:

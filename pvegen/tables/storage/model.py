@@ -23,19 +23,19 @@ class Download(Table):
         downloads.URL,
         "The address of the file. Proxmox VE downloads it through the datacenter's `http_proxy`, from version 7.0 on. "
         "The script copies a `file:///PATH` itself, on every target, and tests only its checksum.",
-        "`pvesh create /nodes/<node>/storage/<id>/download-url`",
-        '"https://images.example.org/debian-13.iso"',
+        applied_to="`pvesh create /nodes/<node>/storage/<id>/download-url`",
+        example='"https://images.example.org/debian-13.iso"',
     )
     sha256: str = declare_toml_key(
-        downloads.SHA256, "The checksum of the file.", "`--checksum`", f'"{"0123456789abcdef" * 4}"'
+        downloads.SHA256, "The checksum of the file.", applied_to="`--checksum`", example=f'"{"0123456789abcdef" * 4}"'
     )
     filename: str | None = declare_toml_key(
         kinds_cluster.WORD,
         "The name on the storage. Its extension decides the content type, which the storage must have: `iso` for "
         "`.iso` and `.img`; `vztmpl` for `.tar.gz`, `.tar.xz` and `.tar.zst`; `import` for `.ova`, `.qcow2`, `.raw` "
         "and `.vmdk`.",
-        "`--filename`",
-        '"debian.iso"',
+        applied_to="`--filename`",
+        example='"debian.iso"',
         default=None,
         derived="the last part of `url`",
     )
@@ -54,14 +54,17 @@ class Storage(Table):
     OPTIONS = declare_options("storage")
 
     id: str = declare_toml_key(
-        kinds_cluster.STORAGE_ID, "The storage ID. It cannot be changed later.", "`<type>: <id>`", '"backup"'
+        kinds_cluster.STORAGE_ID,
+        "The storage ID. It cannot be changed later.",
+        applied_to="`<type>: <id>`",
+        example='"backup"',
     )
     type: str = declare_toml_key(
         kinds.make_enum_value_type(*pve_storage.TYPES),
         "The storage type. `dir`, `btrfs`, `lvm`, `lvmthin` and `zfspool` are local to each node; "
         "the others are network storage. `zfs` is ZFS over iSCSI, and `esxi` offers VMware guests for import.",
-        "`<type>: <id>`",
-        '"nfs"',
+        applied_to="`<type>: <id>`",
+        example='"nfs"',
     )
     content: tuple[str, ...] = declare_optional_key(
         ListOf(
@@ -69,132 +72,134 @@ class Storage(Table):
         ),
         "The content types: VM disks (`images`), container volumes (`rootdir`), container templates (`vztmpl`), "
         "ISO images (`iso`), backups (`backup`), hook scripts (`snippets`) and images to import (`import`).",
-        '["backup", "iso"]',
+        example='["backup", "iso"]',
         default=(),
         derived="a new storage gets the Proxmox VE default for its type",
     )
     nodes: tuple[str, ...] | None = declare_optional_key(
         ListOf(kinds.NODE_NAME),
         "The nodes on which the storage is available; `[]` means all nodes.",
-        '["pve1", "pve2"]',
+        example='["pve1", "pve2"]',
         derived="a new storage is available on all nodes",
     )
-    disable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether the storage is disabled.", "true")
+    disable: bool | None = declare_optional_key(kinds.BOOLEAN, "Whether the storage is disabled.", example="true")
     path: str | None = declare_optional_key(
-        kinds_cluster.STORAGE_PATH, "`dir`, `btrfs`: the directory.", '"/srv/data"', unmanaged=False
+        kinds_cluster.STORAGE_PATH, "`dir`, `btrfs`: the directory.", example='"/srv/data"', unmanaged=False
     )
     is_mountpoint: bool | str | None = declare_optional_key(
         kinds_cluster.MOUNTPOINT,
         "`dir`, `btrfs`: whether `path` must be a mount point, or the parent directory that must be "
         "one. Without this key, "
         "a node whose disk is not mounted fills up its system disk.",
-        "true",
+        example="true",
     )
     shared: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`dir`, `btrfs`, `lvm`, `esxi`: whether every node sees the same data there (a cluster file system, "
         "a SAN disk). Do not set it "
         "for local disks: migrating a guest would then copy nothing.",
-        "true",
+        example="true",
     )
     nocow: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`btrfs`: whether disk images are written without copy-on-write, and so without checksums.",
-        "true",
+        example="true",
     )
     vgname: str | None = declare_optional_key(
-        kinds_cluster.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", '"data"', unmanaged=False
+        kinds_cluster.LVM_NAME, "`lvm`, `lvmthin`: the volume group.", example='"data"', unmanaged=False
     )
     thinpool: str | None = declare_optional_key(
-        kinds_cluster.LVM_NAME, "`lvmthin`: the thin pool in it.", '"thin"', unmanaged=False
+        kinds_cluster.LVM_NAME, "`lvmthin`: the thin pool in it.", example='"thin"', unmanaged=False
     )
     saferemove: bool | None = declare_optional_key(
-        kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", "true"
+        kinds.BOOLEAN, "`lvm`: whether removed disks are overwritten with zeros.", example="true"
     )
     pool: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`zfspool`, `zfs`: the pool or file system; `rbd`: Ceph's pool.",
-        '"rpool/data"',
+        example='"rpool/data"',
         unmanaged=False,
     )
     sparse: bool | None = declare_optional_key(
-        kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", "true"
+        kinds.BOOLEAN, "`zfspool`, `zfs`: whether disks are thin-provisioned.", example="true"
     )
     blocksize: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`zfspool`, `zfs`: block size of disks. `zfs` needs it, and cannot change it later.",
-        '"16k"',
+        example='"16k"',
     )
     server: str | None = declare_optional_key(
-        kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", '"10.0.0.9"', unmanaged=False
+        kinds.SERVER, "`nfs`, `cifs`, `pbs`, `esxi`: the server.", example='"10.0.0.9"', unmanaged=False
     )
     export: str | None = declare_optional_key(
-        kinds_cluster.STORAGE_PATH, "`nfs`: path of the export on the server.", '"/srv/pve"', unmanaged=False
+        kinds_cluster.STORAGE_PATH, "`nfs`: path of the export on the server.", example='"/srv/pve"', unmanaged=False
     )
-    share: str | None = declare_optional_key(kinds_cluster.SHARE, "`cifs`: the share.", '"pve"', unmanaged=False)
+    share: str | None = declare_optional_key(
+        kinds_cluster.SHARE, "`cifs`: the share.", example='"pve"', unmanaged=False
+    )
     options: str | None = declare_optional_key(
         kinds_cluster.MOUNT_OPTIONS,
         "`nfs`, `cifs`, `cephfs`: mount options. A server with NFS 4 only needs `vers=4.2`, and Proxmox VE 6.4 or "
         "later.",
-        '"vers=4.2"',
+        example='"vers=4.2"',
     )
     portal: str | None = declare_optional_key(
-        kinds_cluster.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", '"10.0.0.9"', unmanaged=False
+        kinds_cluster.PORTAL, "`iscsi`, `iscsidirect`, `zfs`: the server.", example='"10.0.0.9"', unmanaged=False
     )
     target: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`iscsi`, `iscsidirect`, `zfs`: the target's name.",
-        '"iqn.2004-05.org.example:disks"',
+        example='"iqn.2004-05.org.example:disks"',
         unmanaged=False,
     )
     iscsiprovider: str | None = declare_optional_key(
         kinds.make_enum_value_type("LIO", "comstar", "istgt", "iet"),
         "`zfs`: the iSCSI software on the server. `LIO` needs `lio_tpg`.",
-        '"comstar"',
+        example='"comstar"',
         unmanaged=False,
     )
     datastore: str | None = declare_optional_key(
-        kinds_cluster.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", '"main"', unmanaged=False
+        kinds_cluster.WORD, "`pbs`: the datastore of the Proxmox Backup Server.", example='"main"', unmanaged=False
     )
     port: int | None = declare_optional_key(
         kinds.make_integer_value_type(1, 65535),
         "`pbs`, `esxi`: the server's port.",
-        "8007",
+        example="8007",
         derived="a new storage uses 8007, or 443 for `esxi`",
     )
     fingerprint: str | None = declare_optional_key(
         kinds.FINGERPRINT,
         "`pbs`: SHA-256 fingerprint of the server's certificate, if it is self-signed.",
-        '"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
+        example='"' + ":".join(f"{n:02X}" for n in range(0x40, 0x60)) + '"',
     )
     username: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`cifs`, `pbs`, `rbd`, `cephfs`, `esxi`: the account on the server. For `pbs`, include the realm and, for an "
         "API token, the token name. The password is not part of the description.",
-        '"pve@pbs"',
+        example='"pve@pbs"',
     )
     encrypt: bool | None = declare_optional_key(
         kinds.BOOLEAN,
         "`pbs`: whether the storage needs an encryption key. `sh <node>.sh secret storage-key/<id> --data-file FILE` "
         "sets it once. **Keep a copy: no backup can be restored without it.** If false, an existing key stays in use.",
-        "true",
-        "`/etc/pve/priv/storage/<id>.enc`",
+        example="true",
+        applied_to="`/etc/pve/priv/storage/<id>.enc`",
         derived="false",
         unmanaged=False,
     )
-    domain: str | None = declare_optional_key(kinds_cluster.WORD, "`cifs`: the account's domain.", '"EXAMPLE"')
+    domain: str | None = declare_optional_key(kinds_cluster.WORD, "`cifs`: the account's domain.", example='"EXAMPLE"')
     smbversion: str | None = declare_optional_key(
         kinds.make_enum_value_type("2.0", "2.1", "3", "3.0", "3.11", "default"),
         "`cifs`: version of the protocol.",
-        '"3"',
+        example='"3"',
     )
     subdir: str | None = declare_optional_key(
-        kinds_cluster.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", '"/pve"'
+        kinds_cluster.STORAGE_PATH, "`cifs`, `cephfs`: the directory that is mounted.", example='"/pve"'
     )
     monhost: tuple[str, ...] = declare_optional_key(
         ListOf(kinds_cluster.PORTAL),
         "`rbd`, `cephfs`: the monitors of an external Ceph cluster.",
-        '["10.0.0.21", "10.0.0.22"]',
+        example='["10.0.0.21", "10.0.0.22"]',
         default=(),
         derived="a new storage uses the cluster's own Ceph",
     )
@@ -202,27 +207,29 @@ class Storage(Table):
         kinds.BOOLEAN,
         "`rbd`, `cephfs`: whether the Ceph cluster requires a key; `false` for one without authentication "
         "(`auth_client_required = none`).",
-        "false",
-        "`/etc/pve/priv/ceph/<id>.keyring` or `.secret`",
+        example="false",
+        applied_to="`/etc/pve/priv/ceph/<id>.keyring` or `.secret`",
         derived="true",
         unmanaged=False,
     )
     krbd: bool | None = declare_optional_key(
-        kinds.BOOLEAN, "`rbd`: whether the kernel maps the disks; containers need it.", "true"
+        kinds.BOOLEAN, "`rbd`: whether the kernel maps the disks; containers need it.", example="true"
     )
-    fuse: bool | None = declare_optional_key(kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", "true")
+    fuse: bool | None = declare_optional_key(
+        kinds.BOOLEAN, "`cephfs`: whether it is mounted through FUSE.", example="true"
+    )
     fs_name: str | None = declare_optional_key(
         kinds_cluster.CONFIG_ID,
         "`cephfs`: the file system name, if Ceph has several.",
-        '"cephfs"',
-        "`fs-name`",
+        example='"cephfs"',
+        applied_to="`fs-name`",
     )
-    namespace: str | None = declare_optional_key(kinds_cluster.WORD, "`pbs`, `rbd`: the namespace.", '"mypve"')
+    namespace: str | None = declare_optional_key(kinds_cluster.WORD, "`pbs`, `rbd`: the namespace.", example='"mypve"')
     data_pool: str | None = declare_optional_key(
         kinds_cluster.WORD,
         "`rbd`: pool for the data, if `pool` is only for the metadata.",
-        '"data"',
-        "`data-pool`",
+        example='"data"',
+        applied_to="`data-pool`",
     )
     keep_last: int | None = kinds_cluster.declare_backup_retention_setting("most recent")
     keep_hourly: int | None = kinds_cluster.declare_backup_retention_setting("hourly")

@@ -20,7 +20,11 @@ from pvegen.targets import Target
 
 def plan_storage_step(view: View, target: Target, node: NodeView) -> list[Step]:
     """Return the step, if the description has a storage."""
-    return [Step("storage", "storage", _plan_storages(view, target, node))] if view.description.storage else []
+    return (
+        [Step(name="storage", snippet="storage", values=_plan_storages(view, target, node))]
+        if view.description.storage
+        else []
+    )
 
 
 def list_storage_secrets(view: View, _: NodeView) -> Iterator[str]:

@@ -42,7 +42,7 @@ def refine_risk(edit: Edit) -> dict[Risk, Risk]:
     """Maps the step's usual risk to that of pruned backups, if the edit shortens the retention."""
     if edit.path[-1] not in pve_storage.KEEP:
         return {}
-    old = edit.old.description.storage[int(edit.path[1])]
+    old = edit.old.description.storage[edit.entry_index]
     new = next(storage for storage in edit.new.description.storage if storage.id == old.id)
     return (
         {Risk.CLUSTER_WIDE: Risk.PRUNES_BACKUPS}

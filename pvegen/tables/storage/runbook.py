@@ -11,7 +11,7 @@ def _list_ports(view: View) -> list[Port]:
     servers = dict.fromkeys(filter(None, map(get_storage_server, view.description.storage)))
     # Proxmox VE manages the volumes of ZFS over iSCSI through SSH.
     servers |= dict.fromkeys((str(one.portal), 22) for one in view.description.storage if one.type == "zfs")
-    return [Port("out", "storage", f"tcp {port}", host) for host, port in servers]
+    return [Port(direction="out", purpose="storage", ports=f"tcp {port}", to=host) for host, port in servers]
 
 
 PARTS = RunbookParts(list_ports=_list_ports)

@@ -8,8 +8,8 @@ from pvegen.tables.keys import Deletion, Outline, TableKeys
 class Keys(TableKeys):
     OUTLINE = Outline(
         deletions=(
-            Deletion("cluster.subscription", "stays"),
-            Deletion("node.subscription", "stays"),
+            Deletion("cluster.subscription", fate="stays"),
+            Deletion("node.subscription", fate="stays"),
         ),
         further_keys=("cluster.subscription", "node.subscription"),
     )

@@ -10,7 +10,7 @@ def check_subscriptions(context: CheckContext) -> None:
     if context.target is None or context.target.release["package_manager"] == "dpkg":
         return
     if context.description.cluster.subscription:
-        context.report("target_lacks_subscription", ("cluster", "subscription"), "key")
+        context.report("target_lacks_subscription", ("cluster", "subscription"), underline="key")
     for number, node in enumerate(context.description.node):
         if node.subscription:
-            context.report("target_lacks_subscription", ("node", number, "subscription"), "key")
+            context.report("target_lacks_subscription", ("node", number, "subscription"), underline="key")

@@ -12,7 +12,7 @@ NAME = "subscription"
 
 def plan_subscription_step(view: View, _: Target, node: NodeView) -> list[Step]:
     """Returns the step, if the node has a subscription."""
-    return [Step(NAME, NAME, {})] if _has_subscription(view, node) else []
+    return [Step(name=NAME, snippet=NAME, values={})] if _has_subscription(view, node) else []
 
 
 def list_subscription_secrets(view: View, node: NodeView) -> list[str]:

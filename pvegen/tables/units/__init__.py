@@ -13,7 +13,7 @@ class Keys(TableKeys):
     )
 
     OUTLINE = Outline(
-        deletions=(Deletion("service", "undone", example='[[service]]\nname = "rpcbind"\nstate = "masked"'),),
-        undo_steps=(UndoStep("host", "units"),),
+        deletions=(Deletion("service", fate="undone", example='[[service]]\nname = "rpcbind"\nstate = "masked"'),),
+        undo_steps=(UndoStep(stage="host", name="units"),),
         also_used_by=("file",),
     )

@@ -9,12 +9,13 @@ from pvegen.describe.model.node_scope import declare_nodes_key
 
 # One character of a unit's name, or an escape such as \x2d.
 _PART = r"(?:[A-Za-z0-9:_.-]|\\x[0-9a-f]{2})"
-# systemd.unit(5). A template needs an instance, and the remaining unit types have no state that can be described.
-# So "wg-quick@wg0" is accepted, but "wg-quick@.service" and "user.slice" are not.
+_TEMPLATE_SUFFIX = r"@\.[a-z]+"
+_STATELESS_SUFFIX = r"\.(?:device|scope|slice)"
+# See systemd.unit(5). "wg-quick@wg0" is accepted, but "wg-quick@.service" and "user.slice" are not.
 UNIT_NAME = kinds.make_regex_value_type(
     "unit name",
-    rf"(?!.*(?:@\.[a-z]+|\.(?:device|scope|slice))$)[A-Za-z0-9_]{_PART}*(?:@{_PART}+)?",
-    "invalid_service_name",
+    rf"(?!.*(?:{_TEMPLATE_SUFFIX}|{_STATELESS_SUFFIX})$)[A-Za-z0-9_]{_PART}*(?:@{_PART}+)?",
+    error_name="invalid_service_name",
     max_length=240,
     make=lambda found: found[0].removesuffix(".service"),
 )._replace(faults=lambda name: find_invalid_characters(name.replace("\\x", "_x")))
@@ -27,15 +28,15 @@ class Service(Table):
     name: str = declare_toml_key(
         UNIT_NAME,
         "The unit, such as `fail2ban`, `fstrim.timer` or `wg-quick@wg0`. It must not be an alias.",
-        "`systemctl <verb> <name>`",
-        '"fail2ban"',
+        applied_to="`systemctl <verb> <name>`",
+        example='"fail2ban"',
     )
     state: str = declare_toml_key(
         kinds.make_enum_value_type("running", "stopped", "masked"),
         '"running" unmasks, enables and starts the unit; a `oneshot` service that does not remain active is run once '
         'and enabled. "stopped" disables and stops it. "masked" stops it, and prevents every start.',
-        "`systemctl enable`, `start`, `disable`, `stop`, `mask` and `unmask`",
-        '"stopped"',
+        applied_to="`systemctl enable`, `start`, `disable`, `stop`, `mask` and `unmask`",
+        example='"stopped"',
         default="running",
     )
     nodes: tuple[str, ...] = declare_nodes_key()

@@ -36,7 +36,7 @@ def plan_units(view: View, _: Target, node: NodeView) -> list[Step]:
         }
         for service in services
     ]
-    return [Step("units", "units", {"services": entries})] if entries else []
+    return [Step(name="units", snippet="units", values={"services": entries})] if entries else []
 
 
 def _list_secret_files(service: Service, files: list[File]) -> list[str]:

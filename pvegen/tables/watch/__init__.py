@@ -12,4 +12,4 @@ class Keys(TableKeys):
         Watch, "Drift detection: scheduled checks that report when a node no longer matches the description."
     )
 
-    OUTLINE = Outline(deletions=(Deletion("watch", "ends"),))
+    OUTLINE = Outline(deletions=(Deletion("watch", fate="ends"),))

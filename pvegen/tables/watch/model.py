@@ -22,24 +22,24 @@ class Watch(Table):
     every: str | None = declare_toml_key(
         kinds_cluster.CALENDAR,
         'The schedule, in systemd timer syntax: "hourly", "daily", "weekly", or a time such as "03:00" or "Sun 03:00".',
-        "`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
-        '"daily"',
+        applied_to="`/etc/systemd/system/pvegen-watch.timer`: `OnCalendar`",
+        example='"daily"',
         default=None,
         derived='`"daily"`; without a `[watch]` table there are no scheduled checks',
     )
     patience: int | None = declare_toml_key(
-        kinds.make_integer_value_type(0, 120, "minutes"),
+        kinds.make_integer_value_type(0, 120, unit="minutes"),
         "How long a problem must persist before it is reported, so that a reboot or an update causes no alert.",
-        "the nodes' scripts",
-        "30",
+        applied_to="the nodes' scripts",
+        example="30",
         default=None,
         derived=str(DEFAULT_PATIENCE),
     )
     textfiles: str | None = declare_toml_key(
         kinds_cluster.STORAGE_PATH,
         "The directory that node_exporter's textfile collector reads. A node without this directory writes no metrics.",
-        "`pvegen.prom` in this directory",
-        '"/srv/metrics"',
+        applied_to="`pvegen.prom` in this directory",
+        example='"/srv/metrics"',
         default=None,
         derived=f'`"{DEFAULT_TEXTFILE_DIRECTORY}"`',
     )

@@ -20,4 +20,4 @@ def plan_drift_detection(view: View, _: Target, node: NodeView) -> list[Step]:
         # A cluster-wide problem is reported only by the first node that detects it.
         "before": " ".join(other.name for other in view.nodes[: node.index]),
     }
-    return [Step("watch", "watch", values)]
+    return [Step(name="watch", snippet="watch", values=values)]

@@ -10,4 +10,4 @@ from pvegen.tables.web.model import Web
 class Keys(TableKeys):
     web: Web = declare_table(Web, "Access rules for the web interface.")
 
-    OUTLINE = Outline(deletions=(Deletion("web", "stays"),))
+    OUTLINE = Outline(deletions=(Deletion("web", fate="stays"),))

@@ -16,24 +16,24 @@ class Web(Table):
     allow: tuple[IPNetwork, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are allowed access. The nodes are always included.",
-        _FILE + "`ALLOW_FROM`",
-        '["10.0.0.0/24"]',
+        applied_to=_FILE + "`ALLOW_FROM`",
+        example='["10.0.0.0/24"]',
         default=(),
         derived="none",
     )
     deny: tuple[IPNetwork, ...] = declare_toml_key(
         ListOf(kinds.NETWORK),
         "The networks that are denied access.",
-        _FILE + "`DENY_FROM`",
-        '["10.0.5.0/24"]',
+        applied_to=_FILE + "`DENY_FROM`",
+        example='["10.0.5.0/24"]',
         default=(),
         derived="none",
     )
     policy: str | None = declare_toml_key(
         kinds.make_enum_value_type("allow", "deny"),
         "The policy for addresses that are in neither list or in both.",
-        _FILE + "`POLICY`",
-        '"deny"',
+        applied_to=_FILE + "`POLICY`",
+        example='"deny"',
         default=None,
         derived='`"deny"` if `allow` is set, otherwise `"allow"`',
     )

@@ -33,7 +33,7 @@ def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:
 
     lines = [f'ALLOW_FROM="{",".join(allow)}"', f'DENY_FROM="{",".join(deny)}"', f'POLICY="{policy}"']
     values = {"allow": " ".join(allow), "deny": " ".join(deny), "policy": policy, "text": "\n".join(lines) + "\n"}
-    return [Step("web", "web", values)]
+    return [Step(name="web", snippet="web", values=values)]
 
 
 def _normalize_pveproxy_networks(networks: Iterable[Any]) -> list[str]:

@@ -21,9 +21,13 @@ from pvegen.describe.writing.expanded import expand_description
 from pvegen.describe.writing.json_schema import build_json_schema
 from pvegen.output.manifest import hash_description
 
-NAME = kinds.make_regex_value_type("name", "[a-z.]+", "invalid_domain")
+NAME = kinds.make_regex_value_type("name", "[a-z.]+", error_name="invalid_domain")
 KEY = declare_toml_key(
-    kinds.MapOf(NAME, kinds.make_integer_value_type(0, 99)), "Numbers.", "nowhere", '{ "a.b" = 1 }', default=None
+    kinds.MapOf(NAME, kinds.make_integer_value_type(0, 99)),
+    "Numbers.",
+    applied_to="nowhere",
+    example='{ "a.b" = 1 }',
+    default=None,
 )
 CLUSTER = workstation.describe_small_cluster()
 

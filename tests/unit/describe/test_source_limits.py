@@ -12,7 +12,7 @@ from pvegen.document.source import Source
 
 
 class Sources(Table):
-    files = declare_toml_key(ListOf(SOURCE_FILE), "", "", '["a"]')
+    files = declare_toml_key(ListOf(SOURCE_FILE), "", applied_to="", example='["a"]')
 
 
 @pytest.mark.not_quick
