@@ -10,7 +10,10 @@ from pvegen.bundle import format_bundle_message, make_bundle_error, signature
 from pvegen.bundle.commit import UNCOMMITTED
 from pvegen.messages.errors import UserError
 
-_DATE_LINE = re.compile(rb"pvegen-date 1 ([0-9a-f]{64}) (\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)Z ([0-9a-z]+)\n")
+_DATE_LINE = re.compile(
+    rb"pvegen-date 1 (?P<checksum>[0-9a-f]{64}) "
+    rb"(?P<day>\d{4}-\d\d-\d\d)T(?P<clock>\d\d:\d\d:\d\d)Z (?P<commit>[0-9a-z]+)\n"
+)
 
 
 def format_date_line(data: bytes, commit: str) -> bytes:
@@ -24,7 +27,7 @@ def verify_date(where: str, data: bytes, date_block: bytes, signer: str) -> str:
     if not date_block:
         return format_bundle_message("undated")
     line = _DATE_LINE.match(date_block)
-    if not line or line[1].decode() != hashlib.sha256(data).hexdigest():
+    if not line or line["checksum"].decode() != hashlib.sha256(data).hexdigest():
         raise make_bundle_error("bad_date", path=where)
     try:
         signature.verify_signature(where, line[0], date_block[line.end() :], [signer])

@@ -45,7 +45,7 @@ def create_signatures(contents: Sequence[bytes], key: Path) -> list[bytes]:
         paths = [Path(folder, str(number)) for number in range(len(contents))]
         for path, content in zip(paths, contents, strict=True):
             path.write_bytes(content)
-        done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE, *map(str, paths)], b"")
+        done = _run_ssh_keygen(["-Y", "sign", "-f", os.fspath(key), "-n", NAMESPACE, *map(str, paths)], data=b"")
         if done.returncode != 0:
             raise _explain_signing_failure(key, key_start, done.stderr.decode(errors="replace"))
         return [textfile.normalize_text_bytes(path.with_suffix(".sig").read_bytes()) for path in paths]

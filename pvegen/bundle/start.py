@@ -64,7 +64,7 @@ def render_start_here(manifest: Manifest) -> str:
 
 def _format_step(message: str, *commands: str, **values: str) -> list[str]:
     """Formats a message as an indented paragraph, with these commands below it."""
-    lines = [*_wrap_paragraph(_format(message, **values), 3), ""]
+    lines = [*_wrap_paragraph(_format(message, **values), indent=3), ""]
     if commands:
         lines += [*(f"       {command}" for command in commands), ""]
     return lines
@@ -154,9 +154,9 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, t
 
     # A long command gets its own line, with the explanation below it.
     width = max((len(command) for command, _ in commands if len(command) <= _MAX_SHORT_COMMAND), default=0)
-    lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", 3), ""]
+    lines = [*_wrap_paragraph(f"[ ] {number}. {script.node}: {role}", indent=3), ""]
     for command, task in commands:
-        explanation = _wrap_paragraph(_format(f"start_{task.kind}", other=task.other), 7 + width + 2)
+        explanation = _wrap_paragraph(_format(f"start_{task.kind}", other=task.other), indent=7 + width + 2)
         if len(command) <= width:
             explanation[0] = f"       {command:<{width}}  {explanation[0].lstrip()}"
         else:
@@ -165,7 +165,7 @@ def _format_node_instructions(manifest: Manifest, script: Script, number: int, t
 
     for task in tasks:
         for remark in _list_remarks(task):
-            lines += ["", *_wrap_paragraph(remark, 7)]
+            lines += ["", *_wrap_paragraph(remark, indent=7)]
     return [*lines, ""]
 
 
@@ -202,7 +202,7 @@ def list_node_setup_commands(manifest: Manifest) -> dict[str, list[Task]]:
     from pvegen.runbook.content import list_node_tasks
     from pvegen.targets import get_builtin_targets
 
-    converted = convert_to_description(Source("", ""), manifest.stated) if manifest.stated else None
+    converted = convert_to_description(Source(name="", text=""), manifest.stated) if manifest.stated else None
     if (
         converted
         and old_builds.can_scripts_ask(manifest)
@@ -232,7 +232,7 @@ def _list_default_setup_commands(manifest: Manifest, script: Script) -> Iterator
     yield Task("verify", script.node, f"sh {script.file} verify")
 
 
-def _wrap_paragraph(text: str, indent: int = 0) -> list[str]:
+def _wrap_paragraph(text: str, *, indent: int = 0) -> list[str]:
     return textwrap.wrap(
         text,
         _WIDTH,

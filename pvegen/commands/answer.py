@@ -88,7 +88,7 @@ def write_answer_files(
 
     texts = {f"{node.name}.toml": render_answer_file(view, target, node, login) for node in view.nodes}
     for name, text in texts.items():
-        files.write_atomically(output / name, text.encode(), 0o600)
+        files.write_atomically(output / name, text.encode(), mode=0o600)
     if not (output / ".gitignore").exists():
         files.write_atomically(output / ".gitignore", b"*\n")
     _print_answer_summary(view, target, output, login)

@@ -215,7 +215,7 @@ def _load_revision_baseline(
     """
     loaded = load_description_at_revision(described, revision, all_targets)
     if loaded is None:
-        return Baseline(f"{revision}:{described}", None, "revision")
+        return Baseline(f"{revision}:{described}", view=None, kind="revision")
     view = get_valid_description_or_exit(loaded)
     outputs = [Path(dist).absolute()] if dist else [Path("dist"), Path(described).with_name("dist")]
     code = compare_scripts_with_git_revision(view, dict.fromkeys(outputs), revision, all_targets, snippets)

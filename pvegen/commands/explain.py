@@ -67,6 +67,6 @@ def format_explanation(entry: Entry, texts: Catalogue) -> str:
 
 def _report_unknown_code(code: str, texts: Catalogue) -> int:
     # The high threshold avoids suggesting an arbitrary code for a bare "PVE".
-    hint = catalogue.format_suggestion(code.upper(), texts.codes, 0.8)
+    hint = catalogue.format_suggestion(code.upper(), texts.codes, likeness=0.8)
     errors.print_error(catalogue.format_message("call", "unknown_code", name=code, hint=hint))
     return errors.EXIT_USAGE

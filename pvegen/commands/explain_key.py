@@ -19,8 +19,9 @@ from pvegen.support.spelling import find_closest_match
 _format = partial(catalogue.format_message, "call")
 _WIDTH = 80
 _MIN_SEARCH_LENGTH = 3
-# Brackets, spaces and the table selectors that messages use, as in node[pve2] or node[0].
-_SELECTORS = re.compile(r"(?<=\w)\[[^]]*\]|[][ ]")
+_ENTRY_SELECTOR = r"(?<=\w)\[[^\]]*\]"  # as in node[pve2] or node[0], which messages use
+_BRACKET_OR_SPACE = r"[\]\[ ]"
+_SELECTORS = re.compile(f"{_ENTRY_SELECTOR}|{_BRACKET_OR_SPACE}")
 
 
 class _KeyTopic(NamedTuple):
@@ -93,7 +94,7 @@ def _format_toml_table_help(header: str, kind: type[Table], doc: str) -> list[st
         names = ", ".join(f"{header.strip('[]')}.{name}" for name in subtables)
         lines += [*_wrap_paragraph(_format("tables_in_it", tables=names)), ""]
     for name, key in _collect_value_keys(kind).items():
-        lines += _format_toml_key_help(name, "", key)
+        lines += _format_toml_key_help(name, header="", key=key)
     return lines[:-1]
 
 
@@ -102,13 +103,13 @@ def _format_toml_key_help(name: str, header: str, key: Key) -> list[str]:
     assert not isinstance(key.kind, type)
     lines = [_format("key_in", key=name, table=header) if header else name, *_wrap_paragraph(key.doc)]
     for part, text in (("type", describe_type(key.kind)), ("default", describe_default(key))):
-        lines += _wrap_paragraph(f"{_format(part)}: {text}", "      ")
+        lines += _wrap_paragraph(f"{_format(part)}: {text}", further="      ")
     # The example is not wrapped, so that it can be copied.
     lines.append(f"  {_format('example')}: {name} = {key.example}")
-    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.lands}", "      "), ""]
+    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.lands}", further="      "), ""]
 
 
-def _wrap_paragraph(text: str, further: str = "  ") -> list[str]:
+def _wrap_paragraph(text: str, *, further: str = "  ") -> list[str]:
     """Wraps and indents a paragraph for the terminal, and removes its Markdown backticks."""
     plain = text.replace("`", "")
     return textwrap.wrap(

@@ -45,7 +45,9 @@ from pvegen.support.wrapping import print_wrapped
 def _list_nodes_for_completion(context: click.Context) -> list[tuple[str, str]]:
     """Returns the names and addresses of the built nodes, for shell completion. An invalid folder has none."""
     try:
-        cluster = nodes.load_cluster(context.params.get("built") or find_only_built_folder(Path("dist")), (), Ssh)
+        cluster = nodes.load_cluster(
+            context.params.get("built") or find_only_built_folder(Path("dist")), hosts=(), create_ssh=Ssh
+        )
     except (OSError, errors.UserError):
         return []
     return [(node.name, node.address) for node in cluster.nodes]
@@ -229,7 +231,7 @@ def run_on_nodes(
 
     if dry_run:
         if verbose:
-            Session(cluster, chosen, call, script_options, lambda: "").run(1)
+            Session(cluster, chosen, call, script_options, ask_password=lambda: "").run(jobs=1)
         else:
             print(*list_manual_commands(cluster, chosen, call, script_options, get_result_file), sep="\n")
         return 0
@@ -302,7 +304,7 @@ def _report_success(run: _Run, *, is_complete: bool) -> Outcome:
     """Prints any manual steps that are left, and returns the outcome of scripts that have all succeeded."""
     is_partial = len(run.names) < len(run.cluster.nodes)
     if run.call in ("verify", "status"):
-        return Outcome("", 0 if is_complete or is_partial else errors.EXIT_FAILURE)
+        return Outcome(text="", status=0 if is_complete or is_partial else errors.EXIT_FAILURE)
 
     if run.session.manual_steps:
         print_wrapped(run_message("left_behind"))

@@ -27,7 +27,7 @@ def command(only: tuple[str, ...], **given: Any) -> int:
     deployment = build_description(Request(**given))
     return run_on_nodes(
         "status",
-        (),
+        words=(),
         built=deployment.cluster.folder,
         only=only,
         hosts=deployment.request.hosts,

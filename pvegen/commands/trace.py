@@ -30,7 +30,7 @@ from pvegen.targets.facts import Fact, format_os_property_value, parse_facts
 
 _format = partial(catalogue.format_message, "review")
 # Extracts the step name from a line of a script's TAP output, such as "time" from "not ok 3 - time".
-_TAP = re.compile(r"\s*(?:not )?ok(?: \d+)? - ([a-z-]+)(?::.*)?$")
+_TAP = re.compile(r"\s*(?:not )?ok(?: \d+)? - (?P<name>[a-z-]+)(?::.*)?$")
 
 
 @click.command("trace")
@@ -146,7 +146,7 @@ def _resolve_line_range(tracer: Tracer, place: str) -> tuple[int, int] | None:
         return (number, number) if 1 <= number < len(tracer.lines) else None
     step = _TAP.match(place)
     try:
-        return tracer.find_step_lines(step[1] if step else place)
+        return tracer.find_step_lines(step["name"] if step else place)
     except KeyError:
         return None
 

@@ -55,7 +55,7 @@ def load_recorded_description(manifest: Manifest, targets: Targets) -> View | No
     """Returns the description that a manifest records, or None if it has none that this pvegen can use."""
     if manifest.stated is None:
         return None
-    converted = convert_to_description(Source(MANIFEST, ""), manifest.stated)
+    converted = convert_to_description(Source(MANIFEST, text=""), manifest.stated)
     if converted.diagnostics or converted.description.cluster.target not in targets.list_names():
         return None
     return derive_cluster_settings(converted.description)

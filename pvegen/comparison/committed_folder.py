@@ -35,7 +35,7 @@ class CommittedFolder(SourceFolder):
     def _entries(self) -> dict[str, _TreeEntry]:
         """Everything in the folder, by path."""
         listing = self._run_git("ls-tree", "-rtlz", "--full-tree", "--end-of-options", f"{self._revision}:./")
-        entries = {".": _TreeEntry("040000", "tree", "", "-")}
+        entries = {".": _TreeEntry(mode="040000", type="tree", object_id="", size="-")}
         for line in listing.split(b"\0")[:-1]:
             columns, _, path = os.fsdecode(line).partition("\t")
             entries[path] = _TreeEntry(*columns.split())

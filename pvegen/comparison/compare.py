@@ -102,7 +102,7 @@ def compare_clusters(
     `plans` are the planned scripts of the old description, if the caller has already computed them.
     """
     if old_target is new_target and hash_description(old) == hash_description(new):
-        return Comparison([], [], [], [])
+        return Comparison(changes=[], run=[], added=[], removed=[])
     renderer = renderer or Renderer()
 
     renames = find_renamed_nodes(old.description, new.description)
@@ -151,7 +151,9 @@ class _EffectFinder:
 
         unexplained = [step for step in self.all_steps if (step.node, step.step) not in self._explained]
         if unexplained:
-            changes.append(Change("order", "", None, None, _group_changes_by_step_and_risk(unexplained)))
+            changes.append(
+                Change(kind="order", key="", old=None, new=None, effects=_group_changes_by_step_and_risk(unexplained))
+            )
         return changes
 
     def _apply_rename(self, rename: Rename) -> Change:

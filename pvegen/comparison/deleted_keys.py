@@ -83,7 +83,7 @@ def judge_deleted_key(old: Description, path: Path, new: View) -> DroppedObject 
         return None
 
     name = name_path(path, old)
-    kept = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, ())
+    kept = DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, command=())
     # No script changes a job in vzdump.cron.
     if table_name == "backup" and not _has_named_jobs(new):
         return kept
@@ -126,7 +126,7 @@ def _list_keys_of_built_in_object(old: Description, path: Path) -> Iterator[Drop
 def _describe_kept_key(old: Description, path: Path) -> DroppedObject:
     """Return a key that keeps its value, with the line that would undo it."""
     name = name_path(path, old)
-    return DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, (), undoing_line=_find_undoing_line(old, path))
+    return DroppedObject(OPTION, name, name, Fate.KEEPS_VALUE, command=(), undoing_line=_find_undoing_line(old, path))
 
 
 def _find_undoing_line(old: Description, path: Path) -> str | None:

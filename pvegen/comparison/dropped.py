@@ -93,7 +93,7 @@ def decide_fate(item: ClusterObject, view: View) -> DroppedObject:
     """Return what happens to an existing object that the description does not have, and that no plan lists."""
     if item.kind == MEMBERSHIP:
         # Its command would need the user's other groups, which only the cluster knows.
-        return _decide_membership_fate(item, view.description, ())
+        return _decide_membership_fate(item, view.description, removed=())
     return _decide_fate(item, view, view.description, {other.name for other in list_cluster_objects(view)})
 
 
@@ -112,7 +112,7 @@ def _add_old_realms(old: Description, new: Description) -> Description:
     """
     disabled = {realm.name for realm in new.realm if realm.autocreate is False}
     realms = [
-        copy_with_value(old_realm, ("autocreate",), False) if old_realm.name in disabled else old_realm
+        copy_with_value(old_realm, ("autocreate",), value=False) if old_realm.name in disabled else old_realm
         for old_realm in old.realm
     ]
     merged: Description = copy_with_value(new, ("realm",), (*new.realm, *realms))
@@ -149,7 +149,7 @@ def _decide_membership_fate(
     group_name, _, user_name = membership.id.partition(":")
     user, group = ClusterObject(kinds["user"], user_name), ClusterObject(kinds["group"], group_name)
 
-    staying = DroppedObject(MEMBER, membership.id, membership.name, Fate.STAYS, ())
+    staying = DroppedObject(MEMBER, membership.id, membership.name, Fate.STAYS, command=())
     if any(is_excepted(other, description) for other in (membership, user, group)):
         return staying._replace(fate=Fate.EXCEPTED)
     if group.name not in removed and (user.is_built_in or is_from_directory(group, description)):

@@ -49,4 +49,4 @@ def _list_entries(view: View, node: NodeView) -> Iterator[DroppedObject]:
         if fate := HOST_ENTRY_FATES.get(deletion.fate):
             for identifier, label in list_node_entries(deletion, view.description, node.node):
                 name = f"{deletion.key}[{label}]" if label else deletion.key
-                yield DroppedObject(deletion.key, identifier, name, fate, ())
+                yield DroppedObject(deletion.key, identifier, name, fate, command=())

@@ -66,7 +66,7 @@ class _Place(NamedTuple):
 
 def find_description_changes(old: Description, new: Description) -> Iterator[KeyChange]:
     """Yields each key and table that differs between two descriptions."""
-    yield from _compare_tables(old, new, _Place(old, ()), _Place(new, ()))
+    yield from _compare_tables(old, new, _Place(old, path=()), _Place(new, path=()))
 
 
 def _compare_tables(old: Table, new: Table, in_old: _Place, in_new: _Place) -> Iterator[KeyChange]:
@@ -175,7 +175,7 @@ def _compare_entries(
         made = in_old.copy_with(old[:index] + old[index + 1 :])
         unmade = in_new.copy_with((*new, entry))
         key = _format_table_name(place.path, name, place.description)
-        yield KeyChange("removed", key, place.path, name, None, made, unmade, shown=place)
+        yield KeyChange("removed", key, place.path, was=name, now=None, made=made, unmade=unmade, shown=place)
 
     for index, (name, entry) in enumerate(now.items()):
         if name in was:
@@ -184,7 +184,9 @@ def _compare_entries(
         made = in_old.copy_with((*old, entry))
         unmade = in_new.copy_with(new[:index] + new[index + 1 :])
         key = _format_table_name(path, name, made)
-        yield KeyChange("added", key, path, None, name, made, unmade, shown=_Place(made, path), table=entry)
+        yield KeyChange(
+            "added", key, path, was=None, now=name, made=made, unmade=unmade, shown=_Place(made, path), table=entry
+        )
 
 
 def get_table_identifier(item: Table, number: int) -> str:

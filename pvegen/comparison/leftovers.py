@@ -48,7 +48,7 @@ def _check_advice(dropped: list[DroppedObject], view: View, targets: Targets) ->
     def count_errors(tables: tuple[str, ...]) -> int:
         data = convert_to_plain_data(view.description)
         data["exclusive"] = data.get("exclusive", {}) | {"tables": list(tables)}
-        _, diagnostics = validate_description(Source("", ""), data, targets)
+        _, diagnostics = validate_description(Source(name="", text=""), data, targets)
         return sum(not diagnostic.is_warning for diagnostic in diagnostics)
 
     # The data lacks the content of source files, which may cause errors of its own.

@@ -50,7 +50,7 @@ def _name_object(path: Path, entry: Any, description: Description) -> str:
         if collection.is_type_in_id:  # as in "vm:100"
             _type, _, name = name.partition(":")
         return kind.prefix + name
-    return kind.prefix + _identify_entry(path, entry, 0)
+    return kind.prefix + _identify_entry(path, entry, number=0)
 
 
 def _name_entry(path: Path, entry: Any, number: int) -> str:

@@ -32,7 +32,7 @@ def assess_new_cluster(view: View, target: Target, renderer: Renderer) -> Compar
     tables = compare_clusters(bare, target, view, target, renderer, scripts)
     nodes = [node.name for node in sort_nodes_in_run_order(view.nodes)]
     changes = [*map(_assess_bare_node, scripts), *tables.changes]
-    return Comparison(changes, nodes, nodes, [], tables.permissions)
+    return Comparison(changes, run=nodes, added=nodes, removed=[], permissions=tables.permissions)
 
 
 def _assess_bare_node(script: Script) -> Change:
@@ -42,4 +42,4 @@ def _assess_bare_node(script: Script) -> Change:
         if risk:
             effects.append(Effect(step.name, risk, [script.node]))
     effects.sort(key=lambda effect: -get_rank(effect.risk))
-    return Change("added", f"node[{script.node}]", None, script.node, effects)
+    return Change("added", f"node[{script.node}]", old=None, new=script.node, effects=effects)

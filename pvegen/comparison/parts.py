@@ -22,8 +22,8 @@ from typing import NamedTuple
 _DIGEST_LINE = re.compile(r"\Adigest='.*'$", re.MULTILINE)
 # Each section of the shared code starts with a line of dashes.
 _SECTION_START = re.compile(r"^(?=# -----)", re.MULTILINE)
-_CHAPTER_MARKER = re.compile(r"^# CHAPTER (\S+) \w+\n", re.MULTILINE)
-_RUNTIME_MARKER = re.compile(r"^# RUNTIME (.*) \S+\n", re.MULTILINE)
+_CHAPTER_MARKER = re.compile(r"^# CHAPTER (?P<name>\S+) \w+\n", re.MULTILINE)
+_RUNTIME_MARKER = re.compile(r"^# RUNTIME (?P<variant>.*) \S+\n", re.MULTILINE)
 _STATE_CHANGING_MARKER = re.compile(r"^# HANDS \w+\n", re.MULTILINE)
 # Scripts of pvegen 0.3.0 have a comment instead of the marker.
 _READ_ONLY_MARKER = re.compile(r"^# (?:INSPECT$|The eyes: )", re.MULTILINE)
@@ -86,7 +86,10 @@ def _identify_shell_library_version(script: str) -> str:
     Returns "" if the script has no marker line for the library.
     """
     marker = _RUNTIME_MARKER.search(script)
-    return f"{marker[1]} {hashlib.sha256(script[marker.end() :].encode()).hexdigest()}" if marker else ""
+    if not marker:
+        return ""
+    checksum = hashlib.sha256(script[marker.end() :].encode()).hexdigest()
+    return f"{marker['variant']} {checksum}"
 
 
 def _extract_state_changing_code(script: str) -> str:
@@ -104,7 +107,7 @@ def _extract_state_changing_code(script: str) -> str:
 def _extract_optional_shell_modules(script: str) -> set[tuple[str, str]]:
     """Returns (name, text) for each optional shell module (chapter) that a node script contains."""
     sections = ((_CHAPTER_MARKER.search(section), section) for section in _SECTION_START.split(script))
-    return {(marker[1], section[marker.end() :]) for marker, section in sections if marker}
+    return {(marker["name"], section[marker.end() :]) for marker, section in sections if marker}
 
 
 def _extract_node_specific_code(script: str) -> str:

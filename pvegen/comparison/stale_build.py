@@ -123,5 +123,5 @@ def _hash_file(path: Path, manifest: Manifest) -> str | None:
 
 def _hash_recorded(manifest: Manifest) -> str | None:
     """Returns today's checksum of the recorded description. An earlier pvegen may have had other defaults."""
-    converted = convert_to_description(Source(MANIFEST, ""), manifest.stated or {})
+    converted = convert_to_description(Source(MANIFEST, text=""), manifest.stated or {})
     return None if converted.diagnostics else hash_description(derive_cluster_settings(converted.description))

@@ -21,7 +21,7 @@ def list_changed_lines(change: KeyChange) -> list[str]:
     if change.table is not None:
         for leaf in list_leaf_keys(change.table):
             if _is_text(leaf.value, leaf.path[-1]):
-                lines += _diff_lines([], _split_lines(leaf.value))
+                lines += _diff_lines(old=[], new=_split_lines(leaf.value))
     elif is_summarized(change.was) or is_summarized(change.now):
         lines += _diff_lines(_split_lines(change.was), _split_lines(change.now))
 

@@ -47,7 +47,7 @@ from pvegen.targets import Target, Targets
 from pvegen.targets.validation import SHAPE
 
 # The first line of a shell function, such as "want_file() {".
-_FUNCTION = re.compile(r"([a-z_][a-z0-9_]*)\(\) \{")
+_FUNCTION = re.compile(r"(?P<name>[a-z_][a-z0-9_]*)\(\) \{")
 
 ChangedLines = dict[int, bool]
 """The script lines that one setting affects, by line number.
@@ -188,12 +188,12 @@ class Tracer:
         """Returns the shared function that contains a line in its body or leading comment, or ""."""
         for number in range(line, 0, -1):
             if found := _FUNCTION.fullmatch(self.lines[number - 1]):
-                return found[1]
+                return found["name"]
             if self.lines[number - 1] == "}" and number < line:
                 break
         for text in self.lines[line - 1 :]:
             if found := _FUNCTION.fullmatch(text):
-                return found[1]
+                return found["name"]
             if not text.startswith("#"):
                 break
         return ""

@@ -82,7 +82,7 @@ def _vary_map(kind: MapOf, entries: FrozenMap, example: dict[str, Any]) -> Itera
             and kind.value.base.endswith("integer or string")
         ):
             yield FrozenMap({**entries, name: value + 1})
-        elif (other := _pick_alternative_value(kind.value, value, example_value, [])) is not None:
+        elif (other := _pick_alternative_value(kind.value, value, example_value, quoted=[])) is not None:
             yield FrozenMap({**entries, name: other})
 
 

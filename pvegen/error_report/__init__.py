@@ -96,7 +96,8 @@ def _collect_findings(texts: Catalogue, diagnostics: list[Diagnostic]) -> list[F
             texts.format_diagnostic(entry.do, diagnostic),
             source_line,
         )
-        findings.setdefault((finding.place or Place(0, 0, 0, 0), diagnostic.code, finding.what), finding)
+        sort_place = finding.place or Place(line=0, column=0, end_line=0, end_column=0)
+        findings.setdefault((sort_place, diagnostic.code, finding.what), finding)
     return [findings[key] for key in sorted(findings)]
 
 

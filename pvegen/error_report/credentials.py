@@ -1,7 +1,7 @@
 """Keeps the credentials that were written into a description out of its error reports, which end up in CI logs.
 
 For example, the line `password = "abc"` is shown as `password = "***"`. The same text is masked in the diagnostic's
-`facts`, the values for the placeholders of its message. In each pattern here, group 1 is the credential.
+`facts`, the values for the placeholders of its message.
 """
 
 from __future__ import annotations
@@ -17,11 +17,18 @@ from pvegen.document.source import Place
 from pvegen.messages.diagnostic import Diagnostic, GlossaryTerm
 from pvegen.pve.harmless import load_declaration
 
-# The user and password in a URL, which may contain "/"; the query of a URL; a password among mount options.
-# Examples, with the masked text in capitals: https://USER:PASSWORD@host, https://host/?TOKEN=X, password=SECRET.
-_INSIDE_VALUE = (r"://([^\s\"]{1,1000})@", r"://[^\s\"'?]{0,1000}\?([^\s\"']+)", r"\bpass(?:word)?2?=([^\"']+)")
-# The rest of a line, without the brackets and quotes around it.
-_REST = r"[\s\[\"']*([^\s\[\"'](?:.*[^\]\"',\s])?)"
+# https://USER:PASSWORD@host. The password may contain "/".
+_URL_LOGIN = r'://(?P<credential>[^\s"]{1,1000})@'
+_URL_BEFORE_QUERY = r"://[^\s\"'?]{0,1000}"
+_URL_QUERY = rf"{_URL_BEFORE_QUERY}\?(?P<credential>[^\s\"']+)"
+_MOUNT_PASSWORD = r"\bpass(?:word)?2?=(?P<credential>[^\"']+)"
+
+_QUOTE = "[\"']"
+_OPENING_PUNCTUATION = r"\s\[\"'"
+_CLOSING_PUNCTUATION = r"\]\"',\s"
+_TRIMMED_TEXT = f"[^{_OPENING_PUNCTUATION}](?:.*[^{_CLOSING_PUNCTUATION}])?"
+_REST_OF_LINE = f"[{_OPENING_PUNCTUATION}]*(?P<credential>{_TRIMMED_TEXT})"
+_LIST_ITEM_ON_OWN_LINE = rf"^\s*{_QUOTE}{_REST_OF_LINE}"
 
 
 def _list_webhook_keys() -> list[str]:
@@ -33,15 +40,17 @@ def _list_webhook_keys() -> list[str]:
 def _build_secret_key_pattern() -> str:
     """Return the regular expression for a key whose whole value may be a credential, with that value."""
     keys = {*SECRET_KEYS, *_list_webhook_keys()}
-    keys.update(key for _, kind, _ in list_tables() for key in getattr(kind, "SECRETS", ()))
+    for _header, table_class, _documentation in list_tables():
+        keys.update(getattr(table_class, "SECRETS", ()))
     names = "|".join(spell_key(key).replace("_", "[-_]") for key in sorted(keys))
-    return rf"(?i)(?:^|[\s{{,.])[\"']?(?:{names})[\"']?\s*[=:]{_REST}"
+    before_key = r"(?:^|[\s{,.])"
+    return rf"(?i){before_key}{_QUOTE}?(?:{names}){_QUOTE}?\s*[=:]{_REST_OF_LINE}"
 
 
 def hide_credentials(diagnostic: Diagnostic, place: Place) -> tuple[Diagnostic, str]:
     """Return a diagnostic and its source line, both with asterisks in place of credentials. Columns stay the same."""
     lines = diagnostic.source.lines
-    is_webhook_value = "webhook" in diagnostic.path and not set(diagnostic.path).isdisjoint(_list_webhook_keys())
+    is_webhook_value = "webhook" in diagnostic.path and any(key in diagnostic.path for key in _list_webhook_keys())
     source_line = lines[place.line - 1] if place.line <= len(lines) else ""
     line, credentials = _mask_line(source_line, is_webhook_value)
     if diagnostic.error_name == "private_key_in_file" and diagnostic.path[-1] == "content":
@@ -60,14 +69,14 @@ def hide_credentials(diagnostic: Diagnostic, place: Place) -> tuple[Diagnostic, 
 @lru_cache(maxsize=8)
 def _mask_line(line: str, is_webhook_value: bool) -> tuple[str, list[str]]:
     """Return a source line with asterisks in place of its credentials, and those credentials, the longest first."""
-    patterns = [*_INSIDE_VALUE, _build_secret_key_pattern()]
+    patterns = [_URL_LOGIN, _URL_QUERY, _MOUNT_PASSWORD, _build_secret_key_pattern()]
     if is_webhook_value:
-        # An item of a list may be on a line of its own, without its key.
-        patterns.append(rf"^\s*[\"']{_REST}")
+        patterns.append(_LIST_ITEM_ON_OWN_LINE)
     matches = [match for pattern in patterns for match in re.finditer(pattern, line)]
     for match in matches:
-        line = line[: match.start(1)] + "*" * len(match[1]) + line[match.end(1) :]
-    return line, sorted({match[1] for match in matches}, key=len, reverse=True)
+        start, end = match.span("credential")
+        line = line[:start] + "*" * (end - start) + line[end:]
+    return line, sorted({match["credential"] for match in matches}, key=len, reverse=True)
 
 
 def _mask_message_value(value: object, credentials: list[str]) -> object:
@@ -78,6 +87,7 @@ def _mask_message_value(value: object, credentials: list[str]) -> object:
         return value
     text = str(value)
     for credential in credentials:
-        text = re.sub(rf"(?<![A-Za-z0-9]){re.escape(credential)}(?![A-Za-z0-9])", "***", text)
+        whole_word = rf"(?<![A-Za-z0-9]){re.escape(credential)}(?![A-Za-z0-9])"
+        text = re.sub(whole_word, "***", text)
     # A subclass of str decides how the value is printed.
     return type(value)(text)

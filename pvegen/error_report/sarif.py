@@ -18,7 +18,7 @@ from pvegen.messages.diagnostic import is_warning
 
 _SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 # The position reported for findings about a whole file.
-_START = Place(1, 1, 1, 1)
+_START = Place(line=1, column=1, end_line=1, end_column=1)
 
 
 def render(report: Report, texts: Catalogue) -> str:

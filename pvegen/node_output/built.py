@@ -19,7 +19,7 @@ from pvegen.output.manifest import MANIFEST, Script
 from pvegen.output.parts import PARTS
 from pvegen.support.textfile import normalize_text_bytes
 
-_DIGEST = re.compile(rb"#!/bin/sh\ndigest='?([0-9a-f]{64})'?\n")
+_DIGEST = re.compile(rb"#!/bin/sh\ndigest='?(?P<digest>[0-9a-f]{64})'?\n")
 
 
 def load_build(folder: Path) -> Build:
@@ -36,7 +36,7 @@ def load_build(folder: Path) -> Build:
         digest_line = _DIGEST.match(_read_script_or_title(folder, files, script))
         if not digest_line:
             raise make_bundle_error("not_as_built", path=folder, file=script.file)
-        digests[script.node] = digest_line[1].decode()
+        digests[script.node] = digest_line["digest"].decode()
 
     joins = {script.node: script.joins for script in manifest.scripts if script.joins}
     order = [file.removesuffix(".sh") for file in manifest.order]

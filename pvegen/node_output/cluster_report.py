@@ -88,7 +88,7 @@ def parse_report(source: str, data: bytes) -> ClusterReport:
     try:
         files = _unpack(data)
         header_text = files.pop(_HEADER_FILE).decode("ascii")
-        header = dict(re.findall(rf"(?m)^(\S+) ({NAME.pattern})", header_text))
+        header = dict(re.findall(rf"(?m)^(?P<key>\S+) (?P<value>{NAME.pattern})", header_text))
         if int(header["pvegen-report"]) > 1:
             raise _make_error("newer", path=source)
         ended = datetime.fromtimestamp(int(header["ended"]), UTC)

@@ -27,24 +27,25 @@ class SecretKind(NamedTuple):
 
 
 KINDS = {
-    "account": SecretKind("line", "nodes", is_chosen=True),
+    "account": SecretKind(form="line", scope="nodes", is_chosen=True),
     "acme": SecretKind("file"),
-    "certificate": SecretKind("certificate", "node"),
+    "certificate": SecretKind(form="certificate", scope="node"),
     "copies": SecretKind(notice="secret_of_copies", is_chosen=True),
-    "file": SecretKind("file", "nodes"),
+    "file": SecretKind(form="file", scope="nodes"),
     "storage-key": SecretKind("file"),
-    "subscription": SecretKind("line", "node", precedes_plan=True),
+    "subscription": SecretKind(form="line", scope="node", precedes_plan=True),
     "token": SecretKind("token"),
     "user": SecretKind(is_chosen=True),
 }
 """The kinds by the first part of a secret's name. Any other secret is the password of a cluster-wide object."""
 
 # The line of a built script that lists its secrets: secret_names='user/anna@pve storage/pbs'
-_NAMES = re.compile(rb"^secret_names=(.*)$", re.MULTILINE)
+_NAMES = re.compile(rb"^secret_names=(?P<names>.*)$", re.MULTILINE)
 # The comment with which a script's TAP output names a missing secret.
 _REQUEST_MARKER = re.compile(r"^    # request: (.+)$", re.MULTILINE)
-# A suggested command, such as "sh /root/pve1.sh secret user/anna@pve". The name may be shell-quoted.
-_COMMAND = re.compile(r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh secret (?P<name>(?:'[^']*'|\\.|[^\s'\\])+)")
+_SHELL_WORD = r"(?:'[^']*'|\\.|[^\s'\\])+"
+# A suggested command, such as "sh /root/pve1.sh secret user/anna@pve".
+_COMMAND = re.compile(rf"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh secret (?P<name>{_SHELL_WORD})")
 
 
 def get_secret_kind(name: str) -> SecretKind:
@@ -57,7 +58,7 @@ def list_secret_names(script: bytes) -> list[str]:
     assignment = _NAMES.search(script)
     if not assignment:
         return []
-    unquoted_value = shlex.split(assignment[1].decode())[0]
+    unquoted_value = shlex.split(assignment["names"].decode())[0]
     return unquoted_value.split()
 
 

@@ -56,14 +56,14 @@ def find_routed_address(facts: Facts, host_address: str) -> str:
     the main interface can keep.
     """
     location = find_main_address_interface(facts, host_address)
-    if location is None or any(address.dynamic for address in facts.list_addresses(location.carrier, 4)):
+    if location is None or any(address.dynamic for address in facts.list_addresses(location.carrier, version=4)):
         return host_address
 
     routes = [route for route in facts.routes if route.to == "default" and "." in route.via]
     if not routes or any(route.link == location.carrier for route in routes):
         return host_address
     preferred = min(routes, key=lambda route: route.metric)
-    addresses = facts.list_addresses(preferred.link, 4)
+    addresses = facts.list_addresses(preferred.link, version=4)
     return str(addresses[0].value.ip) if addresses else host_address
 
 

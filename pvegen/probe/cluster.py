@@ -56,13 +56,13 @@ def import_cluster(
     """
     describe = partial(_import_cluster, all_facts, targets, with_all_users=with_all_users)
     if not with_network:
-        return describe({facts.node for facts in all_facts}, is_fallback=False)
+        return describe(without_nic={facts.node for facts in all_facts}, is_fallback=False)
 
-    data, notes = describe((), is_fallback=False)
+    data, notes = describe(without_nic=(), is_fallback=False)
     # Only the main interface can have a gateway, so try the one with the default route in its place.
     if not _has_all_gateways(data):
         describe_routed = partial(describe, prefers_default_route=True)
-        routed_data, routed_notes = describe_routed((), is_fallback=False)
+        routed_data, routed_notes = describe_routed(without_nic=(), is_fallback=False)
         if _keeps_nodes(routed_data, data, targets):
             describe, data, notes = describe_routed, routed_data, routed_notes
 
@@ -218,7 +218,7 @@ def _guess_host_address(facts: Facts) -> str:
     candidates.sort(key=lambda name: facts.links[name].get("kind") != "bridge")
 
     for name in with_default_route + candidates:
-        if addresses := facts.list_addresses(name, 4):
+        if addresses := facts.list_addresses(name, version=4):
             return str(addresses[0].value.ip)
     return ""
 

@@ -89,19 +89,24 @@ def _store_corosync_section(config: CorosyncConfig, section: str, values: dict[s
         links = {number: values[key] for number in range(8) if (key := f"ring{number}_addr") in values}
         name = values.get("name", links.get(0, ""))
         config.members.append(
-            Member(name, _parse_number(values, "nodeid", 0), _parse_number(values, "quorum_votes", 1), links)
+            Member(
+                name,
+                _parse_number(values, "nodeid", default=0),
+                _parse_number(values, "quorum_votes", default=1),
+                links,
+            )
         )
     elif section == "totem":
         config.name = values.get("cluster_name", "")
         if "token_coefficient" in values:
-            config.coefficient = _parse_number(values, "token_coefficient", 0)
+            config.coefficient = _parse_number(values, "token_coefficient", default=0)
     elif section == "net":
         config.device = values.get("host", "")
     elif section == "interface" and "knet_link_priority" in values:
-        link = _parse_number(values, "linknumber", _parse_number(values, "ringnumber", 0))
-        config.priorities[link] = _parse_number(values, "knet_link_priority", 0)
+        link = _parse_number(values, "linknumber", default=_parse_number(values, "ringnumber", default=0))
+        config.priorities[link] = _parse_number(values, "knet_link_priority", default=0)
 
 
-def _parse_number(values: dict[str, str], key: str, default: int) -> int:
+def _parse_number(values: dict[str, str], key: str, *, default: int) -> int:
     text = values.get(key, "")
     return int(text) if text.isascii() and text.isdecimal() and len(text) < 10 else default

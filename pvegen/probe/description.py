@@ -52,7 +52,7 @@ def format_description(
 
 def _load_or_refuse(text: str, targets: Targets) -> View:
     """Loads the text as `pvegen build` does, and raises UserError if it has errors."""
-    loaded = load_description_text("", text, targets)
+    loaded = load_description_text(name="", text=text, targets=targets)
     if loaded.view is not None:
         return loaded.view
 

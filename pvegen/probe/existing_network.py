@@ -1,6 +1,6 @@
 """Imports only the addresses of a node. Without the key `nic`, scripts leave the node's network unchanged.
 
-`facts` is what probe.sh has read on the node, and `data` is the whole description as TOML data. `add_note((), KEY)`
+`facts` is what probe.sh has read on the node, and `data` is the whole description as TOML data. `add_note(KEY)`
 adds the message with that key as a comment on the [[node]] table.
 """
 
@@ -23,19 +23,19 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
     node = ImportedNode({"name": facts.node})
     main = next((item for item in facts.addresses if str(item.value.ip) == address), None)
     if main is None:
-        node.add_note((), "no_address", address=address or "-")
+        node.add_note("no_address", address=address or "-")
         return node
     node.table["address"] = str(main.value)
 
     on_loopback = facts.list_loopback_addresses()
     if is_fallback and on_loopback:
-        node.add_note((), "kept", link="lo", address=on_loopback[0])
+        node.add_note("kept", link="lo", address=on_loopback[0])
     elif is_fallback:
         other_options = facts.configured.get(main.link, {}).get("further", "").split()
         is_open_vswitch = "ovs_type" in other_options
-        node.add_note((), "open_vswitch" if is_open_vswitch else "kept", link=main.link, address=address)
+        node.add_note("open_vswitch" if is_open_vswitch else "kept", link=main.link, address=address)
     if main.dynamic:
-        node.add_note((), "leased", address=address)
+        node.add_note("leased", address=address)
     if is_fallback:
         import_resolv_conf(facts, node, keeps_other_servers=False)
     return node

@@ -36,7 +36,7 @@ MAX_SIZE = 1 << 20
 # "pvegen-facts 1", or "> pvegen-facts 1" in a quoted mail.
 _HEAD = re.compile(r"(?P<quote>(?:> ?)*)pvegen-facts (?P<format>[0-9]{1,4})\s*")
 # The file may have fewer lines than this count, because users remove confidential ones.
-_COUNT = re.compile(r"lines ([0-9]{1,7})")
+_COUNT = re.compile(r"lines (?P<count>[0-9]{1,7})")
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:@-]{0,63}")
 _COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 # The limit for each kind of fact. A node has about ten interfaces, and a cluster up to about 32 nodes.
@@ -122,7 +122,7 @@ class Facts:
         elsewhere = {address.value.ip for address in self.addresses if address.link != "lo"}
         return [str(address.value) for address in self.addresses if address.value.ip not in elsewhere]
 
-    def list_addresses(self, link: str, version: int) -> list[Address]:
+    def list_addresses(self, link: str, *, version: int) -> list[Address]:
         """Return the IPv4 or IPv6 addresses of an interface."""
         return [address for address in self.addresses if address.link == link and address.value.version == version]
 
@@ -175,7 +175,7 @@ def _extract_body(lines: list[str]) -> list[str]:
     body = [line for line in body[: body.index("end")] if line]
 
     counted = _COUNT.fullmatch(body[-1]) if body else None
-    if counted and len(body) > int(counted[1]) + 1:
+    if counted and len(body) > int(counted["count"]) + 1:
         raise BrokenFacts("wrapped")
     return body
 

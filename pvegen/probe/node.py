@@ -35,9 +35,9 @@ class ImportedNode:
     table: dict[str, Any] = field(default_factory=dict)
     notes: dict[Path, list[str]] = field(default_factory=dict)
 
-    def add_note(self, path: Path, text: str, **facts: object) -> None:
-        """Attach a comment to a key path. `text` is the ID of a message, and `facts` fill its placeholders."""
-        self.notes.setdefault(path, []).append(import_message(text, **facts))
+    def add_note(self, message_id: str, *, path: Path = (), **values: object) -> None:
+        """Attach a comment to the node's table, or to a key path in it. `values` fill the message's placeholders."""
+        self.notes.setdefault(path, []).append(import_message(message_id, **values))
 
 
 def import_node(facts: Facts, host_address: str, *, prefers_default_route: bool = False) -> ImportedNode:
@@ -60,9 +60,9 @@ def import_node(facts: Facts, host_address: str, *, prefers_default_route: bool 
 
     for name, configured in facts.configured.items():
         if further := dict.fromkeys(configured.get("further", "").split()):
-            node.add_note((), "further", link=name, options=", ".join(further))
+            node.add_note("further", link=name, options=", ".join(further))
     if on_loopback := facts.list_loopback_addresses():
-        node.add_note((), "loopback", addresses=", ".join(on_loopback))
+        node.add_note("loopback", addresses=", ".join(on_loopback))
     _add_nic_comments(facts, node)
     return node
 
@@ -76,7 +76,8 @@ def _import_main_interface(facts: Facts, node: ImportedNode, location: AddressLo
     """Add the node's main addresses, gateways and DNS servers, and the interface that has them."""
     table, configured = node.table, facts.configured.get(location.carrier, {})
     _import_addresses(facts, table, location.carrier, address)
-    if configured.get("method") == "dhcp" or any(item.dynamic for item in facts.list_addresses(location.carrier, 4)):
+    has_lease = any(address.dynamic for address in facts.list_addresses(location.carrier, version=4))
+    if configured.get("method") == "dhcp" or has_lease:
         table["hosts_address"] = table["address"].partition("/")[0]
         table["address"] = "keep"
 
@@ -85,13 +86,13 @@ def _import_main_interface(facts: Facts, node: ImportedNode, location: AddressLo
         if _is_main_default_route(route, location) and table["address"] != "keep":
             table.setdefault(key, route.via)
             if _has_custom_metric(route, is_ipv6=":" in route.via):
-                node.add_note((), "metric", via=route.via, metric=route.metric)
+                node.add_note("metric", via=route.via, metric=route.metric)
 
     if facts.links[location.main]["kind"] == "bridge":
         table |= _import_bridge_ports(facts, location.main, first_key="nic")
         table |= links.import_bridge_options(facts, location.main)
     table |= location.keys
-    _import_mtu(facts, node, table, (), location.main)
+    _import_mtu(facts, node, table, path=(), name=location.main)
     _import_dns_servers(facts, node, configured)
 
 
@@ -107,13 +108,13 @@ def _import_dns_servers(facts: Facts, node: ImportedNode, configured: dict[str, 
         return
 
     if "name-servers" in facts.one and facts.one["name-servers"].split()[: len(servers)] != servers:
-        node.add_note((), "other_servers", key="dns-nameservers", values=" ".join(servers))
+        node.add_note("other_servers", key="dns-nameservers", values=" ".join(servers))
         return
     if servers:
         node.table["nameservers"] = servers
 
     if "search-domains" in facts.one and not {*search} <= {*facts.one["search-domains"].split()}:
-        node.add_note((), "other_search", values=" ".join(search))
+        node.add_note("other_search", values=" ".join(search))
         return
     if search:
         node.table["search"] = search
@@ -131,13 +132,13 @@ def import_resolv_conf(facts: Facts, node: ImportedNode, *, keeps_other_servers:
 
     silent = facts.lines["silent-name-server"]
     if silent:
-        node.add_note((), "silent_servers", values=", ".join(silent))
+        node.add_note("silent_servers", values=", ".join(silent))
     responding = [server for server in servers if server not in silent]
     if not responding:
         return
     can_omit_silent = keeps_other_servers and servers[: len(responding)] == responding
     if not all(map(_is_canonical_address, responding)) or (silent and not can_omit_silent):
-        node.add_note((), "resolver_kept", values=", ".join(servers))
+        node.add_note("resolver_kept", values=", ".join(servers))
         return
 
     node.table["nameservers"] = responding
@@ -175,7 +176,7 @@ def _import_other_interfaces(facts: Facts, node: ImportedNode, location: Address
         if is_main and (kind in ("bridge", "nic") or name != location.main):
             continue
         if not is_supported_interface_name(facts, name):
-            node.add_note((), "other_link", link=name, kind=kind)
+            node.add_note("other_link", link=name, kind=kind)
         elif kind == "bond":
             _add_interface_table(facts, node, kind, name, links.import_bond(facts, name), is_main)
         elif kind == "vlan":
@@ -222,7 +223,7 @@ def _add_interface_table(
     if kind == "bond":
         for address in facts.addresses:
             if address.link == name:
-                node.add_note(path, "address_there", address=address.value, link=name)
+                node.add_note("address_there", path=path, address=address.value, link=name)
     else:
         _import_addresses(facts, table, name, get_host_address(node.table))
     _import_mtu(facts, node, table, path, name)
@@ -232,11 +233,11 @@ def _import_mtu(facts: Facts, node: ImportedNode, table: dict[str, Any], path: P
     """Import an interface's MTU from the network configuration. Any other unusual MTU becomes a comment."""
     configured, running = links.get_configured_mtu(facts, name), facts.links[name].get("mtu", "")
     if configured is not None and (smaller := links.list_ports_with_smaller_mtu(facts, name, configured)):
-        node.add_note(path, "mtu_of_ports", link=name, mtu=configured, ports=", ".join(smaller))
+        node.add_note("mtu_of_ports", path=path, link=name, mtu=configured, ports=", ".join(smaller))
     elif configured is not None and running in ("", str(configured)):
         table["mtu"] = configured
     elif running not in ("", "1500"):
-        node.add_note(path, "mtu", link=name, mtu=running)
+        node.add_note("mtu", path=path, link=name, mtu=running)
 
 
 def _import_addresses(facts: Facts, table: dict[str, Any], link: str, preferred: str = "") -> None:
@@ -248,7 +249,7 @@ def _import_addresses(facts: Facts, table: dict[str, Any], link: str, preferred:
     further = []
     for version, key in ((4, "address"), (6, "address6")):
         static = sorted(
-            _filter_static_addresses(facts.list_addresses(link, version)),
+            _filter_static_addresses(facts.list_addresses(link, version=version)),
             key=lambda address: str(address.value.ip) != preferred,
         )
         addresses = [str(address.value) for address in static]
@@ -273,7 +274,7 @@ def _import_static_routes(facts: Facts, node: ImportedNode, location: AddressLoc
         try:
             table: dict[str, Any] = {"to": str(ipaddress.ip_network(route.to))}
         except ValueError:
-            node.add_note((), "route", to=route.to, via=route.via, link=route.link)
+            node.add_note("route", to=route.to, via=route.via, link=route.link)
             continue
         table["via"] = route.link if route.via == "-" else route.via
         if _has_custom_metric(route, is_ipv6=":" in route.to):
@@ -286,4 +287,4 @@ def _add_nic_comments(facts: Facts, node: ImportedNode) -> None:
     for name, link in facts.links.items():
         if link.get("kind") == "nic":
             state = "nic_up" if link.get("carrier") == "1" else "nic_down"
-            node.add_note((), state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))
+            node.add_note(state, nic=name, mac=link.get("mac", "-"), driver=link.get("driver", "-"))

@@ -19,8 +19,8 @@ from pvegen.shell.awk import quote_awk_program
 from pvegen.shell.library import insert_library
 from pvegen.tables import list_undo_steps
 
-# A placeholder {{ awk("NAME", ...) }}. The group is the list of quoted names.
-_AWK_FILES = re.compile(r"\{\{ awk\(([^)]*)\) \}\}")
+# A placeholder {{ awk("NAME", ...) }}.
+_AWK_FILES = re.compile(r"\{\{ awk\((?P<quoted_names>[^)]*)\) \}\}")
 _TABLES_FOLDER = Path(__file__).parents[1] / "tables"
 
 
@@ -50,5 +50,5 @@ def build_probe_script(host_tables: Collection[str] = ()) -> str:
 
 
 def _expand_awk_call(call: re.Match[str]) -> str:
-    names = re.findall(r'"([^"]+)"', call[1])
+    names = re.findall(r'"([^"]+)"', call["quoted_names"])
     return quote_awk_program(*names)

@@ -14,13 +14,13 @@ from pvegen.probe.facts import Notes
 from pvegen.pve.harmless import HIDDEN, hide_unless_harmless
 
 # The first line of a section, such as "dir: local".
-_HEAD = re.compile(r"([a-z0-9-]+): *(\S+)")
+_HEAD = re.compile(r"(?P<type>[a-z0-9-]+): *(?P<id>\S+)")
 # parse_boolean of PVE::JSONSchema; "disable" may appear without a value.
 _BOOLEANS = dict.fromkeys(("", "1", "on", "yes", "true"), True) | dict.fromkeys(("0", "off", "no", "false"), False)
 # These files store comments without percent-encoding. cluster_values in the node script has the same list.
 _VERBATIM_FILES = ("mapping/", "notifications.cfg", "ha/resources.cfg", "ha/groups.cfg")
 # One part of the option prune-backups, such as "keep-daily=7".
-_KEEP = re.compile(r"(keep-[a-z]+)=([0-9]{1,5})")
+_KEEP = re.compile(r"(?P<option>keep-[a-z]+)=(?P<count>[0-9]{1,5})")
 
 
 class ImportedTable(NamedTuple):
@@ -48,7 +48,7 @@ def parse_config_sections(file: str, lines: Sequence[str]) -> Iterator[Section]:
         if head := _HEAD.fullmatch(line):
             if section:
                 yield section
-            section = Section(head[1], head[2], [])
+            section = Section(head["type"], head["id"], options=[])
         elif section:
             option, _, value = line.partition(" ")
             if option in ("comment", "description") and file.startswith(_VERBATIM_FILES):
@@ -70,8 +70,8 @@ def import_option(
     elif option == "prune-backups":
         for part in text.split(","):
             keep = _KEEP.fullmatch(part)
-            if keep and keep[1].replace("-", "_") in keys:
-                imported.table[keep[1].replace("-", "_")] = int(keep[2])
+            if keep and keep["option"].replace("-", "_") in keys:
+                imported.table[keep["option"].replace("-", "_")] = int(keep["count"])
             elif part == "keep-all=1":
                 imported.table["keep_last"] = 0
             else:

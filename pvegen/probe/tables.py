@@ -15,7 +15,7 @@ from pvegen.probe.context import ImportContext
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.validation import validate_imported_data
 from pvegen.tables import TABLES
-from pvegen.tables.declaration import ImportStage, load_declaration
+from pvegen.tables.declaration import ImportStage, Probe, load_declaration
 from pvegen.targets import Targets
 
 
@@ -28,31 +28,45 @@ class TableProbe(NamedTuple):
 
 def list_table_probes(*, optional: bool) -> list[TableProbe]:
     """Returns the tables' shell code by name: the parts that always run, or the `optional` ones that need --host."""
-    return sorted(
-        TableProbe(probe.name, (files(table.__module__) / probe.shell_file).read_text("utf-8"))
-        for table in TABLES
-        for probe in load_declaration(table).probes
-        if probe.shell_file and probe.is_optional == optional
-    )
+    table_probes = []
+    for table in TABLES:
+        for probe in load_declaration(table).probes:
+            if probe.shell_file and probe.is_optional == optional:
+                package_folder = files(table.__module__)
+                shell_code = (package_folder / probe.shell_file).read_text("utf-8")
+                table_probes.append(TableProbe(probe.name, shell_code))
+    return sorted(table_probes)
 
 
 def make_import_context(
     nodes: Sequence[Facts], data: dict[str, Any], targets: Targets, *, is_exclusive: bool
 ) -> ImportContext:
     """Returns the context for adding tables to `data`, which already has [cluster] and the nodes."""
-    by_name = {facts.node: facts for facts in nodes}
-    ordered = [by_name[node["name"]] for node in data["node"]]
-    validate = partial(validate_imported_data, targets=targets)
-    return ImportContext(ordered, data, targets.load(data["cluster"]["target"]), validate, is_exclusive)
+    facts_by_node = {facts.node: facts for facts in nodes}
+    return ImportContext(
+        nodes=[facts_by_node[node["name"]] for node in data["node"]],
+        data=data,
+        target=targets.load(data["cluster"]["target"]),
+        validate=partial(validate_imported_data, targets=targets),
+        is_exclusive=is_exclusive,
+    )
 
 
 def import_tables(stage: ImportStage, context: ImportContext, notes: Notes) -> None:
     """Adds the tables of one stage to the description's data, and their comments to `notes`.
 
-    The stages run in the order "nodes", "objects", "host", "validated", "complete". Within a stage, the tables without
-    shell code come first, in the order of TABLES. The others follow by name, with the optional ones last.
+    The stages run in the order "nodes", "objects", "host", "validated", "complete".
     """
     probes = [probe for table in TABLES for probe in load_declaration(table).probes if probe.stage == stage]
-    for probe in sorted(probes, key=lambda probe: (probe.is_optional, probe.name if probe.shell_file else "")):
-        for path, lines in probe.import_table(context).items():
-            notes.setdefault(path, []).extend(lines)
+    standard = [probe for probe in probes if not probe.is_optional]
+    optional = [probe for probe in probes if probe.is_optional]
+    for probe in _sort_probes(standard) + _sort_probes(optional):
+        new_notes = probe.import_table(context)  # also adds the table to context.data
+        for key_path, comments in new_notes.items():
+            notes.setdefault(key_path, []).extend(comments)
+
+
+def _sort_probes(probes: list[Probe]) -> list[Probe]:
+    without_shell_code = [probe for probe in probes if not probe.shell_file]
+    with_shell_code = [probe for probe in probes if probe.shell_file]
+    return without_shell_code + sorted(with_shell_code, key=lambda probe: probe.name)

@@ -14,7 +14,7 @@ from pvegen.targets import Targets
 
 def validate_imported_data(data: dict[str, Any], targets: Targets) -> Validation:
     """Derive the description from its data and collect its errors, without raising an exception for them."""
-    view, diagnostics = validate_description(Source("", ""), data, targets)
+    view, diagnostics = validate_description(Source(name="", text=""), data, targets)
     return Validation(view, [one for one in diagnostics if not one.is_warning])
 
 

@@ -96,7 +96,7 @@ class _Merge:
             if old in self._applied and old not in self._described:
                 change = Change("set", self._then.entries[old])
                 self._differences.conflicts.append(
-                    Conflict(change, self._applied[old], None, self._now.entries[new].values)
+                    Conflict(change, self._applied[old], described=None, cluster=self._now.entries[new].values)
                 )
 
         self._add_entries(patterns)
@@ -181,7 +181,7 @@ class _Merge:
         applied = load_rules()[entry.table].respell(self._applied[entry.name], entry.values)
         is_edited = not all(is_unchanged(entry.table, key, applied, entry.values) for key in applied | entry.values)
         if is_edited or entry.name in self._parents_of_new_entries:
-            self._differences.conflicts.append(Conflict(Change("delete", entry), applied, entry.values, None))
+            self._differences.conflicts.append(Conflict(Change("delete", entry), applied, entry.values, cluster=None))
         else:
             self._differences.changes.append(Change("delete", entry))
 
@@ -300,4 +300,8 @@ def _merge_value(entry: Entry, key: str, old: Values, new: Values) -> Any:
 def _is_redundant(table: str, key: str, values: Values) -> bool:
     """Return whether a new entry means the same without a key. Other defaults stay: a key may be required."""
     is_trivial = isinstance(values[key], bool) or values[key] in ("", [])
-    return is_trivial and f"{table}.{key}" not in load_rules()[table].IGNORED and is_unchanged(table, key, {}, values)
+    return (
+        is_trivial
+        and f"{table}.{key}" not in load_rules()[table].IGNORED
+        and is_unchanged(table, key, old={}, new=values)
+    )

@@ -22,10 +22,12 @@ from pvegen.pve.text import escape_non_ascii
 
 # The start of a warning about objects that were dropped (deleted) from the description, but still exist.
 _DROPPED = "undescribed: "
+_OBJECT_NAME = r"\S+/\S*[^\s,.]"
 # The list of names in that warning, such as "user/anna@pve, user/ben@pve". No other word contains a slash.
-_NAMES = re.compile(r"\S+/\S*[^\s,.](?:, \S+/\S*[^\s,.])*")
+_NAMES = re.compile(f"{_OBJECT_NAME}(?:, {_OBJECT_NAME})*")
+_NO_BRACKET = r"[^\]\[]"
 # Captures "/etc/motd" in "file[/etc/motd]" and in "file[/etc/motd on pve1]".
-_HOST_ENTRY_ID = re.compile(r"\[([^][]+?)(?: on [^][]+)?\]$")
+_HOST_ENTRY_ID = re.compile(rf"\[(?P<id>{_NO_BRACKET}+?)(?: on {_NO_BRACKET}+)?\]$")
 # The part of a name before the ID, such as "user/" or "firewall/node/pve1/".
 _OBJECT_KIND = re.compile(r"^(firewall/(node|group)/[^/]+|firewall/[^/]+|[^/]+)/")
 
@@ -79,7 +81,7 @@ def _names_entry(change: Change, table: str, name: str) -> bool:
     entry_id = _HOST_ENTRY_ID.search(name)
     if entry_id is None or table == "node" or table in load_rules():
         return True
-    return _split_words(entry_id[1]) <= _split_words(" ".join([change.step, change.object, *change.details]))
+    return _split_words(entry_id["id"]) <= _split_words(" ".join([change.step, change.object, *change.details]))
 
 
 def _shows_setting(change: Change, undo: Undo) -> bool:

@@ -113,7 +113,7 @@ def find_returns_of_build(folder: Path, node: str, entries: Sequence[RemovedAcce
     """Do the same as `CloneHistory.find_returns` for a build, if a description still matches it."""
     path = find_built_description(open_built_folder(folder).manifest, folder)
     view = load_unchecked_description(path) if path else None
-    return CloneHistory(path, view, Targets(None)).find_returns(node, entries) if path and view else []
+    return CloneHistory(path, view, Targets(site=None)).find_returns(node, entries) if path and view else []
 
 
 def list_items_by_node(view: View) -> dict[str, set[Item]]:

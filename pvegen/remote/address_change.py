@@ -14,7 +14,7 @@ from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 
 # programs/addresses.sh prints "pvegen-address NODE OLD_ADDRESS USERS". USERS are settings, not accounts.
-_RECORD = re.compile(r"^pvegen-address (\S+) (\d+(?:\.\d+){3}) (.*)$", re.MULTILINE)
+_RECORD = re.compile(r"^pvegen-address (?P<node>\S+) (?P<old_address>\d+(?:\.\d+){3}) (?P<users>.*)$", re.MULTILINE)
 
 
 class OldAddress(NamedTuple):

@@ -17,10 +17,9 @@ from pvegen.remote.ssh import is_root_destination
 
 # An option's value does not include the punctuation that ends the sentence.
 _VALUE = r" [^\s`;,]*[^\s`;,.]"
+_NAME_WITH_VALUE = rf"(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+"
 # One script option with its leading space, such as " --only time" or " --overwrite".
-_OPTION = re.compile(
-    rf" --(?:(?:only|from|plan|activate|confirm-within|confirm){_VALUE}|fingerprint [^\s`;,]+|[a-z-]+)"
-)
+_OPTION = re.compile(f" --(?:{_NAME_WITH_VALUE}|[a-z-]+)")
 OVERRIDES = ("--overwrite", "--take-back", "--new-cluster")
 """The script options that override a refusal. A plan records them."""
 _SCRIPT = r"\bsh (?:\S*/)?(?P<node>[^/\s]+)\.sh "

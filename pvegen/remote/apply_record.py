@@ -20,8 +20,10 @@ from pvegen.remote.nodes import Node
 from pvegen.remote.shell import build_remote_command
 
 _TIMEOUT = 120
-_ANSWER = re.compile(r"^pvegen-record ([0-9]+) (.*)\n(.*)", re.MULTILINE)
-_REMOVAL = re.compile(r"^pvegen-removal (cluster|node) (\S+) (\S+) (\S+)$", re.MULTILINE)
+_ANSWER = re.compile(r"^pvegen-record (?P<time>[0-9]+) (?P<last_script>.*)\n(?P<text>.*)", re.MULTILINE)
+_REMOVAL = re.compile(
+    r"^pvegen-removal (?P<scope>cluster|node) (?P<script>\S+) (?P<step>\S+) (?P<name>\S+)$", re.MULTILINE
+)
 
 
 class ConsoleRemoval(NamedTuple):

@@ -52,7 +52,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
 
     The cluster's state is read from the node `member`. `fresh` names the nodes that have never been in a cluster.
     """
-    converted = convert_to_description(Source(str(cluster.folder), ""), dict(cluster.stated))
+    converted = convert_to_description(Source(str(cluster.folder), text=""), dict(cluster.stated))
     if converted.diagnostics:
         return None
     membership = _read_membership(member, fresh)
@@ -78,7 +78,7 @@ def find_manual_change(cluster: Cluster, member: Node, fresh: Collection[str]) -
 
 def _has_old_corosync(view: View) -> bool:
     """Return whether the target is known to lack corosync 3, which can change the links of a running cluster."""
-    targets, name = Targets(None), view.description.cluster.target
+    targets, name = Targets(site=None), view.description.cluster.target
     return name in targets.list_names() and targets.load(name).pve["corosync"] != 3
 
 

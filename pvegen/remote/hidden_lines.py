@@ -13,7 +13,7 @@ from pvegen.remote.shell import build_remote_command
 from pvegen.shell.awk import quote_awk_program
 
 _OUTPUT_MARKER = "pvegen-hidden\n"
-_LINE = re.compile(r"^(\d+) (\d+) (.*)$", re.MULTILINE)
+_LINE = re.compile(r"^(?P<path_index>\d+) (?P<line_number>\d+) (?P<text>.*)$", re.MULTILINE)
 
 
 def add_hidden_lines(node: Node, plan: SavedPlan) -> SavedPlan:

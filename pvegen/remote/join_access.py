@@ -15,7 +15,9 @@ from pvegen.remote.script_run import RETRY_DELAYS
 from pvegen.remote.shell import build_remote_command
 from pvegen.remote.ssh import DryRunSsh
 
-_KEY = re.compile(r"^(ssh-[a-z0-9-]+|ecdsa-sha2-nistp[0-9]+) ([A-Za-z0-9+/]+={0,3})(?= |$)", re.MULTILINE)
+_KEY_TYPE = "ssh-[a-z0-9-]+|ecdsa-sha2-nistp[0-9]+"
+_BASE64 = "[A-Za-z0-9+/]+={0,3}"
+_KEY = re.compile(f"^({_KEY_TYPE}) ({_BASE64})(?= |$)", re.MULTILINE)
 _READY_MARKER = b"pvegen-open\n"
 _CLOSE_TIMEOUT = 30.0
 

@@ -10,15 +10,19 @@ from pvegen.remote import run_message
 from pvegen.remote.ssh import LOST, CommandResult, Ssh, is_root_destination
 
 # OpenSSH's report of a changed host key (sshconnect.c, warn_changed_key). Its lines end with CR LF.
-_NEW_HOST_KEY = re.compile(r"fingerprint for the (\w+) key sent by the remote host is\s+(\S+)\.\s")
+_NEW_HOST_KEY = re.compile(
+    r"fingerprint for the (?P<type>\w+) key sent by the remote host is\s+(?P<fingerprint>\S+)\.\s"
+)
 # The debug output of input_userauth_pk_ok in sshconnect2.c. A line that ends in "agent" does not match.
 # Example: "Server accepts key: /home/anna/.ssh/id_ed25519 ED25519 SHA256:... explicit"
-_ACCEPTED_KEY_FILE = re.compile(r"Server accepts key: (.+) \S+ SHA256:\S+( explicit| authenticator)*\s*$", re.MULTILINE)
+_ACCEPTED_KEY_FILE = re.compile(
+    r"Server accepts key: (?P<file>.+) \S+ SHA256:\S+( explicit| authenticator)*\s*$", re.MULTILINE
+)
 # ssh knows no address of a connection through a proxy. If the proxy fails, ssh reports only that it has ended.
 # Example: "Connection closed by UNKNOWN port 65535"
 _PROXY_ENDED = re.compile(r"^(\w+_exchange_identification: |.* UNKNOWN port 65535).*\s*", re.MULTILINE)
 # cloud-init forces this answer for root's keys.
-_CLOUD_USER = re.compile(r'Please login as the user "([a-z_][a-z0-9_-]*)"')
+_CLOUD_USER = re.compile(r'Please login as the user "(?P<user>[a-z_][a-z0-9_-]*)"')
 
 
 def diagnose_login(name: str, ssh: Ssh, result: CommandResult) -> str:
@@ -37,7 +41,7 @@ def diagnose_login(name: str, ssh: Ssh, result: CommandResult) -> str:
     if result.status == LOST and (key_file := _find_locked_key(result.trace)):
         return run_message("key_locked", node=name, file=shlex.quote(key_file))
     if result.status and (account := _CLOUD_USER.search(result.out)):
-        return run_message("cloud_user", node=name, user=account[1], host=ssh.destination.rpartition("@")[2])
+        return run_message("cloud_user", node=name, user=account["user"], host=ssh.destination.rpartition("@")[2])
     if result.status not in (0, LOST) and not is_root_destination(ssh.destination):
         why = last_line or result.out.strip().rpartition("\n")[2]
         return run_message("no_sudo", node=name, destination=ssh.destination, why=why)
@@ -49,7 +53,7 @@ def _find_locked_key(trace: str) -> str:
     # Earlier logins are those to jump hosts.
     login = trace.rpartition("Authenticating to ")[2]
     key = _ACCEPTED_KEY_FILE.search(login)
-    return key[1] if key and "Permission denied" in login and "partial success" not in login else ""
+    return key["file"] if key and "Permission denied" in login and "partial success" not in login else ""
 
 
 def _explain_failed_proxy(name: str, ssh: Ssh, proxy: str, ssh_output: str) -> str:
@@ -61,6 +65,6 @@ def _explain_failed_proxy(name: str, ssh: Ssh, proxy: str, ssh_output: str) -> s
 def _explain_changed_host_key(name: str, ssh: Ssh, ssh_output: str) -> str:
     known_hosts_name = ssh.get_host_key_name() or ssh.destination.rpartition("@")[2]
     new_key = _NEW_HOST_KEY.search(ssh_output)
-    kind, fingerprint = (new_key[1].lower(), new_key[2]) if new_key else ("ed25519", "unknown")
+    kind, fingerprint = (new_key["type"].lower(), new_key["fingerprint"]) if new_key else ("ed25519", "unknown")
     file = f"/etc/*ssh/ssh_host_{kind}_key.pub"
     return run_message("other_host_key", node=name, shown=fingerprint, file=file, known=known_hosts_name)

@@ -21,12 +21,12 @@ from pvegen.support.wrapping import get_terminal_width, wrap_line
 _ROW_MARKER = "pvegen-row "
 _DETAIL = re.compile(r"(?:# )?    ")
 
-# The start of a line, by whose width its wrapped text is indented. The alternatives match:
-# - the state before a list of steps, in "  ok      names, services";
-# - the state and the step of a row;
-# - the first word of a detail;
-# - the indent of any other line.
-_MARGIN = re.compile(r"  \S.{6} (?=\S+(?:,|$))|  \S.{6} \S+ +|    \S+ +| *")
+_STATE_COLUMN = r"  \S.{6} "
+_BEFORE_STEP_LIST = rf"{_STATE_COLUMN}(?=\S+(?:,|$))"  # as in "  ok      names, services"
+_STATE_AND_STEP = rf"{_STATE_COLUMN}\S+ +"
+_FIRST_WORD_OF_DETAIL = r"    \S+ +"
+# The start of a line, by whose width its wrapped text is indented.
+_MARGIN = re.compile(f"{_BEFORE_STEP_LIST}|{_STATE_AND_STEP}|{_FIRST_WORD_OF_DETAIL}| *")
 
 Finding = tuple[str, ...]
 """The lines of one row with its details."""

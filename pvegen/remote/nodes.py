@@ -200,7 +200,7 @@ def list_unbuilt_nodes(addresses: Mapping[str, str], hosts: Sequence[str], user:
     nodes = []
     for name, address in addresses.items():
         destination = add_default_user(destinations.get(name) or address or name, user)
-        nodes.append(Node(name, b"", Path(), "", address, Ssh(destination, address)))
+        nodes.append(Node(name, script=b"", source=Path(), joins="", address=address, ssh=Ssh(destination, address)))
     return nodes
 
 

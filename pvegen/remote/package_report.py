@@ -14,7 +14,7 @@ from pvegen.remote.update import create_update_run
 
 def fetch_package_report(cluster: Cluster) -> bytes:
     """Return the report for `pvegen medium`. It changes no node. Raises UserError if one does not answer."""
-    script = create_update_run(cluster, ()).script
+    script = create_update_run(cluster, arguments=()).script
     require_all_nodes(cluster.nodes)
     header = f"pvegen-report 1\ncluster {cluster.name}\ncall update\nnode workstation\nended {int(time.time())}\n"
     members = {"report": header}

@@ -27,41 +27,47 @@ def require_plan_support(cluster: Cluster) -> None:
         raise run_error("plans_unsupported", folder=cluster.folder)
 
 
-def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path, apply: ApplyCommand) -> Cluster:
+def attach_plans(cluster: Cluster, names: Sequence[str], folder: Path, suggested_command: ApplyCommand) -> Cluster:
     """Load the saved plan file of each named node from a folder, and return the cluster with these plans attached.
 
     Raises one UserError for all plans that are missing, invalid, or not made by the node's built script.
     """
     plans, problems = load_node_plans(cluster, names, folder)
     if not problems:
-        return replace(cluster, nodes=[replace(node, plan=plans.get(node.name)) for node in cluster.nodes])
-    problems.append(run_message("plans_unusable"))
-    # A node that is off gets no plan, however often the plans are made again.
-    if planned := list(plans):
-        problems.append(run_message("replace_node"))
-        problems += advise_applying_others(cluster.names, set(names) - set(planned), planned, apply)
-    raise UserError("\n".join(problems))
+        nodes_with_plans = [replace(node, plan=plans.get(node.name)) for node in cluster.nodes]
+        return replace(cluster, nodes=nodes_with_plans)
+
+    advice = [run_message("plans_unusable")]
+    if plans:
+        # Planning again does not help if a node is powered off. It can be replaced, or left out of the apply.
+        nodes_without_plan = set(names) - set(plans)
+        advice.append(run_message("replace_node"))
+        advice += advise_applying_others(
+            cluster.names, absent=nodes_without_plan, others=list(plans), apply=suggested_command
+        )
+    raise UserError("\n".join(problems + advice))
 
 
 def load_node_plans(cluster: Cluster, names: Sequence[str], folder: Path) -> tuple[dict[str, SavedPlan], list[str]]:
     """Return the usable plans of the named nodes in a folder, and a message for each of the others."""
-    digests = load_build(cluster.folder).digests
+    script_digests = load_build(cluster.folder).digests
     plans, problems = {}, []
     for node in cluster.select_nodes(names):
         try:
-            plans[node.name] = _load_node_plan(cluster, node, digests[node.name], folder)
+            plans[node.name] = _load_node_plan(cluster, node, script_digests[node.name], folder)
         except UserError as error:
             problems.append(str(error))
     return plans, problems
 
 
-def _load_node_plan(cluster: Cluster, node: Node, digest: str, folder: Path) -> SavedPlan:
+def _load_node_plan(cluster: Cluster, node: Node, built_script_digest: str, folder: Path) -> SavedPlan:
     path = get_plan_file(folder, node.name)
     plan = load_plan(path)
     if (plan.cluster, plan.node) != (cluster.name, node.name):
         found = f"{plan.cluster}/{plan.node}"
         raise run_error("plan_of_other_node", path=path, found=found, expected=f"{cluster.name}/{node.name}")
-    if plan.script != digest:
+    planned_script_digest = plan.script
+    if planned_script_digest != built_script_digest:
         raise run_error("plan_of_other_script", path=path, script=node.source)
     return plan
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-_ENTRY = re.compile(r"^pvegen-removed ([0-9]{1,18}) (\S+) (\S+)$", re.MULTILINE)
+_ENTRY = re.compile(r"^pvegen-removed (?P<time>[0-9]{1,18}) (?P<step>\S+) (?P<name>\S+)$", re.MULTILINE)
 
 
 class RemovedAccess(NamedTuple):

@@ -91,7 +91,7 @@ def group_secret_requests(nodes: Sequence[Node], requested: Mapping[str, Sequenc
                 continue
             scope = get_secret_kind(name).scope
             owner = node.name if scope == "node" else ""  # nodes share the task in the other scopes
-            task = tasks.setdefault((name, owner), SecretTask(name, []))
+            task = tasks.setdefault((name, owner), SecretTask(name, nodes=[]))
             if scope != "cluster" or not task.nodes:
                 task.nodes.append(node)
     return list(tasks.values())
@@ -184,7 +184,7 @@ def _run_with_login_trials(node: Node, stdin: bytes, arguments: Sequence[str], t
         run_parallel(follow, [program], jobs=1, stop=run.stop)
     except RunLostError as error:
         raise UserError(str(error)) from error
-    return CommandResult(status, "", "\n".join(lines).strip("\n"))
+    return CommandResult(status, out="", err="\n".join(lines).strip("\n"))
 
 
 def print_node_output(node: Node, text: str, advice: Advice) -> None:

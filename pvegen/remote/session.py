@@ -50,7 +50,7 @@ from pvegen.remote.ssh import LOST, DryRunSsh
 from pvegen.support.wrapping import print_wrapped
 
 # The `fingerprint` action prints this as a line for the description.
-_FINGERPRINT = re.compile(r'^fingerprint = "([0-9A-F:]{95})"$', re.MULTILINE)
+_FINGERPRINT = re.compile(r'^fingerprint = "(?P<value>[0-9A-F:]{95})"$', re.MULTILINE)
 CHANGES_PENDING = 2
 """The exit status with which a node script reports pending changes."""
 _CHECK_STATUSES = (0, CHANGES_PENDING)
@@ -240,7 +240,7 @@ class Session:
         if not newcomers or only_step not in (None, "create"):
             return
         if _NEW_CLUSTER in self._options:
-            refuse_clones([], newcomers)
+            refuse_clones(members=[], newcomers=newcomers)
             return
 
         unselected = []
@@ -575,7 +575,7 @@ class Session:
         fingerprint = _FINGERPRINT.search(result.out)
         if fingerprint is None:
             raise run_error("no_fingerprint", node=node.name, member=member.name, why=(result.out + result.err).strip())
-        return ["--fingerprint", fingerprint[1], "--password-fd", "0"]
+        return ["--fingerprint", fingerprint["value"], "--password-fd", "0"]
 
     def _grant_ssh_access_for_join(self, node: Node) -> contextlib.AbstractContextManager[None]:
         """Give a node temporary SSH access to a cluster member, if it is about to join the cluster over ssh.

@@ -99,7 +99,7 @@ class Ssh:
 
         If the program succeeds, later commands share this login.
         """
-        return self._log_in_and_run(program, b"", timeout)
+        return self._log_in_and_run(program, stdin=b"", timeout=timeout)
 
     def start(self, program: str) -> subprocess.Popen[bytes]:
         """Start a program on the node, in the shared connection if that is open."""
@@ -144,11 +144,11 @@ class Ssh:
             if connection.is_open():
                 return connection
             if self._is_disconnected:
-                return CommandResult(LOST, "", "")
+                return CommandResult(LOST, out="", err="")
             if time.monotonic() > deadline:
                 raise subprocess.TimeoutExpired("ssh", 0)
 
-        failure = _decode_result(LOST, b"", connection.read_log())
+        failure = _decode_result(LOST, out=b"", trace=connection.read_log())
         # A rejected login is not repeated, because sites run fail2ban.
         if status == LOST and not _SHARING_ERROR.search(failure.err):
             return failure
@@ -252,7 +252,9 @@ class DryRunSsh(Ssh):
         elif source:
             print(f"# {source}")
         print(f"{shlex.join(ssh_command)} {quoted}\n")
-        return CommandResult(0, f'pvegen-node 0\nssh-rsa KEY\nfingerprint = "{":".join(["00"] * 32)}"\n', "")
+        return CommandResult(
+            status=0, out=f'pvegen-node 0\nssh-rsa KEY\nfingerprint = "{":".join(["00"] * 32)}"\n', err=""
+        )
 
 
 def is_root_destination(destination: str) -> bool:

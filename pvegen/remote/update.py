@@ -152,10 +152,10 @@ def _run_update_action(node: Node, run: UpdateRun, step: Step, printer: UpdatePr
             if has_rebooted:
                 printer.finish_reboot(node.name)
                 # No survey here: `back` waits for the cluster, which may not see the node yet.
-                return Outcome(0, Step(node.name, "back", reason=""))
+                return Outcome(status=0, next_step=Step(node.name, "back", reason=""))
         elif attempt > 0 and outcome.status == _REFUSED and not outcome.asked:
             # The previous attempt may have finished the action. If not, the survey names it again, and the run stops.
-            return Outcome(0)
+            return Outcome(status=0)
         elif not lost:
             return outcome
 

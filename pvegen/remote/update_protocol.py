@@ -20,10 +20,10 @@ _NOTHING, _FAULT, _NO_ANSWER = "-", "!", "?"
 _QUESTION = "pvegen-question"
 _LABELS = ("routine", "progress", "advice", "option", "refusal")
 _EVENTS = ("question", "state", "node", "next", "begin", "end", "failed", "done", "guest", "package")
-_MARKER = re.compile(rf"pvegen-({'|'.join(_LABELS + _EVENTS)})(?: |$)")
+_MARKER = re.compile(rf"pvegen-(?P<kind>{'|'.join(_LABELS + _EVENTS)})(?: |$)")
 _COMMAND_END = "pvegen-end"
-_NEXT = re.compile(r"^pvegen-next (\S+) ([a-z]+)$", re.MULTILINE)
-_STATE = re.compile(r"^pvegen-state (\S+) (.*)$", re.MULTILINE)
+_NEXT = re.compile(r"^pvegen-next (?P<node>\S+) (?P<action>[a-z]+)$", re.MULTILINE)
+_STATE = re.compile(r"^pvegen-state (?P<node>\S+) (?P<state>.*)$", re.MULTILINE)
 
 
 class Step(NamedTuple):
@@ -71,7 +71,7 @@ class NodeState(NamedTuple):
 def split_marker(line: str) -> tuple[str, str]:
     """Return the name of a line's marker, or "" if it has none, and the rest of the line."""
     match = _MARKER.match(line)
-    return (match[1], line[match.end() :]) if match else ("", line)
+    return (match["kind"], line[match.end() :]) if match else ("", line)
 
 
 def separate_end_marker(line: str) -> list[str]:

@@ -130,7 +130,9 @@ def list_storage_rows(view: View, node: NodeView) -> list[Row]:
             addresses.append((host, "", server_network))
         place = storage.path or storage.vgname or storage.pool or storage.export or storage.share or storage.datastore
         label = load_diagram_labels()["storage"].format(type=storage.type)
-        rows.append(Row(0, storage.id, "storage", _join_nonempty(label, place), addresses))
+        rows.append(
+            Row(depth=0, name=storage.id, kind="storage", details=_join_nonempty(label, place), addresses=addresses)
+        )
     return rows
 
 

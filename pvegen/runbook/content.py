@@ -33,7 +33,7 @@ from pvegen.targets import Target
 
 # Finds the default of --confirm-within in the scripts' shared code: N in confirm_within=N or in
 # confirm_within=${confirm_within:-N}.
-_CONFIRM_TIMEOUT = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(\d+)")
+_CONFIRM_TIMEOUT = re.compile(r"confirm_within=(?:\$\{confirm_within:-)?(?P<seconds>\d+)")
 _DIGITS_PER_GROUP = 8
 
 
@@ -122,7 +122,7 @@ def _get_common_placeholders(view: View, target: Target, renderer: Renderer) -> 
 def _find_confirm_timeout(rendered: list[RenderedScript]) -> str:
     """Return the seconds in which a network change must be confirmed, or "" if the runtime does not define them."""
     found = _CONFIRM_TIMEOUT.search(rendered[0].runtime.text)
-    return found[1] if found else ""
+    return found["seconds"] if found else ""
 
 
 def _split_checksum_into_groups(digest: str) -> list[str]:

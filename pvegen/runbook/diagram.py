@@ -88,7 +88,7 @@ def _draw_node_tile(name: str, role: str, rows: list[Row], networks: list[Networ
         tile.texts.append(Text(EDGE + PAD, y, line, kind="node" if number == 0 else "more"))
     for line in _wrap_text(role, right - 2 * EDGE):
         y += LINE
-        tile.texts.append(Text(EDGE + PAD, y, "", line, "role"))
+        tile.texts.append(Text(EDGE + PAD, y, name="", rest=line, kind="role"))
     tile.height = y + GAP
 
     # For each depth, the point at which the lines to the child interfaces start.
@@ -115,7 +115,7 @@ def _draw_network_lines(tile: Tile, networks: list[Network], right: float) -> di
         links = "".join(f" link {link}" for link in network.links)
         for line in _wrap_text(f"{network.network}{links}", right - EDGE):
             y += LINE
-            tile.texts.append(Text(EDGE, y, "", line, "network"))
+            tile.texts.append(Text(EDGE, y, name="", rest=line, kind="network"))
         y += 6
         colour = f"c{number % COLOURS}"
         tile.lines.append(Line(f"M0 {_format_coordinate(y)}H{WIDTH}", colour))
@@ -134,7 +134,7 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
     name, _, rest = lines[0].partition(" ")
     for number, line in enumerate(lines):
         y += LINE
-        tile.texts.append(Text(x + PAD, y, name, rest) if number == 0 else Text(x + PAD, y, "", line))
+        tile.texts.append(Text(x + PAD, y, name, rest) if number == 0 else Text(x + PAD, y, name="", rest=line))
 
     for address, links, network in row.addresses:
         if network in rails:
@@ -143,7 +143,7 @@ def _draw_interface_box(tile: Tile, row: Row, right: float, rails: dict[Any, tup
             tile.dots.append((lane, rail, colour))
         for line in _wrap_text(f"{address} {links}".strip(), room):
             y += LINE
-            tile.texts.append(Text(x + PAD, y, "", line, "address"))
+            tile.texts.append(Text(x + PAD, y, name="", rest=line, kind="address"))
 
     kind = "repeated" if row.is_repeated else row.kind
     box = Box(x, tile.height, right - x, y + PAD - tile.height, kind)

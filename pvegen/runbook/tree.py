@@ -161,7 +161,7 @@ def list_node_networks(view: View) -> list[Network]:
     for node in view.nodes:
         for interface in sorted(node.interfaces, key=lambda interface: not interface.main):
             for address in interface.first_addresses:
-                network = networks.setdefault(address.network, Network(address.network, [], []))
+                network = networks.setdefault(address.network, Network(address.network, links=[], endpoints=[]))
                 network.endpoints.append((node.name, interface.name, str(address.ip)))
 
         for number, link_ip, _ in list_link_endpoints(node, alone=not view.is_cluster):

@@ -25,9 +25,13 @@ _PARAMETER = re.compile(r"\b[A-Z][A-Z-]+\b")
 _CALL = re.compile(r"(?P<indent> {4,})(?P<function>[a-z_][a-z0-9_]*)(?= |$|\ue003)")
 # A tag with a template's name and line number, between two private-use characters (see source_marks.py).
 _MARK = re.compile("\ue003.*?\ue004")
-_HEREDOC = re.compile(r"<<'?(\w+)'?")
-# Balanced quotes, escapes and comments. A quote that remains after removing them starts a multi-line string.
-_PAIRED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|(?<!\S)#.*""")
+_HEREDOC = re.compile(r"<<'?(?P<delimiter>\w+)'?")
+_ESCAPE = r"\\."
+_SINGLE_QUOTED = "'[^']*'"
+_DOUBLE_QUOTED = rf'"(?:[^"\\]|{_ESCAPE})*"'
+_SHELL_COMMENT = r"(?<!\S)#.*"
+# A quote that remains after removing these starts a multi-line string.
+_PAIRED = re.compile(f"{_ESCAPE}|{_SINGLE_QUOTED}|{_DOUBLE_QUOTED}|{_SHELL_COMMENT}")
 
 
 class _Line(NamedTuple):
@@ -98,7 +102,7 @@ def _scan_lines(step: str) -> Iterator[_Line]:
             if quote.remove_internal_markers(without_marks) == heredoc_end:
                 heredoc_end = ""
         elif heredoc := _HEREDOC.search(without_marks):
-            heredoc_end = heredoc[1]
+            heredoc_end = heredoc["delimiter"]
         is_continuation = bool(heredoc_end or open_quote) or without_marks.endswith("\\")
 
 

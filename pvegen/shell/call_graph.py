@@ -8,36 +8,47 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
 # Only a script's last line calls it. In a function, this word is data, such as the name of a routing table.
 _ENTRY_POINT = "main"
-_FUNCTION = re.compile(r"^([a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
+_FUNCTION = re.compile(r"^(?P<name>[a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
 # A pattern of a "case" statement, such as `start | stop)`. Two words without "|" between them are no pattern, but the
 # last line of a command substitution.
-_CASE_PATTERN = r"[\w*-]+(?: *\| *[\w*-]+)* *\)"
-# Text that cannot name a function: comments, "case" patterns, and parameter expansions without a command.
-_NO_NAME = re.compile(rf"^\s*(?:#.*|{_CASE_PATTERN})|\$\{{[^{{}}(]*\}}", re.MULTILINE)
-# Words in a function that are no calls: its name, "case" patterns, variable names, and values that are compared.
-# In this order, the alternatives match `name()`, `start)`, `$name`, `name=`, and the end of `[ "$1" = name ]`.
-_NO_CALL = re.compile(rf"^\w+\(\)|^\s*{_CASE_PATTERN}|\$\w+|\b\w+=|= [\w-]+ \]", re.MULTILINE)
+_CASE_WORD = r"[\w*-]+"
+_CASE_PATTERN = rf"{_CASE_WORD}(?: *\| *{_CASE_WORD})* *\)"
+_EXPANSION_WITHOUT_COMMAND = r"\$\{[^{}(]*\}"
+_IGNORED_IN_NODE_CODE = re.compile(rf"^\s*(?:#.*|{_CASE_PATTERN})|{_EXPANSION_WITHOUT_COMMAND}", re.MULTILINE)
 
-# The next token that matters in code, in double quotes and in a parameter expansion. Apostrophes and "#" are special
-# only in some of them. A "trap" command is quoted, but is code.
-_OPENINGS = r'\\.|\$\(|\$\{|"'
-# Besides the openings: a parenthesis, `trap '...'`, a single-quoted text, a comment, or a whole here-document.
-_IN_CODE = re.compile(
-    rf"{_OPENINGS}|[()]|(?P<trap>trap '[^']*')|'[^']*'|(?<!\S)#[^\n]*|"
-    r"(?P<document><<-?'?(?P<end>[A-Z]+).*?\n(?P=end)\n)",
-    re.DOTALL,
+_OWN_NAME = r"^\w+\(\)"
+_VARIABLE = r"\$\w+"
+_ASSIGNMENT = r"\b\w+="
+_COMPARED_VALUE = r"= [\w-]+ \]"  # the end of [ "$1" = value ]
+_IGNORED_IN_FUNCTION = re.compile(
+    rf"{_OWN_NAME}|^\s*{_CASE_PATTERN}|{_VARIABLE}|{_ASSIGNMENT}|{_COMPARED_VALUE}", re.MULTILINE
 )
-_TOKENS = {
-    "(": _IN_CODE,
-    "$(": _IN_CODE,
-    '"': re.compile(_OPENINGS, re.DOTALL),
-    "${": re.compile(rf"{_OPENINGS}|\}}", re.DOTALL),
-}
-_CLOSINGS = {"(": ")", "$(": ")", '"': '"', "${": "}"}
+
+_ESCAPE = r"\\."
+_OPENING = "|".join(map(re.escape, ["$(", "${", '"']))
+_SINGLE_QUOTED = "'[^']*'"
+_TRAP = f"(?P<trap>trap {_SINGLE_QUOTED})"  # quoted, but code
+_COMMENT = r"(?<!\S)#[^\n]*"
+_HEREDOC = r"(?P<heredoc><<-?'?(?P<delimiter>[A-Z]+).*?\n(?P=delimiter)\n)"
+_CODE_TOKEN = re.compile(f"{_ESCAPE}|{_OPENING}|[()]|{_TRAP}|{_SINGLE_QUOTED}|{_COMMENT}|{_HEREDOC}", re.DOTALL)
+
+
+class _Context(NamedTuple):
+    """The inside of a pair of brackets or quotes, with the tokens that are special there."""
+
+    tokens: re.Pattern[str]
+    closing: str
+
+
+_CODE = _Context(_CODE_TOKEN, closing=")")
+_DOUBLE_QUOTES = _Context(re.compile(f"{_ESCAPE}|{_OPENING}", re.DOTALL), closing='"')
+_EXPANSION = _Context(re.compile(rf"{_ESCAPE}|{_OPENING}|\}}", re.DOTALL), closing="}")
+_CONTEXT_BY_OPENING = {"(": _CODE, "$(": _CODE, '"': _DOUBLE_QUOTES, "${": _EXPANSION}
 
 
 def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
@@ -50,7 +61,7 @@ def build_call_graph(texts: dict[str, str]) -> dict[str, frozenset[str]]:
 
 def find_called_names(function: str) -> set[str]:
     """Returns the words in the code of a shell function that may be calls."""
-    code = _NO_CALL.sub(" ", "".join(_strip_literals(function)))
+    code = _IGNORED_IN_FUNCTION.sub(" ", "".join(_strip_literals(function)))
     return _find_names(code) - {_ENTRY_POINT}
 
 
@@ -59,23 +70,22 @@ def _strip_literals(code: str) -> Iterator[str]:
 
     A command substitution within an expansion is yielded too, and so is a here-document.
     """
-    # The stack of unclosed brackets and quotes. Top-level code is scanned like that of a subshell.
-    openings = ["("]
+    open_contexts = [_CODE]
     position = 0
-    while token := _TOKENS[openings[-1]].search(code, position):
-        innermost, text = openings[-1], token[0]
-        if innermost != "${":
+    while token := open_contexts[-1].tokens.search(code, position):
+        innermost, text = open_contexts[-1], token.group()
+        if innermost is not _EXPANSION:
             yield code[position : token.start()]
 
-        if text == _CLOSINGS[innermost]:
+        if text == innermost.closing:
             # The parenthesis of a "case" pattern closes nothing.
-            if len(openings) > 1:
-                openings.pop()
-        elif text in _CLOSINGS:
-            openings.append(text)
+            if len(open_contexts) > 1:
+                open_contexts.pop()
+        elif text in _CONTEXT_BY_OPENING:
+            open_contexts.append(_CONTEXT_BY_OPENING[text])
 
         # An apostrophe replaces a skipped token, so that the words around it stay apart.
-        is_kept = token.lastgroup in ("trap", "document") or text in ("(", ")")
+        is_kept = token.lastgroup in ("trap", "heredoc") or text in ("(", ")")
         yield text if is_kept else "'"
         position = token.end()
     yield code[position:]
@@ -94,7 +104,7 @@ def find_reachable_functions(code: str, calls: dict[str, frozenset[str]]) -> set
 
 def find_possible_calls(node_code: str) -> set[str]:
     """Returns the words in a node's own part that may name a function."""
-    return _find_names(_NO_NAME.sub("", node_code))
+    return _find_names(_IGNORED_IN_NODE_CODE.sub("", node_code))
 
 
 def find_mentioned_names(text: str) -> set[str]:
@@ -124,20 +134,20 @@ def split_functions(text: str) -> list[tuple[str, str]]:
     """
     parts: list[tuple[str, str]] = []
     lines: list[str] = []
-    name, is_quoted = "", False
+    name, is_in_quoted_program = "", False
     for line in text.splitlines(keepends=True):
         lines.append(line)
         if name:
             ends_part = line.startswith("}")
         elif definition := _FUNCTION.match(line):
-            name = definition[1]
-            is_quoted = ends_part = False
+            name = definition["name"]
+            is_in_quoted_program = ends_part = False
         else:
             if line.endswith("='\n"):
-                is_quoted = True
+                is_in_quoted_program = True
             elif line == "'\n":
-                is_quoted = False
-            ends_part = line == "\n" and not is_quoted
+                is_in_quoted_program = False
+            ends_part = line == "\n" and not is_in_quoted_program
 
         if ends_part:
             parts.append((name, "".join(lines)))

@@ -10,8 +10,11 @@ from pvegen.shell import layout
 from pvegen.shell.call_graph import split_functions
 from pvegen.shell.snippets import read_builtin_file
 
-# Text that cannot be a call: Jinja expressions, quoted strings, comments and variables.
-_NO_CALL = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|'[^']*'|(?<!\S)#.*?$|\$\{[^{}]*\}|\$\w+", re.DOTALL | re.MULTILINE)
+_JINJA_TAG = r"\{\{.*?\}\}|\{%.*?%\}"
+_SINGLE_QUOTED = "'[^']*'"
+_COMMENT = r"(?<!\S)#.*?$"
+_VARIABLE = r"\$\{[^{}]*\}|\$\w+"
+_NO_CALL = re.compile(f"{_JINJA_TAG}|{_SINGLE_QUOTED}|{_COMMENT}|{_VARIABLE}", re.DOTALL | re.MULTILINE)
 _WORD = re.compile(r"(?<![\w./-])[a-z_][a-z0-9_]*(?![\w./=-])")
 
 

@@ -62,7 +62,7 @@ def compute_fingerprint() -> bytes:
 
 @cache
 def _scan_files(folder: str) -> dict[str, os.DirEntry[str]]:
-    return dict(sorted(_walk_folder(folder, "")))
+    return dict(sorted(_walk_folder(folder, prefix="")))
 
 
 def _walk_folder(root: str, prefix: str) -> Iterator[tuple[str, os.DirEntry[str]]]:

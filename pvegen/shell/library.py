@@ -17,10 +17,11 @@ from pvegen.shell.call_graph import find_mentioned_names, find_reachable_functio
 from pvegen.shell.snippets import make_cache_key, read_builtin_file
 from pvegen.support.cache import Cache
 
-# The name in a line that starts with `name()` or is `awk_name='`. A search for a line break is several times faster
-# than one for "^".
-_DEFINED_NAME = re.compile(r"\n(\w+(?= ?\(\))|awk_\w+(?=='$))", re.MULTILINE)
-_AWK_FRAGMENT = re.compile(r"^(awk_\w+)='$", re.MULTILINE)
+_FUNCTION_NAME = r"\w+(?= ?\(\))"  # in name()
+_AWK_FRAGMENT_NAME = r"awk_\w+(?=='$)"  # in awk_name='
+# A search for a line break is several times faster than one for "^".
+_DEFINED_NAME = re.compile(rf"\n({_FUNCTION_NAME}|{_AWK_FRAGMENT_NAME})", re.MULTILINE)
+_AWK_FRAGMENT = re.compile(r"^(?P<name>awk_\w+)='$", re.MULTILINE)
 # For each name, the fields of its Definition and the names that it uses.
 _Index = dict[str, tuple[tuple[str, int, str], frozenset[str]]]
 
@@ -71,7 +72,7 @@ def _split_definitions(file: str, source: str) -> Iterator[tuple[str, Definition
             fragment = _AWK_FRAGMENT.search(text)
             if fragment is None:
                 continue
-            name = fragment[1]
+            name = fragment["name"]
         line = source.count("\n", 0, source.index(text)) + 1
         yield name, Definition(file, line, text.rstrip("\n") + "\n")
 

@@ -18,8 +18,11 @@ from pvegen.shell.runtime import END
 _NAME = "[a-z_][a-z0-9_]*"
 # $NAME, ${NAME or ${#NAME.
 _READ = re.compile(rf"\$\{{?#?({_NAME})")
-# NAME=, for NAME in, read NAME..., and ${NAME:=. Each form has a group of its own.
-_ASSIGNED = re.compile(rf"(?<![\w.-])({_NAME})=|\bfor ({_NAME}) in|\bread (?:-r )?((?:{_NAME} ?)+)|\$\{{({_NAME}):?=")
+_ASSIGNMENT = rf"(?<![\w.-])({_NAME})="
+_FOR_LOOP = rf"\bfor ({_NAME}) in"
+_READ_COMMAND = rf"\bread (?:-r )?((?:{_NAME} ?)+)"
+_DEFAULT_ASSIGNMENT = rf"\$\{{({_NAME}):?="  # ${NAME:=
+_ASSIGNED = re.compile(f"{_ASSIGNMENT}|{_FOR_LOOP}|{_READ_COMMAND}|{_DEFAULT_ASSIGNMENT}")
 _FUNCTION = re.compile(rf"^({_NAME})\(\)", re.MULTILINE)
 
 

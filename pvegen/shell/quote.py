@@ -20,7 +20,7 @@ _MARKED = re.compile(f"{_COMMENT}[^\n]*|{_OPEN}.*?{_CLOSE}", re.DOTALL)
 
 # This character and the digits of a MAC address are a placeholder for the name of that NIC on the node.
 _NIC = "\ue003"
-_NIC_PLACEHOLDER = re.compile(f"{_NIC}([0-9a-f]{{12}})")
+_NIC_PLACEHOLDER = re.compile(f"{_NIC}(?P<mac>[0-9a-f]{{12}})")
 
 # Text that every POSIX shell reads as one literal word. It may contain "=", because it is used as an argument.
 _BARE = re.compile(r"[A-Za-z0-9_./:@%+,-][A-Za-z0-9_./:@%+,=-]*")
@@ -32,8 +32,11 @@ _ADDRESSES = (
     ipaddress.IPv4Address, ipaddress.IPv6Address, ipaddress.IPv4Interface, ipaddress.IPv6Interface,
 )  # fmt: skip
 _WORD_TYPES = (str, int, *_ADDRESSES)
-# The variables that a message may contain: $name, $1, $*, and forms such as ${name:-text} without nested expansions.
-_VARIABLE = re.compile(r"\$(?:[a-z_][a-z0-9_]*|[*0-9])|\$\{(?:[a-z_][a-z0-9_]*|[0-9])[^{}$`\"\\]*\}")
+_BARE_VARIABLE = r"\$(?:[a-z_][a-z0-9_]*|[*0-9])"  # $name, $* or $1
+_PLAIN_MODIFIER = r'[^{}$`"\\]*'  # such as :-text, without nested expansions
+_BRACED_VARIABLE = r"\$\{(?:[a-z_][a-z0-9_]*|[0-9])" + _PLAIN_MODIFIER + r"\}"
+# The variables that a message may contain.
+_VARIABLE = re.compile(f"{_BARE_VARIABLE}|{_BRACED_VARIABLE}")
 _NAMES = re.compile(r"[A-Za-z0-9_ -]*")
 
 _WIDTH = 76
@@ -184,7 +187,7 @@ def _split_template(template: str) -> list[tuple[str, str | None]]:
 
 def format_comment(text: str, width: int = _WIDTH) -> Sh:
     """Formats text as shell comment lines, wrapped at `width` characters. Existing line breaks are kept."""
-    text = _NIC_PLACEHOLDER.sub(lambda placeholder: ":".join(re.findall("..", placeholder[1])), text)
+    text = _NIC_PLACEHOLDER.sub(lambda placeholder: ":".join(re.findall("..", placeholder["mac"])), text)
     _reject_unprintable(text.replace("\n", ""))
     lines = [line for paragraph in text.split("\n") for line in _wrap_paragraph(paragraph, width)]
     if lines[-1] == "":

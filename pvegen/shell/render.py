@@ -158,7 +158,7 @@ class Renderer:
         self.messages = Messages(self._site, language)
         self._environment = self._make_environment(_quote_template_value, self._site, marked=marked)
         self._config_environment = self._make_environment(_validate_config_value, self._site)
-        self._shared_environment = self._make_environment(_quote_template_value, None, marked=marked)
+        self._shared_environment = self._make_environment(_quote_template_value, site=None, marked=marked)
         self._runtimes = RuntimeBuilder(self.messages, self._render_shared_file)
 
     def _make_snippet_error(self, name: str, line: int, why: str) -> SnippetError:
@@ -246,7 +246,7 @@ class Renderer:
             missing = find_possible_calls(code) & (network_functions - defined)
             if missing:
                 why = f"calls {min(missing)}, which only the scripts of nodes with described interfaces contain"
-                raise self._make_snippet_error(step["snippet"], 0, why)
+                raise self._make_snippet_error(step["snippet"], line=0, why=why)
 
     def render_auxiliary_script(self, name: str, values: dict[str, Any]) -> str:
         """Renders a standalone helper script, such as update.sh. Raises SnippetError."""
@@ -268,7 +268,9 @@ class Renderer:
         values: dict[str, Any] = {"version": __version__, "digest": digest, **variant._asdict()}
         values["limits"] = _DEFAULT_LIMITS
         values["undo_steps"] = " ".join(list_undo_steps())
-        values["needed_units"] = [quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, 88)]
+        values["needed_units"] = [
+            quote.Sh(" | ".join(row)) for row in quote.wrap_words_into_rows(NEEDED_UNITS, width=88)
+        ]
         return quote.remove_internal_markers(self._shared_environment.get_template(name).render(values))
 
     def _render_node_specific_code(self, script: Script) -> tuple[str, list[_RenderedStep]]:
@@ -337,7 +339,7 @@ class Renderer:
         function = step.name.replace("-", "_")
         text = self._render_snippet(name, values)
         if function not in _STEP.findall(text):
-            raise self._make_snippet_error(name, 0, f"does not define step_{function}()")
+            raise self._make_snippet_error(name, line=0, why=f"does not define step_{function}()")
 
         title, why = f"step.{step.snippet}.title", f"step.{step.snippet}.why"
         title_values = self._look_up_placeholder_values(title, values)
@@ -424,7 +426,7 @@ class Renderer:
         try:
             quote.format_heredoc(text)
         except ValueError as error:
-            raise self._make_snippet_error(name, 0, str(error)) from error
+            raise self._make_snippet_error(name, line=0, why=str(error)) from error
         return text
 
     def _locate_snippet_error(self, error: Exception, name: str) -> tuple[str, int]:
@@ -483,7 +485,8 @@ def insert_script_digest(head: str, rest: str = "") -> str:
 
 def read_script_digest(script: str) -> str:
     """Returns the checksum from the second line of a script."""
-    return script.split("\n", 2)[1].removeprefix("digest='").removesuffix("'")
+    digest_line = script.split("\n", maxsplit=2)[1]
+    return digest_line.removeprefix("digest='").removesuffix("'")
 
 
 def _find_step_line_numbers(head: str, steps: list[_RenderedStep]) -> Iterator[tuple[int, str]]:

@@ -182,7 +182,7 @@ class Messages:
                 self._custom_file_by_key |= dict.fromkeys(texts, name)
                 for message, text in texts.items():
                     if why := _find_message_template_error(text):
-                        raise make_snippet_error(site, name, 0, f'"{message}" {why}')
+                        raise make_snippet_error(site, name, line=0, why=f'"{message}" {why}')
             self._texts |= texts
 
     def format_shell_quoted_message(self, name: str, /, **values: object) -> quote.Sh:
@@ -256,7 +256,7 @@ class Messages:
         if name not in self._custom_file_by_key:
             return error
         why = f"there is no {{{error.args[0]}}}" if isinstance(error, KeyError) else str(error)
-        return make_snippet_error(self._site, self._custom_file_by_key[name], 0, f'"{name}": {why}')
+        return make_snippet_error(self._site, self._custom_file_by_key[name], line=0, why=f'"{name}": {why}')
 
 
 def _list_step_metadata_files(folder: str) -> list[str]:
@@ -282,7 +282,7 @@ def _parse_message_file(site: str | None, name: str, source: bytes) -> dict[str,
     try:
         table = tomllib.loads(source.decode())
     except ValueError as error:
-        raise make_snippet_error(site, name, 0, str(error)) from error
+        raise make_snippet_error(site, name, line=0, why=str(error)) from error
     if not (name.startswith("steps/") or name.endswith(".step.toml")):
         return table
     step = layout.get_stem(name)

@@ -14,7 +14,7 @@ from jinja2.ext import Extension
 from jinja2.lexer import Token, TokenStream
 
 # Private-use characters delimit a mark, as in `quote`.
-_MARK = re.compile("\ue003(.*?):([0-9]+)\ue004")
+_MARK = re.compile("\ue003(?P<file>.*?):(?P<line>[0-9]+)\ue004")
 
 
 class SourceLine(NamedTuple):
@@ -60,7 +60,7 @@ def parse_lines_with_source_positions(marked: str) -> list[SourceLine]:
         mark = _MARK.search(line)
         waiting.append(_MARK.sub("", line))
         if mark:
-            source_lines += [SourceLine(text, mark[1], int(mark[2])) for text in waiting]
+            source_lines += [SourceLine(text, mark["file"], int(mark["line"])) for text in waiting]
             waiting = []
     return source_lines
 

@@ -164,7 +164,7 @@ class Attribution:
 
     def _list_drift(self, steps: Collection[str]) -> list[Change]:
         """Return the outside changes that these steps would revert."""
-        tables = {table for table in load_rules() for step in steps if is_applied_by(step, table, "")}
+        tables = {table for table in load_rules() for step in steps if is_applied_by(step, table, name="")}
         if not (tables or "exclusive" in steps) or self._comparison is None:
             return []
 

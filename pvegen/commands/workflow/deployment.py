@@ -110,7 +110,7 @@ class Deployment:
 
     def print_result(self, node: Node, tap: str) -> None:
         """Print the announcements and the failed checks of a script that has run outside a session."""
-        monitor = ProgressMonitor("apply", [node.name], self.advice.convert, (), self._printed)
+        monitor = ProgressMonitor("apply", [node.name], self.advice.convert, plan_codes=(), printed=self._printed)
         monitor.add_output(node.name, tap)
         self._print_findings(monitor)
 

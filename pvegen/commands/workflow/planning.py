@@ -72,7 +72,7 @@ def _describe_saved_plans(deployment: Deployment, session: Session, folder: Path
     if CHANGES_PENDING in session.statuses.values():
         return Outcome(workflow_message("plan_tasks"), errors.EXIT_CHANGES)
     key = "plan_empty_step" if step else "plan_empty"
-    return Outcome(workflow_message(key, step=step, nodes=", ".join(deployment.names)), 0)
+    return Outcome(workflow_message(key, step=step, nodes=", ".join(deployment.names)), status=0)
 
 
 def print_summary(

@@ -83,7 +83,9 @@ def stop_nodes(cluster: Cluster, advice: WorkflowAdvice, name: str | None) -> Ou
     failure = _run_action(nodes, run, PowerProgress("stop", advice))
     if failure:
         return failure
-    return Outcome(advice.convert(power_message("cluster_stopped" if name is None else "node_stopped", node=name)), 0)
+    return Outcome(
+        advice.convert(power_message("cluster_stopped" if name is None else "node_stopped", node=name)), status=0
+    )
 
 
 def start_nodes(cluster: Cluster, advice: WorkflowAdvice, *, force: bool) -> Outcome | None:

@@ -71,7 +71,7 @@ class Pull:
         count = len(not_taken) + len(differences.missing) + skipped_count
         if count:
             return Outcome(f"{pull_message('not_taken', count=count)} {text}", errors.EXIT_CHANGES)
-        return Outcome(text, 0)
+        return Outcome(text, status=0)
 
     def _write(self, proposal: Proposal) -> None:
         edited = [str(self._files.folder / name) for name in self._files.list_edited(proposal.texts)]

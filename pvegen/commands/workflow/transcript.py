@@ -25,8 +25,10 @@ from dataclasses import dataclass, field
 _POINT = re.compile(r"    (?P<failure>not )?ok \d+ - (?P<text>.*?)(?: # (?P<directive>TODO|SKIP)(?: .*)?)?")
 _DETAIL_KEY = re.compile(r"      (?P<key>[a-z]+): \|2")
 _DETAIL_MARGIN = " " * 8
-# The results of whole steps, the numbers of results, and the limits of a block of details.
-_STRUCTURE = re.compile(r"(?:not )?ok \d+ - .*|    1\.\.\d+|      (?:---|\.\.\.)")
+_STEP_RESULT = r"(?:not )?ok \d+ - .*"
+_RESULT_COUNT = r"    1\.\.\d+"
+_DETAILS_DELIMITER = r"      (?:---|\.\.\.)"
+_STRUCTURE = re.compile(f"{_STEP_RESULT}|{_RESULT_COUNT}|{_DETAILS_DELIMITER}")
 _PROGRESS_MARKER = "    # progress"
 _WARNING_MARKER = "    # warning"
 _STEPS_END = re.compile(r"1\.\.\d+")

@@ -80,9 +80,9 @@ def _report_results(
 
     if request.step and not _list_failed_receipts(deployment, receipts):
         nodes, command = ", ".join(deployment.names), request.format_command("verify", nodes=())
-        return Outcome(workflow_message("healthy_step", step=request.step, nodes=nodes, command=command), 0)
+        return Outcome(workflow_message("healthy_step", step=request.step, nodes=nodes, command=command), status=0)
     if summary.complete:
-        return Outcome(format_verdict(summary), 0)
+        return Outcome(format_verdict(summary), status=0)
     if all(receipt.complete for receipt in receipts.values()) and not summary.inconsistencies:
         return _describe_healthy_nodes(deployment, summary)
 
@@ -130,7 +130,7 @@ def _describe_healthy_nodes(deployment: Deployment, summary: Summary) -> Outcome
         faults = format_warned_faults(summary)
         key = "part_with_faults" if faults else "healthy_part"
         nodes = ", ".join(deployment.names)
-        return Outcome(workflow_message(key, nodes=nodes, faults=faults, others=", ".join(others)), 0)
+        return Outcome(workflow_message(key, nodes=nodes, faults=faults, others=", ".join(others)), status=0)
 
     actions = [action for action in summary.next_actions if action.code not in ACCESS_REMOVALS]
     for remark in format_remarks(actions, summary):

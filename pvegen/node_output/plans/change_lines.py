@@ -233,7 +233,7 @@ def _list_diff_lines(diff: Sequence[DiffLine]) -> list[Line]:
 
     lines = []
     for hunk in filter(None, map(_trim_context, hunks)):
-        lines.append(Line(" ", "..."))
+        lines.append(Line(kind=" ", text="..."))
         for line in hunk:
             remarks = (plan_message("remark_line", number=line.number),) if line.number and HIDDEN in line.text else ()
             lines.append(Line(line.sign, line.text.expandtabs(4), remarks))

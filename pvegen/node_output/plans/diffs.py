@@ -15,7 +15,8 @@ HIDDEN = "(hidden)"
 """The text with which a node's filter replaces what may be a secret."""
 HUNK = "@"
 # "@@ -3,2 +3,4 @@": the first line and the number of lines, in the old and the new file. A count of 1 may be omitted.
-_HUNK_HEADER = re.compile(r"@@ -(\d{1,9})(?:,(\d{1,9}))? \+(\d{1,9})(?:,(\d{1,9}))? @@")
+_START_AND_COUNT = r"(\d{1,9})(?:,(\d{1,9}))?"
+_HUNK_HEADER = re.compile(rf"@@ -{_START_AND_COUNT} \+{_START_AND_COUNT} @@")
 
 
 class DiffLine(NamedTuple):
@@ -47,7 +48,7 @@ def parse_diff(change: Change) -> tuple[list[DiffLine], list[str]]:
             old_start, old_count, new_start, new_count = map(int, hunk.groups(default="1"))
             old_numbers = iter(range(old_start, old_start + old_count))
             new_numbers = iter(range(new_start, new_start + new_count))
-            diff.append(DiffLine(position, HUNK, ""))
+            diff.append(DiffLine(position, HUNK, text=""))
         elif sign == "+":
             diff.append(DiffLine(position, sign, text, next(new_numbers, 0)))
         elif sign == "-":

@@ -102,7 +102,7 @@ def _format_text_line(line: Line) -> str:
     """Return a line of a step. Only a comment is wrapped, so that commands and diffs can be copied."""
     text = escape_unprintable(line.text)
     if line.kind == COMMENT:
-        return _paint(COMMENT, "\n".join(wrap_line(text, get_terminal_width(), "    # ", "    # ")))
+        return _paint(COMMENT, "\n".join(wrap_line(text, get_terminal_width(), first="    # ", rest="    # ")))
     shown = f"  {text}" if line.kind == COMMAND else _paint(line.kind, f"    {line.kind} {text}".rstrip())
     return shown + _paint(COMMENT, escape_unprintable(_format_remarks(line)))
 

@@ -32,14 +32,15 @@ class StepSection(NamedTuple):
 def list_step_sections(summary: PlanSummary, *, verbose: bool) -> Iterator[StepSection]:
     """Yield each step that has changes. A change that looks the same on several nodes is listed once."""
     steps_by_node = {plan.node: _list_steps(plan) for plan in summary.plans}
-    for step, _ in merge_in_order(steps_by_node):
+    for step, _nodes in merge_in_order(steps_by_node):
         plans = [plan for plan in summary.plans if _list_changes(plan, step)]
-        members = [plan for plan in plans if _only_adjusts_membership(plan, step)]
-        if members:
-            section = _make_step_section(step, members, verbose=verbose)
+        member_plans = [plan for plan in plans if _only_adjusts_membership(plan, step)]
+        other_plans = [plan for plan in plans if plan not in member_plans]
+        if member_plans:
+            section = _make_step_section(step, member_plans, verbose=verbose)
             yield section._replace(heading=plan_message("membership_heading", step=step))
-        if others := [plan for plan in plans if plan not in members]:
-            yield _make_step_section(step, others, verbose=verbose)
+        if other_plans:
+            yield _make_step_section(step, other_plans, verbose=verbose)
 
 
 def _list_steps(plan: SavedPlan) -> list[str]:
@@ -53,8 +54,10 @@ def _list_changes(plan: SavedPlan, step: str) -> list[Change]:
 
 def _only_adjusts_membership(plan: SavedPlan, step: str) -> bool:
     """Return whether the step's title promises to create or join a cluster, although the node is a member already."""
-    is_irreversible = any("irreversible" in change.marks for change in _list_changes(plan, step))
-    return step in ("create", "join") and not is_irreversible
+    if step not in ("create", "join"):
+        return False
+    enters_cluster = any("irreversible" in change.marks for change in _list_changes(plan, step))
+    return not enters_cluster
 
 
 def _make_step_section(step: str, plans: list[SavedPlan], *, verbose: bool) -> StepSection:
@@ -64,11 +67,12 @@ def _make_step_section(step: str, plans: list[SavedPlan], *, verbose: bool) -> S
 
     lines = []
     for change_lines, nodes in merge_in_order(changes):
-        prefix = f"{', '.join(nodes)}: " if len(nodes) < len(plans) else ""
+        is_on_all_nodes = len(nodes) >= len(plans)
+        prefix = "" if is_on_all_nodes else ", ".join(nodes) + ": "
         lines += [line._replace(text=prefix + line.text) if line.kind == COMMAND else line for line in change_lines]
 
     titles = "; ".join(dict.fromkeys(plan.step_titles[step] for plan in plans if step in plan.step_titles))
-    return StepSection(list(changes), f"{step} ({titles})" if titles else step, lines)
+    return StepSection(nodes=list(changes), heading=f"{step} ({titles})" if titles else step, lines=lines)
 
 
 def list_text_sections(summary: PlanSummary, *, verbose: bool) -> list[tuple[str, list[SharedText]]]:
@@ -85,7 +89,8 @@ def _shorten_notes(summary: PlanSummary) -> list[SharedText]:
     """Replace the notes of each step that has many by their number."""
     by_step: dict[str, list[SharedText]] = {}
     for note in summary.notes:
-        by_step.setdefault(note.text.partition(":")[0], []).append(note)
+        step, _, _message = note.text.partition(":")
+        by_step.setdefault(step, []).append(note)
 
     shortened = []
     for step, notes in by_step.items():
@@ -102,8 +107,9 @@ def _merge_shared_secrets(texts: list[SharedText]) -> list[SharedText]:
     """Merge the requests for a cluster-wide secret, which differ only in the script that sets it."""
     merged: dict[str, SharedText] = {}
     for text, nodes in texts:
-        key = convert_secret_commands(text, scopes=("cluster",))
-        merged.setdefault(key, SharedText(text, [])).nodes.extend(nodes)
+        text_without_script = convert_secret_commands(text, scopes=("cluster",))
+        request = merged.setdefault(text_without_script, SharedText(text, nodes=[]))
+        request.nodes.extend(nodes)
     return list(merged.values())
 
 
@@ -121,18 +127,20 @@ def _format_count(plan: SavedPlan) -> str:
 
 def list_decisions(summary: PlanSummary) -> Iterator[tuple[str, list[SharedText]]]:
     """Yield each category of effects that the plans have, with one text for each group of nodes and each removal."""
-    effects = merge_in_order({plan.node: _list_plan_effects(plan) for plan in summary.plans})
+    effects_with_nodes = merge_in_order({plan.node: _list_plan_effects(plan) for plan in summary.plans})
     for category in CATEGORIES:
-        by_nodes: dict[tuple[str, ...], list[str]] = {}
-        for effect, nodes in effects:
-            if effect.category == category:
-                text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
-                by_nodes.setdefault(tuple(nodes), []).append(text)
-
-        lines = [SharedText("; ".join(texts), list(nodes)) for nodes, texts in by_nodes.items()]
-        lines += _list_shared_removals(summary.plans, category)
+        lines = _join_effects_by_nodes(effects_with_nodes, category) + _list_shared_removals(summary.plans, category)
         if lines:
             yield category, lines
+
+
+def _join_effects_by_nodes(effects_with_nodes: list[tuple[Effect, list[str]]], category: str) -> list[SharedText]:
+    texts_by_nodes: dict[tuple[str, ...], list[str]] = {}
+    for effect, nodes in effects_with_nodes:
+        if effect.category == category:
+            text = plan_message("effect_conditional", text=effect.text) if effect.is_conditional else effect.text
+            texts_by_nodes.setdefault(tuple(nodes), []).append(text)
+    return [SharedText("; ".join(texts), list(nodes)) for nodes, texts in texts_by_nodes.items()]
 
 
 def _list_shared_removals(plans: Iterable[SavedPlan], category: str) -> list[SharedText]:
@@ -149,5 +157,5 @@ def _list_plan_effects(plan: SavedPlan) -> list[Effect]:
         is_also_certain = effect.is_conditional and effect._replace(is_conditional=False) in effects
         if not is_also_certain:
             distinct.append(effect)
-    warnings = [Effect("warning", text) for text in dict.fromkeys(plan.warnings)]
+    warnings = [Effect(category="warning", text=text) for text in dict.fromkeys(plan.warnings)]
     return distinct + warnings

@@ -65,7 +65,7 @@ def _serialize_next_actions(summary: Summary) -> list[dict[str, Any]]:
             **advice.facts,
         }
         for remark in summary.next_actions
-        for advice in refine_advice([remark], summary, ())
+        for advice in refine_advice([remark], summary, unreachable=())
     ]
 
 

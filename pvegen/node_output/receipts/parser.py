@@ -235,8 +235,8 @@ def _find_changes(receipt: Receipt, lines: Iterable[tuple[str, str]]) -> None:
 
 
 def _parse_seconds(text: str) -> int:
-    number = re.match(r"([0-9]{1,11})( |$)", text)
-    return int(number[1]) if number else 0
+    number = re.match(r"(?P<digits>[0-9]{1,11})( |$)", text)
+    return int(number["digits"]) if number else 0
 
 
 def _parse_test_point(receipt: Receipt, value: str, message_id: str) -> None:
@@ -272,24 +272,25 @@ def _parse_repeatable_receipt_field(receipt: Receipt, key: str, value: str) -> N
     if len(entries_by_key.get(key, ())) >= _MAX_ENTRIES:
         return
 
-    if key == "step" and len(words) == 2 and _WORD.fullmatch(words[0]) and words[1] in _STATES:
-        receipt.steps[words[0]] = words[1]
-    elif key == "name" and len(words) > 1 and _is_ip_address(words[0]):
-        receipt.names.update((word, words[0]) for word in words[1:] if _WORD.fullmatch(word) and "." not in word)
-    elif key == "reach" and len(words) == 3 and _WORD.fullmatch(words[0]):
-        receipt.reach[words[0]] = words[2] == "answers"
-    elif key == "clock" and len(words) == 2 and _WORD.fullmatch(words[0]) and _OFFSET.fullmatch(words[1]):
-        receipt.clocks[words[0]] = int(words[1]) / 1000
-    elif key == "access" and words:
-        access.append(value[:_MAX_VALUE_LENGTH])
-    elif key == "stays" and words:
-        receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
-    elif key == "blocked" and words:
-        receipt.blocked_removals.append(value[:_MAX_VALUE_LENGTH])
-    elif key == "secret" and words:
-        receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
-    elif key == "members":
-        _parse_cluster_members(receipt, value)
+    match [key, *words]:
+        case ["step", step, state] if _WORD.fullmatch(step) and state in _STATES:
+            receipt.steps[step] = state
+        case ["name", address, *names] if names and _is_ip_address(address):
+            receipt.names.update((name, address) for name in names if _WORD.fullmatch(name) and "." not in name)
+        case ["reach", node, _, result] if _WORD.fullmatch(node):
+            receipt.reach[node] = result == "answers"
+        case ["clock", node, milliseconds] if _WORD.fullmatch(node) and _OFFSET.fullmatch(milliseconds):
+            receipt.clocks[node] = int(milliseconds) / 1000
+        case ["access", *_] if words:
+            access.append(value[:_MAX_VALUE_LENGTH])
+        case ["stays", *_] if words:
+            receipt.leftovers.append(value[:_MAX_VALUE_LENGTH])
+        case ["blocked", *_] if words:
+            receipt.blocked_removals.append(value[:_MAX_VALUE_LENGTH])
+        case ["secret", *_] if words:
+            receipt.missing_secrets.append(value[:_MAX_VALUE_LENGTH])
+        case ["members", *_]:
+            _parse_cluster_members(receipt, value)
 
 
 def _is_ip_address(text: str) -> bool:

@@ -131,7 +131,7 @@ def format_warned_faults(summary: Summary) -> str:
 
 
 def _format_list_item(line: str) -> list[str]:
-    return wrap_line(line, get_terminal_width() or _PIPE_WIDTH, "  - ", "    ")
+    return wrap_line(line, get_terminal_width() or _PIPE_WIDTH, first="  - ", rest="    ")
 
 
 def list_table_rows(summary: Summary, built: Build | None, nodes: Sequence[str]) -> Iterator[list[str]]:

@@ -103,7 +103,7 @@ def list_manual_change_operations(old: View, new: View, replaced: Sequence[str])
     if old.description.cluster.target != new.description.cluster.target:
         parts.append(Part("upgrade", _describe_upgrade(old, new)))
     if not stay:
-        return [*parts, Part("none_stays", {})] if old.is_cluster else parts
+        return [*parts, Part("none_stays", facts={})] if old.is_cluster else parts
     if old.is_cluster and new.nodes[0].name not in stay:
         return [Part("first_joins", {"node": new.nodes[0].name, "member": stay[0]})]
 

@@ -38,7 +38,7 @@ def find_removed_node_leftovers(
     former = [name for name in folders if name not in current and not name.endswith(_SAVED_SUFFIX)]
     rejoining = [name for name in returning if name not in current]
     gone = rejoining or [name for name in former if new.node(name) is None]
-    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, [], new)) if stay else []
+    return list(plan_node_removals(stay, dict.fromkeys(gone, ""), rejoining, moved=[], new=new)) if stay else []
 
 
 def compare_with_running_cluster(
@@ -78,13 +78,13 @@ def compare_with_running_cluster(
         parts += plan_link_changes(addresses_by_link, new, stay)
 
     # The same holds for a QDevice. A new one needs no manual step, because the scripts set it up.
-    qdevice_host = re.search(r"^\s*host:\s*(\S+)", configuration, re.MULTILINE)
+    qdevice_host = re.search(r"^\s*host:\s*(?P<address>\S+)", configuration, re.MULTILINE)
     joining = sorted({*fresh, *rejoining})
     if qdevice_host and joining:
         # This operation removes the QDevice, so that the nodes can join.
         parts.append(Part("admits", {"by": stay[0], "nodes": ", ".join(joining)}))
     elif qdevice_host and plan_qdevice_step(new):
-        parts += plan_qdevice_change(qdevice_host[1], new, stay, parts)
+        parts += plan_qdevice_change(qdevice_host["address"], new, stay, parts)
     return parts
 
 

@@ -128,7 +128,8 @@ def render_change_script(
         "standalone": f"{shlex.quote(standalone)}\n",
         "scripts": "'" + "\n".join(f"{node}={digest[:12]}" for node, digest in (digests or {}).items()) + "'\n",
     }
-    frame = re.sub("@([a-z]+)@\n?", lambda found: texts[found[1]], (_SHELL / "frame.sh").read_text("utf-8"))
+    frame = (_SHELL / "frame.sh").read_text("utf-8")
+    frame = re.sub("@(?P<name>[a-z]+)@\n?", lambda placeholder: texts[placeholder["name"]], frame)
     frame = insert_library(frame, before="# --- Main program")
     return (
         _HEAD.format(cluster=cluster, what=what) + (_LEAVING_USAGE if leaving else "") + _SHELLCHECK_DIRECTIVE + frame
