@@ -17,7 +17,7 @@ find_members() {
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     # After a boot, pmxcfs names no cluster until it has connected to corosync.
-    if [ -n "$is_cluster" ] && [ -z "$running_cluster" ] && is_update_unfinished; then
+    if [ -n "$is_cluster" ] && [ -z "$running_cluster" ] && [ -e /etc/pve/corosync.conf ]; then
         refuse "pve-cluster on $here has not connected to corosync. Try again in a minute." \
             'If that does not help, see: journalctl -b -u pve-cluster -u corosync'
     elif [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then

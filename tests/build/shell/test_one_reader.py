@@ -75,7 +75,7 @@ SOURCES = {
                 node/unmanaged-hosts.sh qdevice_host.sh membership/member.runtime.sh recovery/restore-checks.sh
                 update/inspect/identity.sh kernel/sysctl.sh {CHANGE}/frame.sh {CHANGE}/prepare.sh {CHANGE}/votes.sh""",
             HANDLES: """membership/membership.sh membership/cluster-state.change.sh recovery/diagnosis.sh
-                node/sysconfig.sh compat/old-findings.sh engine/rollback.runtime.sh
+                node/sysconfig.sh compat/old-findings.sh engine/rollback.runtime.sh all_nodes/members.sh
                 update/inspect/cluster.sh pvegen/remote/programs/greet.sh install/host.sh
                 membership/quorum.sh membership/stub.step.sh node/services.step.sh recovery/restore.sh""",
             "has a guest's configuration in $conf": "recovery/guests.sh",
