@@ -5,8 +5,7 @@
 # and applied/ (receipts). "finish STATUS" ends the run: 1 means failed, and 4 that something is left to do.
 {!# $yes, $allows_removals, $only and $reviewed_report hold the options --yes, --allow-removals, --only and --plan.
     $console_node is the first node that needs its own console. "with_results KIND NODES COMMAND" appends these
-    nodes' files of that kind to the command. The second argument of offer_secrets is a filter command; "true"
-    accepts all secrets. #!}
+    nodes' files of that kind to the command. #!}
 
 apply_and_verify() {
     plan_nodes
@@ -17,8 +16,8 @@ apply_and_verify() {
     record_bundle_date
     apply_plans
     # A secret can release other changes, and a removal can wait for another one. So up to two rounds follow.
-    for _ in 2 3; do
-        offer_secrets "$driven_nodes" true || can_remove_more || break
+    for _ in second third; do
+        if ! offer_secrets "$driven_nodes" && ! can_remove_more; then break; fi
         apply_further_changes || break
     done
     close_admissions
@@ -29,13 +28,17 @@ apply_and_verify() {
 close_admissions() {
     if [ -n "$only" ] || [ "$described_members" != "$described_nodes" ]; then return 0; fi
     for admitting_node in $applied_nodes; do
-        on_node "$admitting_node" test -e /run/pvegen/close </dev/null >/dev/null 2>&1 || continue
+        has_open_admission "$admitting_node" || continue
         closing_output=$(on_node "$admitting_node" sh "$run_folder/$admitting_node.sh" close </dev/null 2>&1) ||
             fail_on_node "$admitting_node" "$closing_output"
         print_wrapped "$admitting_node: $closing_output"
         # sshd was restarted, and may not listen yet.
         on_node "$admitting_node" true </dev/null >/dev/null 2>&1 || sleep 3
     done
+}
+
+has_open_admission() {
+    on_node "$1" test -e /run/pvegen/close </dev/null >/dev/null 2>&1
 }
 
 # apply_further_changes: plans and applies again. Fails if there is nothing to apply.
@@ -112,7 +115,7 @@ list_plan_notices() {
     fi
     if [ -z "$reviewed_report" ]; then return 0; fi
     for reviewed_node in $driven_nodes; do
-        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan"
+        tail -n 1 "$results/reviewed/$reviewed_node.plan" | sed -n "s/^code /$reviewed_node: reviewed plan /p"
     done
 }
 
@@ -128,7 +131,7 @@ store_approved_plans() {
 # recheck_plans NODES: ends the run if one of them has changed since its plan was made.
 recheck_plans() {
     run_in_parallel recheck_plan "$1"
-    stale_nodes=$(list_nodes_without_status '0 2' "$1")
+    stale_nodes=$(list_nodes_without_status '0 2' "$1") # as in has_finished
     if [ -z "$stale_nodes" ]; then return 0; fi
     print_findings "$stale_nodes"
     planning_command=$(format_same_command)
@@ -217,12 +220,15 @@ expose_node() {
 # pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
 # has exposed, while the others lack that change.
 pause_for_login() {
-    if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
+    changed_node=$1 repair_advice=$2 repair_command=${3:-}
+    last_driven_node=${driven_nodes##* }
+    if [ -n "$has_paused" ] || [ "$changed_node" = "$last_driven_node" ]; then return 0; fi
     if [ -n "$yes" ] || ! has_terminal; then return 0; fi
     has_paused=yes
-    print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
+    print_wrapped "Access to $changed_node from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. $2" ${3:+"  $3"} 'To continue, run:' "  $(format_same_command)"
+        finish 4 "Stopped after $changed_node. $repair_advice" ${repair_command:+"  $repair_command"} \
+            'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {

@@ -4,13 +4,13 @@
 
 offered_secrets='' # a run asks for each secret only once
 
-# offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
+# offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
 offer_secrets() {
     has_terminal || return 1
     has_new_secret=''
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
-        if is_word "$missing_secret" "$offered_secrets" || ! "$2" "$missing_secret"; then continue; fi
+        if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
         if [ -z "$offered_secrets" ]; then print_wrapped '' {{ m("ask.secrets_missing") }}; fi
         offered_secrets="$offered_secrets $missing_secret"
         lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")
