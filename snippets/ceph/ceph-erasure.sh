@@ -82,11 +82,10 @@ create_erasure_coded_pool() {
 print_leftover_removal() {
     printf '%s\n' "${erasure_coding:-}" "${crush_rules:-}" | awk -v profile="$erasure_profile" -v pool="$ceph_pool" \
         -v wanted="$erasure_k $erasure_m $erasure_class host" -v class="$erasure_class" '
-        $1 == "profile" && $2 == profile && $3 " " $4 " " $5 " " $6 != wanted {
-            print "ceph osd erasure-code-profile rm " profile
-            exit
-        }
-        $1 ~ /^[0-9]+$/ && $2 == pool && ($3 != "erasure" || $4 != class) { print "ceph osd crush rule rm " pool }'
+        { name = $2; is_profile = $1 == "profile"; settings = $3 " " $4 " " $5 " " $6 }
+        is_profile && name == profile && settings != wanted { print "ceph osd erasure-code-profile rm " profile; exit }
+        { is_rule = $1 ~ /^[0-9]+$/; type = $3; rule_class = $4 }
+        is_rule && name == pool && (type != "erasure" || rule_class != class) { print "ceph osd crush rule rm " pool }'
 }
 
 # check_erasure_coding: returns whether the existing pool has the described chunks and class, and otherwise reports it.

@@ -61,16 +61,18 @@ need_usable_disk() {
 # need_usable_volume: requires that the parsed volume belongs to an OSD of this Ceph that can start; fails otherwise.
 need_usable_volume() {
     osd_state=$(get_osd_state)
-    if is_osd_of_other_node; then
+    known_osd_id=${osd_state%% *}
+    read_other_osd_owner
+    if [ -n "$osd_owner" ]; then
         need_failed {{ fault("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
     elif [ -z "$osd_cluster" ]; then
         # Without tags, only Ceph knows whether the volume is in use. The name of a DB or WAL volume identifies no OSD.
         if [ "$osd_role" != block ]; then return 0; fi
         if [ -z "$osd_map" ] && has_ceph_monitor; then return 0; fi
         if [ -n "$osd_state" ] && ! is_word new "$osd_state"; then return 0; fi
-        refuse_unfinished_osd "${osd_state%% *}"
+        refuse_unfinished_osd "$known_osd_id"
     elif is_word new "$osd_state" && ! is_osd_formatted; then
-        refuse_unfinished_osd "${osd_state%% *}"
+        refuse_unfinished_osd "$known_osd_id"
     elif is_old_osd; then
         old_osd_repair=$osd_erase$(format_device_cleanup)
         osd_help={{ m("ceph.old_osd_do", disk=v("$ceph_disk"), repair=v("$old_osd_repair")) }}
@@ -87,8 +89,7 @@ is_old_osd() {
     [ "$osd_cluster" != "$(get_ceph_setting fsid)" ] || { [ -n "$osd_map" ] && [ -z "$(get_osd_state)" ]; }
 }
 
-# refuse_unfinished_osd ID: names the repair for a volume that holds no usable OSD. ID is empty if Ceph does not know
-# it.
+# refuse_unfinished_osd ID: names the repair for a volume without a usable OSD. ID is empty if Ceph does not know it.
 refuse_unfinished_osd() {
     # Of an empty volume group, zap leaves the physical volume (ceph_volume/devices/lvm/zap.py, zap_lvm_member).
     osd_repair="${1:+ceph osd purge $1 --yes-i-really-mean-it; }ceph-volume lvm zap --destroy $ceph_disk; $osd_erase"
@@ -118,15 +119,15 @@ get_crypt_mapping() {
     lsblk -n -r -o NAME,TYPE "$osd_path" 2>/dev/null | awk '$2 == "crypt" { print $1 }'
 }
 
-# is_osd_volume_open: returns whether an OSD or another program uses the parsed volume, and sets $osd_mapping.
+# is_osd_volume_open CRYPT-MAPPING|'': returns whether an OSD or another program uses the parsed volume.
 is_osd_volume_open() {
-    osd_mapping=$(get_crypt_mapping)
-    if [ -n "$osd_mapping" ]; then is_disk_claimed "/dev/mapper/$osd_mapping"; else is_disk_claimed "$osd_path"; fi
+    if [ -n "$1" ]; then is_disk_claimed "/dev/mapper/$1"; else is_disk_claimed "$osd_path"; fi
 }
 
 # advise_on_osd ADVICE: prints the advice to erase $ceph_disk, unless the parsed volume is open or is not its only user.
 advise_on_osd() {
-    if is_osd_volume_open; then
+    osd_mapping=$(get_crypt_mapping)
+    if is_osd_volume_open "$osd_mapping"; then
         printf '%s\n' {{ m("disks.in_use_do", disk=v("$ceph_disk"), users=v("$osd_path")) }}
     else
         # zap closes the mapping (ceph_volume/devices/lvm/zap.py, unmount_lv).
@@ -134,18 +135,17 @@ advise_on_osd() {
     fi
 }
 
-# is_osd_of_other_node: returns whether another node has last run the parsed volume's OSD, and sets $osd_owner. For an
+# read_other_osd_owner: sets $osd_owner to the node that last ran the parsed volume's OSD, if it is another one. For an
 # OSD that Ceph has no record of, the node that created the volume counts (OSD::_collect_metadata; lv_host in lvs(8)).
-is_osd_of_other_node() {
+read_other_osd_owner() {
     osd_owner=''
     if [ -n "$osd_id" ] && [ -n "$(get_osd_state)" ]; then
         read_ceph_daemons
         osd_owner=$(printf '%s\n' "$ceph_daemons" | awk -v id="$osd_id" '$1 == "osd" && $3 == id { print $2 }')
     elif [ -n "$osd_id" ] && works systemctl is-active "ceph-osd@$osd_id"; then
-        return 1
+        return 0
     fi
     osd_owner=$(printf '%s\n' "${osd_owner:-$(lvs --noheadings -o lv_host "$osd_path" 2>/dev/null)}" | find_other_node)
-    [ -n "$osd_owner" ]
 }
 
 # list_osd_volumes: prints the records of list_ceph_volumes for $ceph_disk.
@@ -161,18 +161,15 @@ list_osd_volumes() {
 list_ceph_volumes() {
     lvs --noheadings --separator ';' -o devices,lv_name,lv_path,lv_tags 2>/dev/null |
         awk -F ';' -v OFS=: -v device="$(readlink -f "$1" || printf %s "$1")(" '
-            function get_tag(name) {
-                if (!match(tags, "ceph[.]" name "=[^,]*")) return ""
-                return substr(tags, RSTART + length(name) + 6, RLENGTH - length(name) - 6)
+            function get_tag(name,    skipped) {
+                skipped = length("ceph." name "=")
+                return match(tags, "ceph[.]" name "=[^,]*") ? substr(tags, RSTART + skipped, RLENGTH - skipped) : ""
             }
-            { devices = $1; volume = $2; path = $3; tags = $4 }
+            { devices = $1; volume = $2; path = $3; tags = $4; fsid = get_tag("cluster_fsid"); is_tagged = fsid ~ /-/ }
             !index(devices, device) || seen[path]++ { next }
-            get_tag("cluster_fsid") ~ /-/ {
-                print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), get_tag("cluster_fsid"), path
-                next
-            }
+            is_tagged { print get_tag("type"), get_tag("osd_id"), get_tag("osd_fsid"), fsid, path; next }
             volume ~ /^osd-(db|wal)-/ { print (volume ~ /^osd-db/ ? "db" : "wal"), "", "", "", path }
-            sub(/^osd-block-/, "", volume) { print "block", "", volume, "", path }'
+            volume ~ /^osd-block-/ { uuid = volume; sub(/^osd-block-/, "", uuid); print "block", "", uuid, "", path }'
 }
 
 # parse_osd_volume LINE: sets $osd_role, $osd_id, $osd_uuid, $osd_cluster and $osd_path from a line of list_osd_volumes.
@@ -197,8 +194,7 @@ has_unused_ceph_group() {
     pvs --noheadings -o vg_name,lv_count "$ceph_disk" 2>/dev/null | grep -q -E -e '^ *ceph-[0-9a-f-]{36} +0 *$'
 }
 
-# has_ceph_partition: returns whether $ceph_disk has a partition of the older ceph-disk, on a node that is part of a
-# Ceph.
+# has_ceph_partition: returns whether $ceph_disk has a partition of the older ceph-disk, on a node with Ceph.
 has_ceph_partition() {
     has_ceph && lsblk -n -l -o PARTLABEL "$ceph_disk" 2>/dev/null | grep -q -e 'ceph data'
 }
@@ -224,8 +220,11 @@ want_osd_running() {
         if [ "$call" = apply ] && ! read_ceph_daemons; then
             failed {{ fault("ceph.silent") }} help {{ m("ceph.silent_do") }}
             return 0
-        elif [ "$call" = apply ] && is_osd_of_other_node; then
-            stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
+        elif [ "$call" = apply ]; then
+            read_other_osd_owner
+            if [ -n "$osd_owner" ]; then
+                stop {{ m("ceph.other_node", disk=v("$ceph_disk"), node=v("$osd_owner")) }} {{ m("ceph.other_node_do", node=v("$osd_owner")) }}
+            fi
         fi
         differs {{ fault("ceph.osd_stopped", id=v("$osd_id"), disk=v("$ceph_disk")) }} \
             "$osd_name" {{ m("ceph.osd_start") }} '' start_osd "$osd_name"

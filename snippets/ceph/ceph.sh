@@ -142,12 +142,11 @@ has_ceph_pool() {
 # get_pool_setting NAME type|size|min_size|rule|autoscale|application: prints that field of the pool in $osd_map, if
 # the pool has it.
 get_pool_setting() {
-    # A record is "pool ID TYPE SIZE MIN-SIZE RULE AUTOSCALE APPLICATION OPTIONS NAME". The name may have spaces.
+    # The name follows these columns, and may have spaces.
     printf '%s\n' "$osd_map" | pool=$1 awk -v key="$2" '
-        $1 == "pool" && substr($0, length($1 $2 $3 $4 $5 $6 $7 $8 $9) + 10) == ENVIRON["pool"] "" {
-            for (i = split("- - type size min_size rule autoscale application", keys, " "); i > 2; i--)
-                if (keys[i] == key && $i != "-") print $i
-        }'
+        BEGIN { count = split("record id type size min_size rule autoscale application options", columns, " ") }
+        { name = $0; for (i = 1; i <= count; i++) { field[columns[i]] = $i; sub(/^[^ ]* ?/, "", name) } }
+        field["record"] == "pool" && name == ENVIRON["pool"] "" && field[key] != "-" { print field[key] }'
 }
 
 # read_osd_map: sets $osd_map to the records of list_osd_map. It fails, and leaves it empty, if Ceph does not answer.

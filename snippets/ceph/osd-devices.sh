@@ -77,7 +77,8 @@ has_osd_device() {
 # need_current_device_volume: requires that the parsed DB or WAL volume belongs to an OSD of this node and this Ceph.
 # Otherwise it names the command that removes this one volume, and fails.
 need_current_device_volume() {
-    if is_osd_of_other_node; then
+    read_other_osd_owner
+    if [ -n "$osd_owner" ]; then
         need_failed {{ fault("ceph.other_node", disk=v("$osd_device"), node=v("$osd_owner")) }} \
             {{ m("ceph.device_of_other_node_do", node=v("$osd_owner")) }}
         return 1
@@ -105,7 +106,7 @@ need_current_device_volume() {
 
 # advise_on_device_volume ADVICE: prints the advice to remove the parsed volume, unless it is in use.
 advise_on_device_volume() {
-    if is_osd_volume_open; then
+    if is_osd_volume_open "$(get_crypt_mapping)"; then
         printf '%s\n' {{ m("disks.in_use_do", disk=v("$osd_device"), users=v("$osd_path")) }}
     else
         printf '%s\n' "$1"

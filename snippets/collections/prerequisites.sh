@@ -4,10 +4,9 @@
 # $makes is set on the node that applies it. $described collects the step's objects, including those that wait.
 # CHAPTER prerequisites {{ digest }}
 {!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "value_of OBJECT
-    KEY" reads an option into $value; the key "type" tests whether the object exists. "conditionally" only adds a
-    possible change to a plan. leave_to_people reports a manual task with the finding $actual; its last argument is
-    a test, so "false" always reports. #!}
+    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "conditionally" only
+    adds a possible change to a plan. leave_to_people reports a manual task with the finding $actual; its last
+    argument is a test, so "false" always reports. #!}
 
 # need_there WHAT...: requires that these nodes, directories or objects exist. It applies once there is a cluster;
 # verify reports them through want_after.
@@ -25,34 +24,38 @@ prerequisite_exists() {
         guest/*) [ -n "$(find_guest_node "${1#*/}")" ] ;;
         node/*) look_member && is_word "${1#*/}" "$member_nodes" ;;
         /*) [ -d "$1" ] ;;
-        *) value_of "$1" type ;;
+        *) object_exists "$1" ;;
     esac
 }
 
+# object_exists OBJECT: returns whether the cluster's configuration has it. Every object has a type.
+object_exists() {
+    value_of "$1" type
+}
+
 # want_after "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the object exists, once its prerequisites do.
-# Before that, Proxmox VE would reject it.
 want_after() {
-    after_missing=''
+    after_missing='' is_node_missing=''
     for prerequisite in $1; do
         if [ "$phase" != want ] || prerequisite_exists "$prerequisite"; then continue; fi
         after_missing="$after_missing $prerequisite"
+        case $prerequisite in node/*) is_node_missing=yes ;; esac
     done
     shift
     # An existing object is compared although a guest is gone. But it cannot be changed to name a node that has yet to
     # join (assert_valid_nodes_param in PVE::API2::HA::Rules).
     if [ -z "$after_missing" ]; then
         want_after_ha_groups "$@"
-    elif ! value_of "$1" type; then
+    elif ! object_exists "$1"; then
         defer_thing {{ m("thing.after", what=v("${after_missing# }")) }} "$@"
-    elif [ "${after_missing#* node/}" != "$after_missing" ]; then # a node is missing
+    elif [ -n "$is_node_missing" ]; then
         defer_thing {{ m("thing.change_after", what=v("${after_missing# }")) }} "$@"
     else
         want_thing "$@"
     fi
 }
 
-# defer_thing REASON OBJECT CREATE CHANGE WORD...: skips an object, but adds it to a plan: its prerequisite may exist by
-# the time of the apply.
+# defer_thing REASON OBJECT CREATE CHANGE WORD...: skips an object, but plans it, since apply may find its prerequisite.
 defer_thing() {
     in_its_cluster "$2" || return 0
     described="$described$2 "
@@ -65,7 +68,8 @@ defer_thing() {
 # the HA groups, because no rule can be created or changed before (PVE::API2::HA::Rules). The HA manager tries that once
 # a minute, and needs version 9 on all nodes (try_persistent_group_migration in PVE::HA::Manager).
 want_after_ha_groups() {
-    if [ "$phase" = need ] || [ "${1%%.cfg/*}" != ha/rules ] || are_ha_groups_converted; then
+    waiting_object=$1 object_kind=${1%%.cfg/*}
+    if [ "$phase" = need ] || [ "$object_kind" != ha/rules ] || are_ha_groups_converted; then
         want_thing "$@"
         return 0
     fi
@@ -77,12 +81,11 @@ want_after_ha_groups() {
             return 0
         fi
     fi
-    described="$described$1 "
-    if in_its_cluster "$1" && ! defer_for_upgrade "$1"; then
-        actual=$1
-        leave_to_people {{ check("ha.groups") }} {{ m("ha.groups_todo") }} {{ m("ha.groups_do") }} false
-        conditionally want_thing "$@"
-    fi
+    described="$described$waiting_object "
+    if ! in_its_cluster "$waiting_object" || defer_for_upgrade "$waiting_object"; then return 0; fi
+    actual=$waiting_object
+    leave_to_people {{ check("ha.groups") }} {{ m("ha.groups_todo") }} {{ m("ha.groups_do") }} false
+    conditionally want_thing "$@"
 }
 
 # are_ha_groups_converted: returns whether no HA group is left (have_groups_been_migrated in PVE::HA::Config).
@@ -90,10 +93,9 @@ are_ha_groups_converted() {
     [ ! -s /etc/pve/ha/groups.cfg ] || [ -z "$(cluster_values ha/groups.cfg)" ]
 }
 
-# need_server OBJECT ADDRESS PORT: requires that the object's server accepts connections. Proxmox VE does not create the
-# object otherwise.
+# need_server OBJECT ADDRESS PORT: requires that a new object's server accepts connections, as Proxmox VE does.
 need_server() {
-    if [ "$phase" = want ] || [ -z "$makes" ] || value_of "$1" type; then return 0; fi
+    if [ "$phase" = want ] || [ -z "$makes" ] || object_exists "$1"; then return 0; fi
     need {{ check("thing.server", thing=v("$1"), server=v("$2"), port=v("$3")) }} {{ m("thing.server_do") }} answers_on "$2" "$3"
 }
 

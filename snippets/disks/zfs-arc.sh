@@ -24,7 +24,7 @@ want_zfs_arc_max() {
     # With the root file system on ZFS, the initramfs loads the module, and has its own copy of the file.
     if ! grep -q -e '^[^ ]* / zfs ' /proc/self/mounts; then return 0; fi
     if [ "$(cat "$(existing "$arc_file")" && printf x)" != "$arc_content" ] || is_initramfs_older "$arc_file"; then
-        may_update_boot_files initramfs || return 0
+        check_boot_update initramfs || return 0
         arc_command=$(get_initramfs_command)
         # shellcheck disable=SC2086 # split into words
         differs {{ fault("disks.old_initramfs") }} \

@@ -27,13 +27,11 @@ list_serving_blockers() {
     denied_clients=$(list_denied_time_clients "$time_clients")
     is_listening=$(listens_for_time_clients && echo 1)
     printf '%s\n' "$chrony_directives" | awk -v denied="$denied_clients" -v is_listening="$is_listening" '
-        $3 != "site" { next }
-        { directive = $4; address = $5; sub(/\/(32|128)$/, "", address) }
+        { place = $1 ":" $2; author = $3; directive = $4; address = argument = $5; sub(/\/(32|128)$/, "", address) }
+        author != "site" { next }
         directive == "deny" && denied != "" && (address == "all" || index(" " denied, " " address " ")) { report() }
-        !is_listening && (directive == "port" && $5 != 123 || directive ~ /^bind(address|device)$/) { report() }
-        function report() {
-            print $1 ":" $2 ": " $4 " " $5 (NF > 5 ? " " $6 : "")
-        }'
+        !is_listening && (directive == "port" && argument != 123 || directive ~ /^bind(address|device)$/) { report() }
+        function report() { print place ": " directive " " argument (NF > 5 ? " " $6 : "") }'
 }
 
 # list_denied_time_clients ADDRESSES: prints those that chronyd does not answer, each followed by a space.

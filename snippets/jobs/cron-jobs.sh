@@ -16,7 +16,7 @@ want_nameless_job() {
     if [ "$phase" = need ] || ! in_its_cluster "job/$1"; then return 0; fi
     job=job/$1 thing_create='pvesh create /cluster/backup' thing_change=''
     shift
-    if has_job_line "$@"; then
+    if claim_job_line "$@"; then
         same "$job"
     elif spoils_job "$@"; then
         point 'not ok' "$job" {{ m("job.spoilt") }}
@@ -24,14 +24,13 @@ want_nameless_job() {
         # The last line examined was past the end of the file, so the job will be created.
         thing=$job
         make_thing || return 0
-        has_job_line "$@"
+        claim_job_line "$@"
         thing=$job report_outcome test -z "$thing_differs"
     fi
 }
 
-# has_job_line WORD...: finds a job with these options that no other described job has matched, and adds its number to
-# $job_lines.
-has_job_line() {
+# claim_job_line WORD...: adds the number of an unclaimed job with these options to $job_lines; fails if there is none.
+claim_job_line() {
     job_number=0
     while true; do
         job_number=$((job_number + 1))

@@ -13,7 +13,7 @@ want_kernel_pin() {
         warn_of_enabled_features "$1"
         want_entry {{ m("pin.kernel", release=v("$1")) }} "$kernel_pin_entry" "$1"
         await_kernel "$1"
-    elif may_update_boot_files boot-entries; then
+    elif check_boot_update boot-entries; then
         warn_of_enabled_features "$1"
         differs {{ fault("pin.differs", release=v("$1")) }} {{ m("pin.subject") }} {{ m("pin.set", release=v("$1")) }} '' \
             set_kernel_pin "$1"

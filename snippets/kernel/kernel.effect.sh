@@ -113,10 +113,10 @@ find_overriding_source() {
             gsub(/-/, "_", word)
             return word
         }
-        get_name($2) == module && get_name($3) == get_name(ENVIRON["option"]) {
-            start = length(get_name($3)) + 1
-            source = substr($3, start) == substr(ENVIRON["option"], start) ? "" : $1
-        }
+        function get_value(word) { return substr(word, length(get_name(word)) + 1) }
+        { origin = $1; line_module = get_name($2); option = $3; wanted = ENVIRON["option"] }
+        line_module != module || get_name(option) != get_name(wanted) { next }
+        { source = get_value(option) == get_value(wanted) ? "" : origin }
         END { if (source != "" && source != "/etc/modprobe.d/zz-pvegen.conf") print source }'
 }
 

@@ -238,11 +238,11 @@ list_membership_facts() {
     printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
         $1 == "members" {
             for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
                 $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
+                kind = $1; name = $2 ""; if (kind == "cluster") quorate = $3; else online = $4
+                if (kind == "cluster" && name == cluster) printf "same-cluster %s", (quorate == 1 ? "quorum " : "")
+                if (kind == "node" && name == node) printf "listed %s", (online == 1 ? "listed-online " : "")
+                if (kind == "node" && online == 0) printf "offline-member "
             }
         }'
 }

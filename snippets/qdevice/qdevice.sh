@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # The QDevice: an external host that adds a vote. pvecm sets it up on all nodes at once.
-# $device is its described address, and $device_now the one in corosync.conf. The node $device_maker runs the setup.
+# $device is its described address, and $corosync_qdevice the present one. The node $device_maker runs the setup.
 # CHAPTER qdevice {{ digest }}
 {!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
     then "want". "conditionally" only adds a change to a plan, as one that may become necessary. "point ok" reports
@@ -31,8 +31,8 @@ want_device() {
         return 0
     elif has_qdevice; then
         same {{ m("qdevice.described", address=v("$device")) }}
-    elif [ -n "$device_now" ]; then
-        report_qdevice_task {{ m("qdevice.other", there=v("$device_now")) }}
+    elif [ -n "$corosync_qdevice" ]; then
+        report_qdevice_task {{ m("qdevice.other", there=v("$corosync_qdevice")) }}
     elif [ "$call" != verify ] && [ "$node" != "$device_maker" ]; then
         point ok {{ m("qdevice.described", address=v("$device")) }} {{ m("qdevice.of_other", node=v("$device_maker")) }}
     elif [ -n "$(list_own_quorum_conflicts qdevice)" ]; then
@@ -76,11 +76,10 @@ report_qdevice_task() {
     leave_to_people {{ check("qdevice.described", address=v("$device")) }} "$1" "$1" false
 }
 
-# has_qdevice: returns whether the cluster uses the described QDevice, and sets $device_now to its current one.
+# has_qdevice: returns whether the cluster uses the described QDevice.
 has_qdevice() {
     look_member
-    device_now=$corosync_qdevice
-    [ "$device_now" = "$device" ]
+    [ "$corosync_qdevice" = "$device" ]
 }
 
 # has_qdevice_vote: returns whether this node is connected to the QDevice ("A", alive) and gets its vote.

@@ -53,8 +53,9 @@ list_storage_volumes() {
     if [ -z "$storage_volumes" ]; then return 0; fi
     { cluster_values storage; printf '%s\n' "$storage_volumes"; } | awk -v id="$changed_storage" '
         $1 ~ /^storage\// { if ($2 == "base" && index($3, id ":") == 1) is_built_on_it[substr($1, 9)]; next }
-        split($6, part, ":") < 2 || $4 != "-" && part[2] ~ /^(iso|snippets)\// { next }
-        part[1] == id || part[1] in is_built_on_it'
+        { is_snapshot = $4 != "-"; is_volume = split($6, part, ":") >= 2; storage = part[1]; name = part[2] }
+        !is_volume || is_snapshot && name ~ /^(iso|snippets)\// { next }
+        storage == id || storage in is_built_on_it'
 }
 
 # select_cut_volumes KEY OLD NEW <RECORDS: prints the records of the volumes that may become unreachable by this change.
@@ -118,6 +119,7 @@ have_common_monitor() {
 
 # summarize_volumes <RECORDS: prints up to five volumes with their guests, on one line.
 summarize_volumes() {
-    awk '!seen[$6]++ && ++count <= 5 { names = names ", " $6 " (" ($2 == "lxc" ? "CT " : "VM ") $3 ", " $1 ")" }
+    awk '{ node = $1; guest = ($2 == "lxc" ? "CT " : "VM ") $3; volume = $6 }
+        !seen[volume]++ && ++count <= 5 { names = names ", " volume " (" guest ", " node ")" }
         END { if (count) print substr(names, 3) (count > 5 ? " (+" count - 5 ")" : "") }'
 }

@@ -21,7 +21,7 @@ TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS / "mocks" / "pve" / "usr" / "lib" / "standin"))
 
 FUNCTIONS = (
-    "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "read_assigned_roles", "is_word", "has_job_line",
+    "list_cron_jobs", "cluster_values", "value_of", "thing_is", "has_assigned_role", "read_assigned_roles", "is_word", "claim_job_line",
     "list_present_values", "list_default_values", "print_object_values", "set_object_file", "is_making_plan",
 )  # fmt: skip
 

@@ -85,5 +85,5 @@ def test_an_existing_pool_is_not_created_again(tmp_path: Path) -> None:
 
 
 def test_the_osd_of_another_node_is_refused(tmp_path: Path) -> None:
-    shared_disk = "get_osd_state() { :; }; is_osd_of_other_node() { :; }"
+    shared_disk = "get_osd_state() { :; }; read_other_osd_owner() { osd_owner=pve2; }"
     assert apply_pool(tmp_path, "need_usable_volume", shared_disk) == "ceph.other_node"

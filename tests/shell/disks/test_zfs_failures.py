@@ -125,7 +125,7 @@ set_arc() { printf 'c_min 4 %s\nc_max 4 %s\nmemory_all_bytes 4 %s\n' "$1" "$2" "
 set_arc 100 400 1000
 effect='set_arc 100 400 1000'
 sh() { take_effect sh; }
-may_update_boot_files() { responds boot_guard; }
+check_boot_update() { responds boot_guard; }
 get_initramfs_command() { echo true initramfs; }
 """
 SET_MAXIMUM = "sh -c echo 400 >/sys/module/zfs/parameters/zfs_arc_max"

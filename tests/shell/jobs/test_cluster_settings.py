@@ -78,11 +78,11 @@ def test_vzdump_cron_jobs_are_matched_regardless_of_option_order(tmp_path: Path)
         other = shlex.join(words).replace("07:05", "07:06")
         lines += [
             pve_values.format_folder_assignment(folder),
-            f"job_lines=; has_job_line {shlex.join(words)} || echo {number}: $thing_lacks",
+            f"job_lines=; claim_job_line {shlex.join(words)} || echo {number}: $thing_lacks",
         ]
-        lines += [f"job_lines=; has_job_line {other} && echo {number}: another line is taken for it"]
+        lines += [f"job_lines=; claim_job_line {other} && echo {number}: another line is taken for it"]
         # Two identical jobs need two lines.
-        lines += [f"job_lines=1; has_job_line {shlex.join(words)} && echo {number}: one line is taken for two"]
+        lines += [f"job_lines=1; claim_job_line {shlex.join(words)} && echo {number}: one line is taken for two"]
     assert pve_values.run_shell(shell, lines) == []
 
 

@@ -24,7 +24,7 @@ uname() {{ echo {RUNNING}; }}
 findmnt() {{ :; }}
 proxmox_boot_tool() {{ echo 'kernel pin'; }}
 list_present_entries() {{ :; }}
-may_update_boot_files() {{ :; }}
+check_boot_update() {{ :; }}
 point() {{ :; }}
 need_failed() {{ echo "$2"; }}
 leave_to_people() {{ echo "$2"; }}

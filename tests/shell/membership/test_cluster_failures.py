@@ -18,9 +18,9 @@ def shell(tmp_path: Path) -> ShellRunner:
 
 
 def test_a_cluster_is_created_only_if_no_other_node_has_it(shell: ShellRunner) -> None:
-    setup = succeeding("before_pvecm", "pmxcfs_is_up") + printing("get_remote_cluster_state", "out")
+    setup = succeeding("before_pvecm", "pmxcfs_is_up") + printing("get_remote_cluster_state", "outsider")
     setup += f"run_output=''; run_pvecm() {{ trace run_pvecm; {MEMBER} }}"
-    exists, silent = printing("get_remote_cluster_state", "in"), printing("get_remote_cluster_state", "silent")
+    exists, silent = printing("get_remote_cluster_state", "member"), printing("get_remote_cluster_state", "unknown")
     table = {
         "": Outcome(0, "run_pvecm"),
         MEMBER: Outcome(),
@@ -41,13 +41,13 @@ def test_the_login_or_else_the_certificate_shows_whether_a_node_is_a_member(shel
     shell.mock("openssl", 'case $* in *-subject_hash*) echo own ;; *-issuer*) echo "$issuer" ;; esac')
     setup = "export issuer=''; unit_active=active\n" + succeeding("look_at_unit") + failing("ssh_to")
     states = {
-        printing("ssh_to", "cluster_name: small"): "in",
-        printing("ssh_to", "cluster_name: other"): "out",
-        "issuer='issuer=PVE Cluster Manager CA serial=01 other'": "out",
-        "issuer='issuer=PVE Cluster Manager CA serial=02 other'": "in",
-        "issuer='issuer=PVE Cluster Manager CA serial=02 own'": "silent",
-        "issuer=issuer=ACME": "silent",
-        "issuer=issuer=ACME certified_joiners=pve2": "in",
+        printing("ssh_to", "cluster_name: small"): "member",
+        printing("ssh_to", "cluster_name: other"): "outsider",
+        "issuer='issuer=PVE Cluster Manager CA serial=01 other'": "outsider",
+        "issuer='issuer=PVE Cluster Manager CA serial=02 other'": "member",
+        "issuer='issuer=PVE Cluster Manager CA serial=02 own'": "unknown",
+        "issuer=issuer=ACME": "unknown",
+        "issuer=issuer=ACME certified_joiners=pve2": "member",
     }
     table = {situation: Outcome(0, "", f"{state}\n") for situation, state in states.items()}
     assert_node_outcomes(shell, "get_remote_cluster_state 10.0.0.2 pve2", table, setup=setup)

@@ -7,7 +7,7 @@ from helpers.runtime_support import read_chapters, run_runtime
 
 
 @pytest.mark.not_quick
-@pytest.mark.parametrize(("own_pveproxy", "state"), [("active", "silent"), ("inactive", "down")])
+@pytest.mark.parametrize(("own_pveproxy", "state"), [("active", "unknown"), ("inactive", "down")])
 def test_a_closed_api_port_may_hide_a_member_if_new_nodes_run_pveproxy(own_pveproxy: str, state: str) -> None:
     commands = f"""{read_chapters("creating")}
 ssh_to() {{ echo 'Permission denied'; false; }}
