@@ -48,7 +48,7 @@ def explain_key(stated: str) -> int:
     matches = [name] if name in topics else [dotted for dotted in topics if dotted.endswith(f".{name}")]
     if not matches:
         table_docs = {table: (doc,) for table, (_, _, doc) in headers.items() if table}
-        key_docs = {dotted: (topic.key.doc, topic.key.lands) for dotted, topic in topics.items()}
+        key_docs = {dotted: (topic.key.doc, topic.key.applied_to) for dotted, topic in topics.items()}
         return _report_unknown_toml_key(stated, name, {**table_docs, **key_docs})
 
     lines = []
@@ -106,7 +106,7 @@ def _format_toml_key_help(name: str, header: str, key: Key) -> list[str]:
         lines += _wrap_paragraph(f"{_format(part)}: {text}", further="      ")
     # The example is not wrapped, so that it can be copied.
     lines.append(f"  {_format('example')}: {name} = {key.example}")
-    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.lands}", further="      "), ""]
+    return [*lines, *_wrap_paragraph(f"{_format('lands')}: {key.applied_to}", further="      "), ""]
 
 
 def _wrap_paragraph(text: str, *, further: str = "  ") -> list[str]:

@@ -19,7 +19,7 @@ class Key(NamedTuple):
     - `kind`: its value type: a Kind, ListOf, MapOf or subclass of Table. With `many`, an array of such tables.
     - `default`: the value if the key is omitted, or REQUIRED.
     - `doc`: the key's text in the reference manual.
-    - `lands`: the file or command on the node in which the value ends up, declared as `applied_to`.
+    - `applied_to`: the file or command on the node in which the value ends up.
     - `example`: an example value in TOML syntax.
     - `derived`: for the reference manual, what happens if the key is omitted and has no default value.
     - `is_unmanaged_if_omitted`: whether omitting the key leaves the node's current setting unchanged.
@@ -29,7 +29,7 @@ class Key(NamedTuple):
     kind: Kind | ListOf | MapOf | type
     default: Any
     doc: str
-    lands: str
+    applied_to: str
     example: str
     derived: str = ""
     many: bool = False
@@ -77,9 +77,9 @@ class Table:
             return
 
         for name, key in cls.KEYS.items():
-            names_another_file = key.lands.startswith("`/")
+            names_another_file = key.applied_to.startswith("`/")
             if not names_another_file:
-                cls.KEYS[name] = key._replace(lands=cls.FILE + (key.lands or f"`{name}`"))
+                cls.KEYS[name] = key._replace(applied_to=cls.FILE + (key.applied_to or f"`{name}`"))
 
     def __init__(self, **values: Any) -> None:
         for name, key in self.KEYS.items():
@@ -148,9 +148,9 @@ def declare_optional_key(
 
 def declare_table(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds a table."""
-    return Key(kind, REQUIRED if required else None, doc, lands="", example="")
+    return Key(kind, REQUIRED if required else None, doc, applied_to="", example="")
 
 
 def declare_table_array(kind: type[Table], doc: str, *, required: bool = False) -> Any:
     """Declare a key that holds an array of tables."""
-    return Key(kind, REQUIRED if required else (), doc, lands="", example="", many=True)
+    return Key(kind, REQUIRED if required else (), doc, applied_to="", example="", many=True)

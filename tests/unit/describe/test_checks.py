@@ -238,7 +238,7 @@ def test_every_key_has_a_valid_example_and_documentation(table: str, name: str, 
     converter.convert_value_of_key(key, (name,), value)
     assert converter.diagnostics == []
     assert key.doc.endswith(".")
-    assert key.lands
+    assert key.applied_to
 
 
 def test_schema_has_every_key() -> None:
