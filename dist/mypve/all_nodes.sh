@@ -368,7 +368,7 @@ find_members() {
     fi
     running_cluster=$(printf '%s\n' "$member_records" | awk '$1 == "cluster" { print $2 }')
     # After a boot, pmxcfs names no cluster until it has connected to corosync.
-    if [ -n "$is_cluster" ] && [ -z "$running_cluster" ] && is_update_unfinished; then
+    if [ -n "$is_cluster" ] && [ -z "$running_cluster" ] && [ -e /etc/pve/corosync.conf ]; then
         refuse "pve-cluster on $here has not connected to corosync. Try again in a minute." \
             'If that does not help, see: journalctl -b -u pve-cluster -u corosync'
     elif [ -n "$is_cluster" ] && [ "$running_cluster" != "$cluster" ]; then
@@ -684,8 +684,8 @@ apply_and_verify() {
     record_bundle_date
     apply_plans
     # A secret can release other changes, and a removal can wait for another one. So up to two rounds follow.
-    for _ in 2 3; do
-        offer_secrets "$driven_nodes" true || can_remove_more || break
+    for _ in second third; do
+        if ! offer_secrets "$driven_nodes" && ! can_remove_more; then break; fi
         apply_further_changes || break
     done
     close_admissions
@@ -696,13 +696,17 @@ apply_and_verify() {
 close_admissions() {
     if [ -n "$only" ] || [ "$described_members" != "$described_nodes" ]; then return 0; fi
     for admitting_node in $applied_nodes; do
-        on_node "$admitting_node" test -e /run/pvegen/close </dev/null >/dev/null 2>&1 || continue
+        has_open_admission "$admitting_node" || continue
         closing_output=$(on_node "$admitting_node" sh "$run_folder/$admitting_node.sh" close </dev/null 2>&1) ||
             fail_on_node "$admitting_node" "$closing_output"
         print_wrapped "$admitting_node: $closing_output"
         # sshd was restarted, and may not listen yet.
         on_node "$admitting_node" true </dev/null >/dev/null 2>&1 || sleep 3
     done
+}
+
+has_open_admission() {
+    on_node "$1" test -e /run/pvegen/close </dev/null >/dev/null 2>&1
 }
 
 # apply_further_changes: plans and applies again. Fails if there is nothing to apply.
@@ -779,7 +783,7 @@ list_plan_notices() {
     fi
     if [ -z "$reviewed_report" ]; then return 0; fi
     for reviewed_node in $driven_nodes; do
-        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan"
+        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan" # its last line
     done
 }
 
@@ -795,7 +799,7 @@ store_approved_plans() {
 # recheck_plans NODES: ends the run if one of them has changed since its plan was made.
 recheck_plans() {
     run_in_parallel recheck_plan "$1"
-    stale_nodes=$(list_nodes_without_status '0 2' "$1")
+    stale_nodes=$(list_nodes_without_status '0 2' "$1") # as in has_finished
     if [ -z "$stale_nodes" ]; then return 0; fi
     print_findings "$stale_nodes"
     planning_command=$(format_same_command)
@@ -884,12 +888,15 @@ expose_node() {
 # pause_for_login NODE REPAIR [COMMAND]: lets the administrator test the first node that a round of plans, or a secret,
 # has exposed, while the others lack that change.
 pause_for_login() {
-    if [ -n "$has_paused" ] || [ "$1" = "${driven_nodes##* }" ]; then return 0; fi
+    changed_node=$1 repair_advice=$2 repair_command=${3:-}
+    last_driven_node=${driven_nodes##* }
+    if [ -n "$has_paused" ] || [ "$changed_node" = "$last_driven_node" ]; then return 0; fi
     if [ -n "$yes" ] || ! has_terminal; then return 0; fi
     has_paused=yes
-    print_wrapped "Access to $1 from outside is untested. Try a new SSH login and the web interface now."
+    print_wrapped "Access to $changed_node from outside is untested. Try a new SSH login and the web interface now."
     ask_yes 'Continue with the other nodes? Type yes:' ||
-        finish 4 "Stopped after $1. $2" ${3:+"  $3"} 'To continue, run:' "  $(format_same_command)"
+        finish 4 "Stopped after $changed_node. $repair_advice" ${repair_command:+"  $repair_command"} \
+            'To continue, run:' "  $(format_same_command)"
 }
 
 describe_progress() {
@@ -902,13 +909,13 @@ describe_progress() {
 
 offered_secrets='' # a run asks for each secret only once
 
-# offer_secrets NODES FILTER: asks for the secrets that these nodes lack, and for whose names the command FILTER
+# offer_secrets NODES [FILTER]: asks for the secrets that these nodes lack, and for whose names the command FILTER
 # succeeds. Returns whether any was set.
 offer_secrets() {
     has_terminal || return 1
     has_new_secret=''
     for missing_secret in $(with_results receipt "$1" list_missing_secrets); do
-        if is_word "$missing_secret" "$offered_secrets" || ! "$2" "$missing_secret"; then continue; fi
+        if is_word "$missing_secret" "$offered_secrets" || ! "${2:-true}" "$missing_secret"; then continue; fi
         if [ -z "$offered_secrets" ]; then print_wrapped '' 'Some secrets are missing. At a prompt, Enter skips the secret.'; fi
         offered_secrets="$offered_secrets $missing_secret"
         lacking_nodes=$(list_nodes_with_line "$1" -x -F -e "secret $missing_secret")

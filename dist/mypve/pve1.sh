@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2c1a8ab2842e434124ca13dab2b0ada4abd9cd0116a2421ec916341a2e4901ea'
+digest='2868b26d959284eeb84002610002228fc0a9aa19750cd33641a9c63dc5ecbe89'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -904,7 +904,7 @@ need_commands() {
 
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating cf5de63d5318a01dbaf81ab6932bf1bd11b06d8a537885e2c96aac9701b3546c
+# CHAPTER creating 18f0c0cbb35aa9a16652f5c328d5c9655fee89a128d839721c44d855dee839c6
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -941,30 +941,30 @@ ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     other_states=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
+            asked_name=${other%%=*} asked_address=${other#*=}
+            printf '%s %s\n' "$(get_remote_cluster_state "$asked_address" "$asked_name")" "$asked_name" &
         done
         wait
     )
-    others_in=$(printf '%s\n' "$other_states" | sed -n 's/^in //p' | paste -s -d ' ' -)
-    others_silent=$(printf '%s\n' "$other_states" | sed -n 's/^silent //p' | paste -s -d ' ' -)
-    if [ -n "$others_in" ]; then
-        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
-    # pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$others_silent" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
-        announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+    found_members=$(printf '%s\n' "$other_states" | sed -n 's/^member //p' | paste -s -d ' ' -)
+    unknown_nodes=$(printf '%s\n' "$other_states" | sed -n 's/^unknown //p' | paste -s -d ' ' -)
+    if [ -n "$found_members" ]; then
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($found_members) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $found_members is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
+    # If $PVEGEN_RUN is set, pvegen has asked the nodes itself, with its own login.
+    elif [ -n "$unknown_nodes" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
+        announce "cannot determine whether these nodes are in a cluster: $unknown_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
-# "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
-# several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
+# get_remote_cluster_state ADDRESS [NAME]: prints member, outsider, down or unknown. If root cannot log in by key, the
+# certificate decides: another CA that has signed several belongs to a cluster, as does a described custom or ACME one.
 get_remote_cluster_state() {
     if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
 $ssh_answer
 END
-        if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
+        if [ "$corosync_cluster" = "$cluster" ]; then echo member; else echo outsider; fi
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
@@ -976,15 +976,15 @@ END
     certificate_facts=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
-    # The text is "issuer=NAME serial=NUMBER ISSUER-HASH " if there is a certificate, and then ssh's error.
-    case $certificate_facts$ssh_answer in
-        *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
+    # The facts are "issuer=NAME serial=NUMBER ISSUER-HASH ", or empty without a certificate.
+    pve_issuer='PVE Cluster Manager CA' first_serial='serial=01 '
+    case $certificate_facts in
+        *"$pve_issuer"*"$first_serial"*) echo outsider ;;
         # A clone has the same CA, but so does a cluster that this node was removed from.
-        *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
-        *'PVE Cluster Manager CA'*) echo in ;;
-        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo in; else echo silent; fi ;;
-        *'connect to host'*) echo down ;;
-        *) echo silent ;;
+        *"$pve_issuer"*" ${own_authority:-none} "*) echo unknown ;;
+        *"$pve_issuer"*) echo member ;;
+        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo member; else echo unknown; fi ;;
+        *) case $ssh_answer in *'connect to host'*) echo down ;; *) echo unknown ;; esac ;;
     esac
 }
 
@@ -3656,7 +3656,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet f9a9765d284ff1b3559cfa3fdeaa893dd37c66f7217f9f041521e550a48b3289
+# RUNTIME 0.13.0 etcnet c8794b0e817cc20933b6c7eafca6549576ff5e9e05a3099c50eadcd90b225d13
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -13578,63 +13578,64 @@ list_connected_networks() {
 new_hosts() {
     if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
     extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
-        -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
-        # By address: ours has the described line, short its short name, and canonical a pattern for its first name.
-        # By name: address has the described address, and is_mapped marks a name that an earlier line gives it to.
-        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
-        # version.
-        function may_stay(name, listed, wanted,    line, word) {
-            if (single != "" && index(name ".", tolower(single) ".") == 1 || listed ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(listed) " ")) return 0
-            if (index(" " future, " " listed "/")) return 1
-            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
-                if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_mapped) || (listed in is_own) || (listed ~ /:/) != (wanted ~ /:/)
+        -v members=" $member_nodes " -v single_address_node="$single_name" -v loopback='^(127[.].*|::1)$' \
+        -v foreign_entries=" ${foreign_hosts:-}" -v future_addresses="${future_addresses:-}" '
+        function is_own_address(ip,    line, word) {
+            if (future_addresses != "") return index(" " future_addresses, " " ip "/")
+            while (("ip -o address show scope global" | getline line) > 0)
+                if (split(line, word, /[ \/]+/)) present_addresses[word[4]]
+            return ip in present_addresses
         }
-        part == "want" && NF {
-            order[++count] = $1
-            ours[$1] = $0 "\n"
-            # If no domain is described, any domain is accepted.
-            canonical[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
-            short[$1] = tolower($3)
-            address[tolower($2)] = address[tolower($3)] = $1
+        function may_keep_extra_address(name, ip,    is_other_ip_version) {
+            if (single_address_node != "" && index(name ".", tolower(single_address_node) ".") == 1) return 0
+            if (ip ~ loopback) return 0
+            if (index(tolower(foreign_entries), " " short_name[described_ip[name]] "=" tolower(ip) " ")) return 0
+            is_other_ip_version = (ip ~ /:/) != (described_ip[name] ~ /:/)
+            return is_own_address(ip) || is_other_ip_version || (name in is_mapped_earlier)
         }
-        part == "want" { next }
-        { sub(/\r$/, "") }
+        function is_described(name, ip) { return (name in described_ip) && described_ip[name] == ip }
+        part == "described" && NF {
+            ip = $1; fqdn = tolower($2); short_name[ip] = tolower($3)
+            block_ips[++count] = described_ip[fqdn] = described_ip[short_name[ip]] = ip
+            block_line[ip] = $0 "\n"
+            accepts_any_domain = $2 ~ /[.]localdomain$/
+            canonical_pattern[ip] = "^ " (accepts_any_domain ? short_name[ip] "[. ]" : fqdn " ")
+        }
+        part == "described" { next }
+        { sub(/\r$/, ""); ip = $1 }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
-            # $extra_hosts have a tab.
+            # A member that is no longer described keeps its entry. Only the lines of $extra_hosts have a tab.
             is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
-            if (is_member_line && !(tolower($3) in address)) member_lines = member_lines $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_mapped[tolower($i)]
+            if (is_member_line && !(tolower($3) in described_ip)) member_lines = member_lines $0 "\n"
+            for (i = 2; i <= NF; i++) if (is_described(tolower($i), ip)) is_mapped_earlier[tolower($i)]
             is_unclosed = $0 != "# END " tag
             next
         }
         # An entry outside our block loses the names that must not have its address.
         NF && !/^[ \t]*#/ {
-            kept_names = ""
+            kept_names = ""; has_lost_names = 0
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
-                wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) kept_names = kept_names " " $i
-                if (wanted == $1) { is_mapped[tolower($i)]; is_outside_block[$1, tolower($i)] }
+                name = tolower($i)
+                if (is_described(name, ip)) is_mapped_earlier[name] = is_outside_block[ip, name] = 1
+                else if ((name in described_ip) && !may_keep_extra_address(name, ip)) { has_lost_names = 1; continue }
+                kept_names = kept_names " " $i
             }
             # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in canonical) && (tolower(kept_names) " ") ~ canonical[$1]) has_canonical_name[$1]
-            has_lost_names = split(kept_names, word, " ") < i - 2
-            if (has_lost_names) $0 = $1 kept_names (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (!seen[ip]++ && (ip in block_line) && (tolower(kept_names) " ") ~ canonical_pattern[ip]) is_canonical[ip]
             if (kept_names == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_after_block = 1
+            trailing_comment = match($0, /[ \t]#.*/) ? substr($0, RSTART) : ""
+            if (has_lost_names) $0 = ip kept_names trailing_comment
+            if (ip !~ loopback) is_after_block = 1
         }
-        { text[is_after_block + 0] = text[is_after_block + 0] $0 "\n" }
+        { if (is_after_block) after_block = after_block $0 "\n"; else before_block = before_block $0 "\n" }
         END {
             if (is_unclosed) exit 1
-            for (ip in has_canonical_name) if ((ip, short[ip]) in is_outside_block) ours[ip] = ""
-            for (i = 1; i <= count; i++) block = block ours[order[i]]
+            for (ip in is_canonical) if ((ip, short_name[ip]) in is_outside_block) block_line[ip] = ""
+            for (i = 1; i <= count; i++) block = block block_line[block_ips[i]]
             block = block member_lines ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
-            printf "%s", text[0] block text[1]
-        }' part=want - part=have "$(existing /etc/hosts)"
+            printf "%s", before_block block after_block
+        }' part=described - part=present "$(existing /etc/hosts)"
 }
 
 # expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='d5d2d8733d6e78dc448c67698fbf72e9b470fe19a3e2130871e4b9df80dacfa9'
+digest='a4e5051f349ff6fd5bcc5b1120c0d93595686e28ebc1e5ea0738913b2b2b9426'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -1901,7 +1901,7 @@ format_pvesm_add() {
 #   storage ID NODES                                a storage of the installer
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 0472de30e117d1c9f23145fe63f40d6c1766f465231be618891eaf279179f340
+# CHAPTER joining 0c39e0757d639380fdb662020345538bcd1e0de2d59a8a1d8506ca2c5e3cdcfc
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -2130,11 +2130,11 @@ list_membership_facts() {
     printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
         $1 == "members" {
             for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
                 $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
+                kind = $1; name = $2 ""; if (kind == "cluster") quorate = $3; else online = $4
+                if (kind == "cluster" && name == cluster) printf "same-cluster %s", (quorate == 1 ? "quorum " : "")
+                if (kind == "node" && name == node) printf "listed %s", (online == 1 ? "listed-online " : "")
+                if (kind == "node" && online == 0) printf "offline-member "
             }
         }'
 }
@@ -4897,7 +4897,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet f9a9765d284ff1b3559cfa3fdeaa893dd37c66f7217f9f041521e550a48b3289
+# RUNTIME 0.13.0 etcnet c8794b0e817cc20933b6c7eafca6549576ff5e9e05a3099c50eadcd90b225d13
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -14819,63 +14819,64 @@ list_connected_networks() {
 new_hosts() {
     if allows_more_addresses "$node"; then single_name=''; else single_name=$node; fi
     extra=${extra_hosts:+$extra_hosts$line_break} awk -v tag="pvegen $cluster: names" \
-        -v members=" $member_nodes " -v single="$single_name" \
-        -v foreign=" ${foreign_hosts:-}" -v future="${future_addresses:-}" '
-        # By address: ours has the described line, short its short name, and canonical a pattern for its first name.
-        # By name: address has the described address, and is_mapped marks a name that an earlier line gives it to.
-        # An additional address may stay if it follows the described one, belongs to this node, or is of the other IP
-        # version.
-        function may_stay(name, listed, wanted,    line, word) {
-            if (single != "" && index(name ".", tolower(single) ".") == 1 || listed ~ /^(127[.].*|::1)$/) return 0
-            if (index(tolower(foreign), " " short[wanted] "=" tolower(listed) " ")) return 0
-            if (index(" " future, " " listed "/")) return 1
-            while (future == "" && ("ip -o address show scope global" | getline line) > 0)
-                if (split(line, word, /[ \/]+/)) is_own[word[4]]
-            return (name in is_mapped) || (listed in is_own) || (listed ~ /:/) != (wanted ~ /:/)
+        -v members=" $member_nodes " -v single_address_node="$single_name" -v loopback='^(127[.].*|::1)$' \
+        -v foreign_entries=" ${foreign_hosts:-}" -v future_addresses="${future_addresses:-}" '
+        function is_own_address(ip,    line, word) {
+            if (future_addresses != "") return index(" " future_addresses, " " ip "/")
+            while (("ip -o address show scope global" | getline line) > 0)
+                if (split(line, word, /[ \/]+/)) present_addresses[word[4]]
+            return ip in present_addresses
         }
-        part == "want" && NF {
-            order[++count] = $1
-            ours[$1] = $0 "\n"
-            # If no domain is described, any domain is accepted.
-            canonical[$1] = "^ " tolower($2 ~ /[.]localdomain$/ ? $3 "[. ]" : $2 " ")
-            short[$1] = tolower($3)
-            address[tolower($2)] = address[tolower($3)] = $1
+        function may_keep_extra_address(name, ip,    is_other_ip_version) {
+            if (single_address_node != "" && index(name ".", tolower(single_address_node) ".") == 1) return 0
+            if (ip ~ loopback) return 0
+            if (index(tolower(foreign_entries), " " short_name[described_ip[name]] "=" tolower(ip) " ")) return 0
+            is_other_ip_version = (ip ~ /:/) != (described_ip[name] ~ /:/)
+            return is_own_address(ip) || is_other_ip_version || (name in is_mapped_earlier)
         }
-        part == "want" { next }
-        { sub(/\r$/, "") }
+        function is_described(name, ip) { return (name in described_ip) && described_ip[name] == ip }
+        part == "described" && NF {
+            ip = $1; fqdn = tolower($2); short_name[ip] = tolower($3)
+            block_ips[++count] = described_ip[fqdn] = described_ip[short_name[ip]] = ip
+            block_line[ip] = $0 "\n"
+            accepts_any_domain = $2 ~ /[.]localdomain$/
+            canonical_pattern[ip] = "^ " (accepts_any_domain ? short_name[ip] "[. ]" : fqdn " ")
+        }
+        part == "described" { next }
+        { sub(/\r$/, ""); ip = $1 }
         $0 == "# BEGIN " tag, $0 == "# END " tag {
-            # A node that is no longer described keeps its entry while it is a cluster member. Only the lines of
-            # $extra_hosts have a tab.
+            # A member that is no longer described keeps its entry. Only the lines of $extra_hosts have a tab.
             is_member_line = NF == 3 && !/\t/ && index(members, " " $3 " ")
-            if (is_member_line && !(tolower($3) in address)) member_lines = member_lines $0 "\n"
-            for (i = 2; i <= NF; i++) if (tolower($i) in address && address[tolower($i)] == $1) is_mapped[tolower($i)]
+            if (is_member_line && !(tolower($3) in described_ip)) member_lines = member_lines $0 "\n"
+            for (i = 2; i <= NF; i++) if (is_described(tolower($i), ip)) is_mapped_earlier[tolower($i)]
             is_unclosed = $0 != "# END " tag
             next
         }
         # An entry outside our block loses the names that must not have its address.
         NF && !/^[ \t]*#/ {
-            kept_names = ""
+            kept_names = ""; has_lost_names = 0
             for (i = 2; i <= NF && $i !~ /^#/; i++) {
-                wanted = tolower($i) in address ? address[tolower($i)] : $1
-                if (wanted == $1 || may_stay(tolower($i), $1, wanted)) kept_names = kept_names " " $i
-                if (wanted == $1) { is_mapped[tolower($i)]; is_outside_block[$1, tolower($i)] }
+                name = tolower($i)
+                if (is_described(name, ip)) is_mapped_earlier[name] = is_outside_block[ip, name] = 1
+                else if ((name in described_ip) && !may_keep_extra_address(name, ip)) { has_lost_names = 1; continue }
+                kept_names = kept_names " " $i
             }
             # The first line for an address determines its canonical name.
-            if (!seen[$1]++ && ($1 in canonical) && (tolower(kept_names) " ") ~ canonical[$1]) has_canonical_name[$1]
-            has_lost_names = split(kept_names, word, " ") < i - 2
-            if (has_lost_names) $0 = $1 kept_names (match($0, /[ \t]#.*/) ? substr($0, RSTART) : "")
+            if (!seen[ip]++ && (ip in block_line) && (tolower(kept_names) " ") ~ canonical_pattern[ip]) is_canonical[ip]
             if (kept_names == "") next
-            if ($1 !~ /^(127[.].*|::1)$/) is_after_block = 1
+            trailing_comment = match($0, /[ \t]#.*/) ? substr($0, RSTART) : ""
+            if (has_lost_names) $0 = ip kept_names trailing_comment
+            if (ip !~ loopback) is_after_block = 1
         }
-        { text[is_after_block + 0] = text[is_after_block + 0] $0 "\n" }
+        { if (is_after_block) after_block = after_block $0 "\n"; else before_block = before_block $0 "\n" }
         END {
             if (is_unclosed) exit 1
-            for (ip in has_canonical_name) if ((ip, short[ip]) in is_outside_block) ours[ip] = ""
-            for (i = 1; i <= count; i++) block = block ours[order[i]]
+            for (ip in is_canonical) if ((ip, short_name[ip]) in is_outside_block) block_line[ip] = ""
+            for (i = 1; i <= count; i++) block = block block_line[block_ips[i]]
             block = block member_lines ENVIRON["extra"]
             if (block != "") block = "# BEGIN " tag "\n" block "# END " tag "\n"
-            printf "%s", text[0] block text[1]
-        }' part=want - part=have "$(existing /etc/hosts)"
+            printf "%s", before_block block after_block
+        }' part=described - part=present "$(existing /etc/hosts)"
 }
 
 # expect_names <<END: tests that each name resolves to its address, and back. Input lines are as for want_hosts.

@@ -115,7 +115,7 @@ list_plan_notices() {
     fi
     if [ -z "$reviewed_report" ]; then return 0; fi
     for reviewed_node in $driven_nodes; do
-        tail -n 1 "$results/reviewed/$reviewed_node.plan" | sed -n "s/^code /$reviewed_node: reviewed plan /p"
+        sed -n "\$s/^code /$reviewed_node: reviewed plan /p" "$results/reviewed/$reviewed_node.plan" # its last line
     done
 }
 

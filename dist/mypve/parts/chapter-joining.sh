@@ -8,7 +8,7 @@
 #   storage ID NODES                                a storage of the installer
 #   firewall-enable VALUE, firewall-nftables VALUE  the firewall options that will apply to this node
 #   without a key: the paths of guests under this node's name, and the member's machine ID and host keys
-# CHAPTER joining 0472de30e117d1c9f23145fe63f40d6c1766f465231be618891eaf279179f340
+# CHAPTER joining 0c39e0757d639380fdb662020345538bcd1e0de2d59a8a1d8506ca2c5e3cdcfc
 
 # want_joined ADDRESS MEMBER [OPTION...]: ensures that this node is in the cluster, by joining through the member over
 # SSH.
@@ -237,11 +237,11 @@ list_membership_facts() {
     printf '%s\n' "$member_said" | awk -v cluster="$cluster" -v node="$node" "$awk_members"'
         $1 == "members" {
             for (count = split(format_members($0), records, "\n"); count > 0; count--) {
-                # The record is "cluster NAME QUORATE" or "node NAME ID ONLINE ADDRESS".
                 $0 = records[count]
-                if ($1 == "cluster" && $2 "" == cluster) printf "same-cluster %s", ($3 == 1 ? "quorum " : "")
-                if ($1 == "node" && $2 "" == node) printf "listed %s", ($4 == 1 ? "listed-online " : "")
-                if ($1 == "node" && $4 == 0) printf "offline-member "
+                kind = $1; name = $2 ""; if (kind == "cluster") quorate = $3; else online = $4
+                if (kind == "cluster" && name == cluster) printf "same-cluster %s", (quorate == 1 ? "quorum " : "")
+                if (kind == "node" && name == node) printf "listed %s", (online == 1 ? "listed-online " : "")
+                if (kind == "node" && online == 0) printf "offline-member "
             }
         }'
 }

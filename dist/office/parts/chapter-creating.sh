@@ -1,6 +1,6 @@
 # ---------------------------------------------------------------------------
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
-# CHAPTER creating cf5de63d5318a01dbaf81ab6932bf1bd11b06d8a537885e2c96aac9701b3546c
+# CHAPTER creating 18f0c0cbb35aa9a16652f5c328d5c9655fee89a128d839721c44d855dee839c6
 
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
@@ -37,30 +37,30 @@ ask_others() {
     # Query them in parallel, because a node that is down takes until the timeout.
     other_states=$(
         for other in "$@"; do
-            printf '%s %s\n' "$(get_remote_cluster_state "${other#*=}" "${other%%=*}")" "${other%%=*}" &
+            asked_name=${other%%=*} asked_address=${other#*=}
+            printf '%s %s\n' "$(get_remote_cluster_state "$asked_address" "$asked_name")" "$asked_name" &
         done
         wait
     )
-    others_in=$(printf '%s\n' "$other_states" | sed -n 's/^in //p' | paste -s -d ' ' -)
-    others_silent=$(printf '%s\n' "$other_states" | sed -n 's/^silent //p' | paste -s -d ' ' -)
-    if [ -n "$others_in" ]; then
-        stop "already in a cluster: $others_in. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($others_in) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $others_in is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
-    # pvegen has asked the nodes itself, with its own login.
-    elif [ -n "$others_silent" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
-        announce "cannot determine whether these nodes are in a cluster: $others_silent. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
+    found_members=$(printf '%s\n' "$other_states" | sed -n 's/^member //p' | paste -s -d ' ' -)
+    unknown_nodes=$(printf '%s\n' "$other_states" | sed -n 's/^unknown //p' | paste -s -d ' ' -)
+    if [ -n "$found_members" ]; then
+        stop "already in a cluster: $found_members. This node would create a second cluster, and two clusters can never be merged" "If this node was a member and has been reinstalled, move the [[node]] table of a member ($found_members) to the top of the description, so that $node joins. pvegen apply then shows the next steps; without ssh access, use: pvegen diff --runbook change --replaced $node. If $found_members is standalone (after a rename or a renewal, its certificate looks like a cluster's), or you do want a separate cluster: sh $again apply --new-cluster"
+    # If $PVEGEN_RUN is set, pvegen has asked the nodes itself, with its own login.
+    elif [ -n "$unknown_nodes" ] && [ "$phase" = want ] && [ -z "${PVEGEN_RUN:-}" ]; then
+        announce "cannot determine whether these nodes are in a cluster: $unknown_nodes. If $node was a member of cluster $cluster and has been reinstalled, press ^C within 15 s, and check on those nodes: pvecm status"
         if [ -t 0 ] || [ -t 1 ]; then sleep 15; fi # without a terminal nobody can press ^C
     fi
 }
 
-# get_remote_cluster_state ADDRESS [NAME]: prints the state of that node: "in" the cluster, "out" of it, "down", or
-# "silent" (unknown). If root cannot log in by key, the certificate decides: a CA that is not this node's and has signed
-# several certificates belongs to a cluster. So does a described custom or ACME certificate, which follows the join.
+# get_remote_cluster_state ADDRESS [NAME]: prints member, outsider, down or unknown. If root cannot log in by key, the
+# certificate decides: another CA that has signed several belongs to a cluster, as does a described custom or ACME one.
 get_remote_cluster_state() {
     if ssh_answer=$(ssh_to "$1" 'cat /etc/corosync/corosync.conf /etc/pve/corosync.conf; :' 2>&1); then
         load_corosync_conf <<END
 $ssh_answer
 END
-        if [ "$corosync_cluster" = "$cluster" ]; then echo in; else echo out; fi
+        if [ "$corosync_cluster" = "$cluster" ]; then echo member; else echo outsider; fi
         return 0
     fi
     web_answer=$(SSL_CERT_FILE=/dev/null timeout 10 openssl s_client -connect "$1:8006" </dev/null 2>&1)
@@ -72,15 +72,15 @@ END
     certificate_facts=$(printf '%s\n' "$web_answer" 2>/dev/null |
         openssl x509 -noout -issuer -serial -issuer_hash 2>/dev/null | tr '\n' ' ')
     own_authority=$(openssl x509 -noout -subject_hash -in /etc/pve/pve-root-ca.pem 2>/dev/null)
-    # The text is "issuer=NAME serial=NUMBER ISSUER-HASH " if there is a certificate, and then ssh's error.
-    case $certificate_facts$ssh_answer in
-        *'PVE Cluster Manager CA'*serial=01' '*) echo out ;;
+    # The facts are "issuer=NAME serial=NUMBER ISSUER-HASH ", or empty without a certificate.
+    pve_issuer='PVE Cluster Manager CA' first_serial='serial=01 '
+    case $certificate_facts in
+        *"$pve_issuer"*"$first_serial"*) echo outsider ;;
         # A clone has the same CA, but so does a cluster that this node was removed from.
-        *'PVE Cluster Manager CA'*" ${own_authority:-none} "*) echo silent ;;
-        *'PVE Cluster Manager CA'*) echo in ;;
-        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo in; else echo silent; fi ;;
-        *'connect to host'*) echo down ;;
-        *) echo silent ;;
+        *"$pve_issuer"*" ${own_authority:-none} "*) echo unknown ;;
+        *"$pve_issuer"*) echo member ;;
+        issuer=*) if is_word "${2:-}" "${certified_joiners:-}"; then echo member; else echo unknown; fi ;;
+        *) case $ssh_answer in *'connect to host'*) echo down ;; *) echo unknown ;; esac ;;
     esac
 }
 

@@ -61,7 +61,6 @@ END
 # list_lost_subjects BEFORE AFTER: prints "NAME|SUBJECT: CAUSE" for each subject whose verdict has become worse. A new
 # broken subject counts if all others of its condition worked.
 list_lost_subjects() {
-    # The fields are 1: condition, 2: verdict, 3: subject. A line "=" separates the two lists.
     printf '%s\n' "$1" = "$2" | awk -F '|' '
         function get_earlier_rank(name, subject) {
             if ((name, subject) in earlier_rank) return earlier_rank[name, subject]
@@ -69,22 +68,16 @@ list_lost_subjects() {
             if (had_subjects[name] && !had_fault[name]) return rank["unsure"]
             return rank["broken"]
         }
-        BEGIN {
-            rank["broken"] = 0
-            rank["unsure"] = 1
-            rank["works"] = rank["seen"] = 2
-        }
+        BEGIN { rank["broken"] = 0; rank["unsure"] = 1; rank["works"] = rank["seen"] = 2 }
         $0 == "=" { is_after = 1 }
         NF < 3 { next }
+        { condition = $1; verdict = $2; subject = $3; cause = substr($0, length($1 "|" $2 "|" $3 "|") + 1) }
         !is_after {
-            earlier_rank[$1, $3] = rank[$2] + 0
-            had_subjects[$1] = 1
-            if (rank[$2] < rank["works"]) had_fault[$1] = 1
+            earlier_rank[condition, subject] = rank[verdict] + 0
+            had_subjects[condition] = 1
+            if (rank[verdict] < rank["works"]) had_fault[condition] = 1
         }
-        is_after && rank[$2] < get_earlier_rank($1, $3) {
-            cause = substr($0, length($1 "|" $2 "|" $3 "|") + 1)
-            print $1 "|" $3 ": " cause
-        }'
+        is_after && rank[verdict] < get_earlier_rank(condition, subject) { print condition "|" subject ": " cause }'
 }
 
 # print_repairs SUBJECTS: prints the advice for each condition among these lines, which start with "NAME|".

@@ -2,13 +2,13 @@
 # or "boot-entries" in on_change, like a service. $present_entries are the boot loader's entries, and $next_entries
 # those that an update would write. Each is a line "PLACE NAME STATE FILES PARAMETERS...".
 
-# want_current_boot_files PARAMETERS: updates the boot files if their sources have changed, in this run or in one that
-# was killed.
+# want_current_boot_files PARAMETERS: updates the boot files if this run, or a killed one, has changed their sources.
 want_current_boot_files() {
     outdated_files=''
     if is_outdated initramfs; then outdated_files=initramfs; fi
     if is_outdated boot-entries || ! has_boot_entries "$1"; then outdated_files="$outdated_files boot-entries"; fi
-    if [ -z "$outdated_files" ] || ! may_update_boot_files "$outdated_files"; then return 0; fi
+    if [ -z "$outdated_files" ]; then return 0; fi
+    check_boot_update "$outdated_files" || return 0
     if is_word initramfs "$outdated_files"; then
         # shellcheck disable=SC2046 # split into words
         differs --fault 'kernel.old_initramfs' 'the initramfs lacks the described module settings' initramfs 'rebuild; a loaded module keeps its settings until a reboot' '' update_boot_files initramfs $(get_initramfs_command)
@@ -16,9 +16,9 @@ want_current_boot_files() {
     if is_word boot-entries "$outdated_files"; then want_new_boot_entries "$1"; fi
 }
 
-# may_update_boot_files 'initramfs|boot-entries...': returns whether the update leaves the default entry as good as it
-# is, and reports it if not. The cause is then older than this step. Sets $present_entries and $next_entries.
-may_update_boot_files() {
+# check_boot_update 'initramfs|boot-entries...': sets $present_entries and $next_entries. If the update would harm the
+# default entry, it stops the run, or fails in a rollback. The cause is then older than this step.
+check_boot_update() {
     present_entries='' next_entries=''
     if [ "$call" = verify ]; then return 0; fi
     # proxmox-boot-tool writes the entries after each new initramfs too.
@@ -63,16 +63,17 @@ want_new_boot_entries() {
 # harmless, or that have the name of one of the described PARAMETERS.
 hide_parameters() {
     printf '%s\n' "$1" | described=" $2 " awk "$awk_kernel_parameters"'
-        BEGIN { described = ENVIRON["described"]; gsub(/=[^ ]*/, "", described); gsub(/-/, "_", described) }
+        function get_names(words) { gsub(/=[^ ]*/, "", words); gsub(/-/, "_", words); return words }
+        BEGIN { double_quoted = "\"[^\"]*(\"|$)"; single_quoted = "\047[^\047]*(\047|$)" }
         {
-            gsub(/"[^"]*("|$)|\047[^\047]*(\047|$)/, "(hidden)")
+            gsub(double_quoted "|" single_quoted, "(hidden)")
             for (i = 1; i <= NF; i++) {
-                name = $i
-                sub(/=.*/, "", name)
-                gsub(/-/, "_", name)
-                if (is_harmless_parameter(name) || index(described, " " name " ")) continue
-                if ($i ~ /^(root=(\/dev\/|ZFS=|(PART)?(UUID|LABEL)=).*|boot=[a-z]+|r[ow]|quiet|splash)$/) continue
-                $i = $i ~ /^[a-z][a-z_.-]*=[^=]/ ? name "=(hidden)" : "(hidden)"
+                name = get_names($i)
+                if (is_harmless_parameter(name) || index(get_names(ENVIRON["described"]), " " name " ")) continue
+                is_local_root = $i ~ /^root=(\/dev\/|ZFS=|(PART)?(UUID|LABEL)=)/
+                if (is_local_root || $i ~ /^(boot=[a-z]+|ro|rw|quiet|splash)$/) continue
+                is_assignment = $i ~ /^[a-z][a-z_.-]*=[^=]/
+                $i = is_assignment ? name "=(hidden)" : "(hidden)"
             }
             print
         }'
@@ -133,8 +134,8 @@ get_boot_tool() {
 
 # get_entries_command: prints the command that writes the boot entries.
 get_entries_command() {
-    set -- "$(get_boot_tool)"
-    if [ -n "$1" ]; then printf '%s refresh\n' "$1"; else echo update-grub; fi
+    refresh_tool=$(get_boot_tool)
+    if [ -n "$refresh_tool" ]; then printf '%s refresh\n' "$refresh_tool"; else echo update-grub; fi
 }
 
 # get_initramfs_command: prints the command that rebuilds the initramfs of each kernel. With proxmox-boot-tool, its hook

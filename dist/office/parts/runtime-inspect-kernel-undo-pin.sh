@@ -8,7 +8,7 @@ undo_kernel_pin() {
     restored_pin=$(find_restorable_pin)
     # A killed run may have changed the pin, but not yet the boot entries.
     if [ "$restored_pin" != "$(get_pinned_kernel)" ] || is_outdated boot-entries; then
-        may_update_boot_files boot-entries || return 0
+        check_boot_update boot-entries || return 0
         pin_how='remove, so that the newest kernel starts at the next boot'
         if [ -n "$restored_pin" ]; then pin_how="restore the earlier pin $restored_pin"; fi
         differs --fault 'pin.undescribed' 'the kernel is still pinned, although that is no longer described' 'kernel pin' "$pin_how" '' set_kernel_pin "$restored_pin" || return 0

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='0d6fce1755439cf61c414c9154c3a1638a4cf74e7d22f8eb3f43a5f531050abd'
+digest='8d8ebc74872851bfefba575bebb3592a61fffdb5879ede1576703caf57edc8cd'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
