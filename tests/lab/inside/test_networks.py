@@ -128,8 +128,9 @@ def test_network_is_as_described_after_a_reboot(cluster: Cluster) -> None:
 def test_changed_description_is_applied_to_the_running_network(cluster: Cluster) -> None:
     """A changed bond mode or changed bridge VLANs are applied to a running network."""
     cluster.deploy_scripts(cluster.network.changed_text)
+    has_changed_description = cluster.network.changed_text != cluster.network.text
     for done in cluster.call_on_all("apply"):
-        assert done.expect(0).changes > 0
+        assert (done.expect(0).changes > 0) == has_changed_description
     for name in cluster.node:
         cluster.assert_as_described(name)
     assert cluster.list_failed_pings() == []
