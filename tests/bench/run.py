@@ -330,8 +330,8 @@ def main() -> None:
     chosen = sys.argv[1:] or list(benches)
     if unknown := set(chosen) - set(benches):
         sys.exit(f"there is no {', '.join(sorted(unknown))}; there are: {', '.join(benches)}")
-    with tempfile.TemporaryDirectory(prefix="pvegen-bench-") as folder:
-        for name in chosen:
+    for name in chosen:
+        with tempfile.TemporaryDirectory(prefix="pvegen-bench-") as folder:
             benches[name](Workstation(Path(folder)))
 
 
