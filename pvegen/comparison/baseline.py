@@ -127,7 +127,7 @@ def _compare_scripts_with_fresh_build(
         old_content = files.get(name) or assemble_script(files, script.node)
         if old_content:
             old_texts[name] = textfile.normalize_text_bytes(old_content).decode(errors="replace")
-        if checksums.get(name) != hashlib.sha256(script.text.encode()).hexdigest():
+        if checksums.get(name) != hashlib.sha256(new_texts[name].encode()).hexdigest():
             differing.append(name)
 
     # If git gets only the nodes' own parts ("visible files"), complete scripts can be left from another build.

@@ -71,9 +71,10 @@ def reject_files_not_from_build(output: Path, folders: list[Folder]) -> None:
 def _is_up_to_date(place: Path, folder: Folder) -> bool:
     """Returns whether a folder on disk has exactly the files of a build."""
     try:
-        if list_folder_entries(place).keys() != folder.files.keys():
+        paths = list_folder_entries(place)
+        if paths.keys() != folder.files.keys():
             return False
-        return all((place / name).read_bytes() == content for name, content in folder.files.items())
+        return all(paths[name].read_bytes() == content for name, content in folder.files.items())
     except OSError:
         return False
 

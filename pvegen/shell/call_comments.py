@@ -11,7 +11,8 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
+from functools import cache, lru_cache
 from typing import NamedTuple
 
 from pvegen.shell import quote
@@ -86,17 +87,20 @@ def add_comments_to_first_function_calls(step: str, find_summary: Callable[[str]
         if _can_be_appended(call[0], line, synopsis, sentence):
             output.append(f"{line.text} # {sentence}")
         else:
-            output += [*_wrap_comment(summary, call["indent"]), line.text]
+            output += [_wrap_comment(summary, call["indent"]), line.text]
     return "\n".join(output)
 
 
-def _scan_lines(step: str) -> Iterator[_Line]:
+# Most steps have the same text on all nodes.
+@lru_cache(maxsize=128)
+def _scan_lines(step: str) -> tuple[_Line, ...]:
+    lines = []
     heredoc_end = open_quote = ""
     is_continuation = False
     for text in step.split("\n"):
         without_marks = _MARK.sub("", text)
         open_quote = "" if heredoc_end else _find_unclosed_quote(open_quote + without_marks)
-        yield _Line(text, without_marks, is_continuation, ends_in_quotes=bool(open_quote))
+        lines.append(_Line(text, without_marks, is_continuation, ends_in_quotes=bool(open_quote)))
 
         if heredoc_end:
             if quote.remove_internal_markers(without_marks) == heredoc_end:
@@ -104,6 +108,7 @@ def _scan_lines(step: str) -> Iterator[_Line]:
         elif heredoc := _HEREDOC.search(without_marks):
             heredoc_end = heredoc["delimiter"]
         is_continuation = bool(heredoc_end or open_quote) or without_marks.endswith("\\")
+    return tuple(lines)
 
 
 def _find_unclosed_quote(line: str) -> str:
@@ -134,7 +139,8 @@ def _can_be_appended(indented_name: str, line: _Line, synopsis: str, sentence: s
     return set(_PARAMETER.findall(synopsis)).isdisjoint(_PARAMETER.findall(sentence))
 
 
-def _wrap_comment(text: str, indent: str) -> list[str]:
+@cache
+def _wrap_comment(text: str, indent: str) -> str:
     """Returns the text as indented comment lines."""
     start = f"{indent}# "
-    return textwrap.wrap(text, _WIDTH, initial_indent=start, subsequent_indent=start, break_on_hyphens=False)
+    return textwrap.fill(text, _WIDTH, initial_indent=start, subsequent_indent=start, break_on_hyphens=False)

@@ -14,6 +14,7 @@ from typing import NamedTuple
 _ENTRY_POINT = "main"
 _FUNCTION = re.compile(r"^(?P<name>[a-z_][a-z0-9_]*)\(\) \{$", re.MULTILINE)
 _NAME = re.compile(r"[a-z_][a-z0-9_]*")
+_COMMENT_LINE = re.compile(r"\n[ \t]*#.*")
 # A pattern of a "case" statement, such as `start | stop)`. Two words without "|" between them are no pattern, but the
 # last line of a command substitution.
 _CASE_WORD = r"[\w*-]+"
@@ -109,7 +110,7 @@ def find_possible_calls(node_code: str) -> set[str]:
 
 def find_mentioned_names(text: str) -> set[str]:
     """Returns all words of shell code outside comment lines. It misses no call, however that is quoted."""
-    return _find_names(" ".join(line for line in text.split("\n") if not line.lstrip().startswith("#")))
+    return _find_names(_COMMENT_LINE.sub("", f"\n{text}"))
 
 
 def _find_names(code: str) -> set[str]:

@@ -23,7 +23,7 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
 import jinja2
@@ -117,14 +117,9 @@ class RenderedScript(NamedTuple):
     site_scripts: tuple[site_code.SiteScript, ...] = ()
 
     @property
-    def shared(self) -> str:
-        """The shared code of the script: the optional modules and the shell library, without the call of `main`."""
-        return "".join(chapter.text for chapter in self.chapters) + self.runtime.text
-
-    @property
     def text(self) -> str:
         """The complete text of the script."""
-        return "".join((self.head, self.shared, END))
+        return "".join([self.head, *_list_shared_texts(self.chapters, self.runtime)])
 
     def split_head(self) -> tuple[str, str, str]:
         """Splits `head` into the title with the checksum, the help with the self-check, and the node's own part."""
@@ -219,8 +214,7 @@ class Renderer:
             site_code.reject_unknown_functions(step.values["script"], step.values["code"], full_runtime.functions)
 
         chapters, runtime = self._select_shared_code(script, code_without_data)
-        shared_text = "".join([*(chapter.text for chapter in chapters), runtime.text, END])
-        head = insert_script_digest(quote.remove_internal_markers(marked_head), shared_text)
+        head = insert_script_digest(quote.remove_internal_markers(marked_head), _list_shared_texts(chapters, runtime))
 
         pieces = [piece for chapter in chapters for piece in chapter.pieces] + runtime.pieces
         origins = [(1, "script.sh"), *_find_step_line_numbers(marked_head, rendered_steps)]
@@ -472,15 +466,22 @@ def _describe_render_error(error: Exception) -> str:
     return str(error) or type(error).__name__
 
 
-def insert_script_digest(head: str, rest: str = "") -> str:
+def _list_shared_texts(chapters: list[Chapter], runtime: Runtime) -> list[str]:
+    """Returns the texts that follow the head of a script. They are large, so callers avoid joining them twice."""
+    return [*(chapter.text for chapter in chapters), runtime.text, END]
+
+
+def insert_script_digest(head: str, rest: Iterable[str] = ()) -> str:
     """Computes a script's SHA-256, and returns `head` with that checksum in its second line.
 
-    `head` is the start of the script, and `rest` is the remainder. The checksum covers both, except for the second
-    line.
+    `head` is the start of the script, and `rest` has the texts that follow it. The checksum covers all of them, except
+    for the second line.
     """
     first, _, others = head.split("\n", 2)
-    digest = hashlib.sha256(f"{first}\n{others}{rest}".encode()).hexdigest()
-    return f"{first}\ndigest='{digest}'\n{others}"
+    checksum = hashlib.sha256(f"{first}\n{others}".encode())
+    for text in rest:
+        checksum.update(text.encode())
+    return f"{first}\ndigest='{checksum.hexdigest()}'\n{others}"
 
 
 def read_script_digest(script: str) -> str:

@@ -3,7 +3,7 @@
 An entry is used only if it is an intact regular file that only this user can write, and if this Python version created
 it from the same source. Otherwise the value is computed again. A broken cache never causes an error.
 
-A file has the SHA-256 of the rest, the Python version, a head that identifies the source, and the marshalled value.
+A file has the CRC-32 of the rest, the Python version, a head that identifies the source, and the marshalled value.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ import os
 import stat
 import sys
 import tomllib
+import zlib
 from collections.abc import Callable
 from typing import Any
 
@@ -24,6 +25,7 @@ _HAS_UNIX_OWNERS = hasattr(os, "geteuid")
 _NO_FOLLOW = getattr(os, "O_NOFOLLOW", 0)
 _NON_BLOCKING = getattr(os, "O_NONBLOCK", 0)
 _MAGIC = f"{sys.implementation.cache_tag} ".encode()
+_CHECKSUM_SIZE = 4
 
 
 class Cache:
@@ -54,8 +56,8 @@ class Cache:
             content = _read_private_file(os.path.join(self._folder, name))
         except OSError:
             return None
-        digest, rest = content[:32], content[32:]
-        if rest.startswith(head) and hashlib.sha256(rest).digest() == digest:
+        checksum, rest = content[:_CHECKSUM_SIZE], content[_CHECKSUM_SIZE:]
+        if rest.startswith(head) and _compute_checksum(rest) == checksum:
             with contextlib.suppress(EOFError, ValueError, TypeError):
                 return marshal.loads(rest[len(head) :])
         return None
@@ -69,7 +71,7 @@ class Cache:
         try:
             content = _MAGIC + head + marshal.dumps(value)
             with open(temporary, "xb", opener=_open_with_owner_only_mode) as file:
-                file.write(hashlib.sha256(content).digest() + content)
+                file.write(_compute_checksum(content) + content)
             os.replace(temporary, path)
         except (OSError, ValueError):  # marshal raises ValueError for unsupported types, such as dates
             with contextlib.suppress(OSError):
@@ -80,6 +82,11 @@ def parse_toml_cached(name: str, source: bytes) -> dict[str, Any]:
     """Parses one of pvegen's own TOML files, and caches the result under `name` because parsing is slow."""
     tables: dict[str, Any] = Cache().get_or_compute(name, source, lambda: tomllib.loads(source.decode()))
     return tables
+
+
+def _compute_checksum(content: bytes) -> bytes:
+    """Returns a fast checksum that detects accidental damage. Only the file's permissions prevent deliberate edits."""
+    return zlib.crc32(content).to_bytes(_CHECKSUM_SIZE)
 
 
 def _find_cache_folder() -> str | None:

@@ -261,7 +261,8 @@ def test_the_exit_statuses_match_the_scripts() -> None:
     one = load_runbook(workstation.ROOT / "examples" / "trio.toml")
     stated = re.findall(r"^\| `([0-9, ]+)` \|", extract_section(get_markdown(one), "Troubleshooting"), re.MULTILINE)
     numbers = {number for cell in stated for number in cell.split(", ")}
-    found = re.findall(r"\bexit ([1-9]\d*)\b|'interrupted (\d+)'|\bend(?:_call)? ([1-9]\d*) ", one.scripts[0].shared)
+    shared = one.scripts[0].text.removeprefix(one.scripts[0].head)
+    found = re.findall(r"\bexit ([1-9]\d*)\b|'interrupted (\d+)'|\bend(?:_call)? ([1-9]\d*) ", shared)
     assert numbers == {"1", "2", "64", "78", "129", "130", "143"}
     assert numbers <= {status for statuses in found for status in statuses}
 

@@ -211,8 +211,9 @@ def _build_stubbed_script(made: RenderedScript, script: Script) -> str:
     steps_run = "".join(f"step_{step.name.replace('-', '_')}\n" for step in script.steps)
     begin = "outsiders='' phase=want call=apply script=x again=x time_service=chronyd kept_method=static member_nodes='' unit_load=loaded\n"
     limits = "".join(f"limit_{name}=1\n" for name in Limits.KEYS)
+    stubs = _format_stubs(made.text.removeprefix(made.head))
     return insert_script_digest(
-        f"{made.head}\n{_format_stubs(made.shared)}{limits}{begin}{{\n{steps_run}printf '%s\\n' \"$network_state\"\n}} </dev/null\n"
+        f"{made.head}\n{stubs}{limits}{begin}{{\n{steps_run}printf '%s\\n' \"$network_state\"\n}} </dev/null\n"
     )
 
 

@@ -157,7 +157,8 @@ def test_chapters_are_identical_everywhere_and_included_only_where_needed(tmp_pa
             names = {chapter.name for chapter in script.chapters}
             assert ("admission" in names) == ("\n#   admit " in script.head)
             assert ("join-by-api" in names) == ("\n    want_joined_by_api " in script.head)
-            defined = {*DEFINED.findall(script.shared), *re.findall(r"(?m)^(awk_\w+)=", script.shared)}
+            shared = script.text.removeprefix(script.head)
+            defined = {*DEFINED.findall(shared), *re.findall(r"(?m)^(awk_\w+)=", shared)}
             for chapter in script.chapters:
                 # Without network code, this chapter brings the awk functions for addresses itself.
                 is_own_awk = chapter.name == "bridge-filter" and "awk_addresses=" not in script.runtime.text
