@@ -115,6 +115,15 @@ def test_a_corrupt_or_untrusted_cache_file_is_recompiled(
     assert len(compiled_names) > 20
 
 
+def test_a_damaged_cache_entry_is_rejected_even_if_it_can_be_parsed(cache_folder: Path) -> None:
+    Cache().store("entry", b"source", "exit 1")
+    assert Cache().load("entry", b"source") == "exit 1"
+
+    file = cache_folder / "entry"
+    file.write_bytes(file.read_bytes().replace(b"exit 1", b"exit 0"))
+    assert Cache().load("entry", b"source") is None
+
+
 def test_a_changed_snippet_is_recompiled(tmp_path: Path, cache_folder: Path, compiled_names: list[str]) -> None:
     site = tmp_path / "site" / "steps"
     site.mkdir(parents=True)
