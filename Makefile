@@ -40,6 +40,7 @@ snapshot:
 
 # Benchmarks, as ratios within one run; the property tests with ten times as many examples.
 bench:
+	$(dir $(PYTEST))python tests/bench/last_release.py
 	$(dir $(PYTEST))python tests/bench/run.py
 properties:
 	PVEGEN_PROPERTIES=long $(PYTEST) -q -n auto tests/shell/compose/test_properties.py

@@ -2,7 +2,7 @@
 
     python tests/bench/last_release.py
 
-It needs the sandbox. docs/development/decisions/speed.md has the results.
+`check` and `verify` need the sandbox. docs/development/decisions/speed.md has the results.
 """
 
 from __future__ import annotations
@@ -17,9 +17,10 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from history import LAST_RELEASE, build_with_release
+from history import LAST_RELEASE, build_with_release, check_out_release
 from node import measure_checks
 from run import ROOT, Workstation, format_milliseconds, measure_alternately, print_ratio
+from sandbox import missing_requirement
 from scripts.support import build
 
 AIM = 1.05
@@ -36,9 +37,10 @@ def measure_processor_time(command: Command, workstation: Workstation) -> float:
 
 
 def compare_workstation_commands(current: Workstation) -> None:
-    released = current.create_released()
+    released = Workstation(current.folder / "before", check_out_release(current.folder / "released"))
     small = ROOT / "examples/office.toml"
     large = current.write_description("large", nodes=100)
+    many = current.write_many_descriptions()
 
     def compare(title: str, command: Command, rounds: int) -> None:
         sides = [partial(measure_processor_time, command, workstation) for workstation in (current, released)]
@@ -46,12 +48,16 @@ def compare_workstation_commands(current: Workstation) -> None:
         print_ratio(title, now, then, AIM, f"{format_milliseconds(now)}, against {format_milliseconds(then)}")
 
     compare("first build of three nodes", lambda side: side.build_with_empty_cache(small), rounds=5)
-    compare("repeated build of three nodes", lambda side: side.build(small), rounds=15)
+    compare("repeated build of three nodes", lambda side: side.build(small), rounds=41)
     compare("build of 100 nodes", lambda side: side.build("--no-lint", large), rounds=7)
     compare("diff of 100 nodes", lambda side: side.run([sys.executable, "-m", "pvegen", "diff", large]), rounds=7)
+    compare("build of 1,000 nodes in 250 clusters", lambda side: side.build("--no-lint", *many), rounds=3)
 
 
 def compare_node_actions(workstation: Workstation) -> None:
+    if reason := missing_requirement():
+        print(f"check and verify of a plain node: not measured: {reason}")
+        return
     path = workstation.write_description("plain", nodes=1, target="pve-9")
     description = path.read_text().replace("format = 1", "format = 3")
     scripts = build(description)["pve1"], build_with_release(LAST_RELEASE, description)["pve1"]

@@ -1,9 +1,10 @@
 """Benchmarks pvegen. Each result is a ratio to a baseline that is measured in the same run.
 
-    python tests/bench/run.py [a b c d e f g h i j k]
+    python tests/bench/run.py [b c d e g h i j k]
 
 Each ratio compares medians. Its two sides run alternately, so that other load on the
 machine affects both. d, e, g, i and j need the sandbox (root, namespaces).
+The comparisons with the last release are in last_release.py.
 """
 
 from __future__ import annotations
@@ -97,11 +98,10 @@ class Workstation:
         path.write_text(HEAD.format(name=name, target=target, gateway=network[-2]) + text)
         return path
 
-    def create_released(self) -> Workstation:
-        """Returns a workstation that uses the last release, taken from this clone's history."""
-        from history import check_out_release
-
-        return Workstation(self.folder / "before", check_out_release(self.folder / "released"))
+    def write_many_descriptions(self) -> list[Path]:
+        """Writes 250 descriptions of four nodes each, on two targets, and returns their paths."""
+        targets = ("alt-p8", "alt-p11")
+        return [self.write_description(f"c{number}", nodes=4, target=targets[number % 2]) for number in range(250)]
 
     def prepare_shellcheck_command(self) -> list[object]:
         """Returns the command for one ShellCheck run on one script."""
@@ -131,17 +131,6 @@ def format_milliseconds(seconds: float) -> str:
     return f"{seconds * 1000:.0f} ms"
 
 
-def bench_a(workstation: Workstation) -> None:
-    """Compares a build of three nodes without lint with the same build by the last release."""
-    before = workstation.create_released()
-    path = workstation.write_description("three", 3)
-    now, then = measure_alternately(
-        41, lambda: workstation.build("--no-lint", path), lambda: before.build("--no-lint", path)
-    )
-    note = f"{format_milliseconds(now)} to {format_milliseconds(then)} of the last release"
-    print_ratio("a. three nodes without lint", now, then, 0.92, note)
-
-
 def bench_b(workstation: Workstation) -> None:
     """Measures a build of three nodes with lint and no cached results."""
     path, shellcheck = workstation.write_description("three", 3), workstation.prepare_shellcheck_command()
@@ -152,7 +141,7 @@ def bench_b(workstation: Workstation) -> None:
 
 def bench_c(workstation: Workstation) -> None:
     """Measures a build of 1,000 nodes in 250 clusters, on two targets."""
-    paths = [workstation.write_description(f"c{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
+    paths = workstation.write_many_descriptions()
     shellcheck = workstation.prepare_shellcheck_command()
     before = workstation.run(shellcheck)
     build = workstation.build(*paths)
@@ -214,17 +203,6 @@ def bench_e(workstation: Workstation) -> None:
     one, many = measure_checks_by_user_count((workstation.folder / "dist" / "users" / "pve1.sh").read_text(), 1, 1000)
     note = f"{format_milliseconds(many)} to {format_milliseconds(one)} in a cluster with one user"
     print_ratio("e. a check among 1,000 users", many, one, 3, note)
-
-
-def bench_f(workstation: Workstation) -> None:
-    """Compares a build of many clusters with the same build by the last release."""
-    before = workstation.create_released()
-    paths = [workstation.write_description(f"m{number}", 4, ("alt-p8", "alt-p11")[number % 2]) for number in range(250)]
-    now, then = measure_alternately(
-        3, lambda: workstation.build("--no-lint", *paths), lambda: before.build("--no-lint", *paths)
-    )
-    note = f"{format_milliseconds(now)} to {format_milliseconds(then)} of the last release"
-    print_ratio("f. 1,000 nodes in 250 clusters", now, then, 1.05, note)
 
 
 def bench_g(workstation: Workstation) -> None:
@@ -315,12 +293,10 @@ def bench_k(workstation: Workstation) -> None:
 
 def main() -> None:
     benches = {
-        "a": bench_a,
         "b": bench_b,
         "c": bench_c,
         "d": bench_d,
         "e": bench_e,
-        "f": bench_f,
         "g": bench_g,
         "h": bench_h,
         "i": bench_i,
