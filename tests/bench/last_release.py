@@ -25,6 +25,8 @@ from scripts.support import build
 
 AIM = 1.05
 """No slower than the last release, with a margin for noise."""
+START_UP_AIM = 0.92
+"""For a small build without lint, which spends most of its time starting up."""
 
 Command = Callable[[Workstation], float]
 
@@ -39,14 +41,16 @@ def measure_processor_time(command: Command, workstation: Workstation) -> float:
 def compare_workstation_commands(current: Workstation) -> None:
     released = Workstation(current.folder / "before", check_out_release(current.folder / "released"))
     small = ROOT / "examples/office.toml"
+    minimal = current.write_description("three", nodes=3)
     large = current.write_description("large", nodes=100)
     many = current.write_many_descriptions()
 
-    def compare(title: str, command: Command, rounds: int) -> None:
+    def compare(title: str, command: Command, rounds: int, aim: float = AIM) -> None:
         sides = [partial(measure_processor_time, command, workstation) for workstation in (current, released)]
         now, then = measure_alternately(rounds, *sides)
-        print_ratio(title, now, then, AIM, f"{format_milliseconds(now)}, against {format_milliseconds(then)}")
+        print_ratio(title, now, then, aim, f"{format_milliseconds(now)}, against {format_milliseconds(then)}")
 
+    compare("three nodes without lint", lambda side: side.build("--no-lint", minimal), rounds=41, aim=START_UP_AIM)
     compare("first build of three nodes", lambda side: side.build_with_empty_cache(small), rounds=5)
     compare("repeated build of three nodes", lambda side: side.build(small), rounds=41)
     compare("build of 100 nodes", lambda side: side.build("--no-lint", large), rounds=7)
