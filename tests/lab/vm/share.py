@@ -12,7 +12,7 @@ from sandbox.system_definitions import SYSTEMS
 from sandbox.systems import load_system
 
 PARTS = (
-    "tests/lab/__init__.py", "tests/lab/inside", "tests/sandbox", "tests/mocks",
+    "tests/lab/__init__.py", "tests/lab/inside", "tests/helpers", "tests/sandbox", "tests/mocks",
     "tests/scripts", "tests/faults", "tests/nodes", "examples/mypve.toml",
 )  # fmt: skip
 
@@ -28,8 +28,7 @@ def write_share(path: Path, *, formed: bool = False) -> None:
     from pvegen.bundle.contents import create_bundle_from_folder
 
     with tarfile.open(path, "w") as archive:
-        for part in PARTS:
-            archive.add(workdir.PROJECT / part, part, filter=_filter_member)
+        add_test_sources(archive)
         for file in list_borrowed_files():
             archive.add(file, str(file.relative_to(workdir.PROJECT)), filter=_filter_member)
         for text in list_descriptions():
@@ -41,6 +40,12 @@ def write_share(path: Path, *, formed: bool = False) -> None:
         _add(archive, "carried/update-alt-p11.sh", _build_update_script("alt-p11").encode())
         if formed:
             _add(archive, "formed/nfs", pickle.dumps(_form_nfs_cluster()))
+
+
+def add_test_sources(archive: tarfile.TarFile) -> None:
+    """Adds the tests that run in the virtual machine, and the files that they import or read."""
+    for part in PARTS:
+        archive.add(workdir.PROJECT / part, part, filter=_filter_member)
 
 
 def _form_nfs_cluster() -> dict[str, Saved] | str:
