@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,14 +16,27 @@ pytestmark = [pytest.mark.lab, pytest.mark.vm, pytest.mark.xdist_group("vm")]
 CARRIED = Path("/run/lab/carried")
 """The bundle of examples/mypve.toml, which the host has made."""
 MEDIUM = "/mnt/medium"
+# A sandbox mounts /dev with nodev, so the device files need a file system of their own.
+ADD_LOOP_DEVICES = """set -e
+mkdir /run/loop
+mount -t tmpfs loop /run/loop
+cd /run/loop
+mknod loop-control c 10 237
+for number in 0 1 2 3; do mknod loop$number b 7 $number; done
+for device in *; do
+    touch /dev/$device
+    mount --bind $device /dev/$device
+done
+"""
 
 
 @pytest.fixture
 def box() -> Iterator[Sandbox]:
-    """pve1 of the example, with loop devices."""
+    """pve1 of the example, with the loop devices of the virtual machine."""
+    assert os.environ.get("PVEGEN_IN_VM"), "a sandbox must not get the loop devices of the host"
     with Sandbox("alt-p8", "pve1", held=["pve-cluster", "pveproxy"]) as node:
-        node.run(f"modprobe loop; mkdir {MEDIUM}; mknod /dev/loop-control c 10 237").check()
-        node.run("for n in 0 1 2 3; do mknod /dev/loop$n b 7 $n; done").check()
+        node.run(ADD_LOOP_DEVICES).check()
+        node.run(f"mkdir {MEDIUM}").check()
         yield node
 
 
@@ -32,7 +46,7 @@ def mount(box: Sandbox, image: str, *options: str) -> None:
 
 def test_scripts_run_from_a_fat_usb_stick_and_write_receipts_to_it(box: Sandbox) -> None:
     """A bundle unpacked on a FAT stick is intact and runs read-only; a writable stick takes a receipt."""
-    box.run("modprobe vfat; mkfs.vfat -C /tmp/stick 16384").check()
+    box.run("mkfs.vfat -C /tmp/stick 16384").check()
     box.put("/tmp/mypve.tar", (CARRIED / "mypve.tar").read_bytes())
     mount(box, "/tmp/stick")
     assert box.run(f"stat -f -c %T {MEDIUM}").stdout == "msdos\n"

@@ -10,7 +10,7 @@ for directory in /tmp /var/tmp /root; do mount -t tmpfs tmp "$directory"; done
 mkdir -p /dev/pts /dev/shm /run/lab
 mount -t devpts -o ptmxmode=0666 devpts /dev/pts
 ip link set lo up
-modprobe -a virtio_pci virtio_blk virtio_console overlay fuse veth bridge 8021q
+modprobe -a virtio_pci virtio_blk virtio_console overlay fuse veth bridge 8021q loop vfat
 modprobe bonding max_bonds=0
 tar -xf /dev/vda -C /run/lab
 sh /run/lab/tests/lab/inside/start.sh
