@@ -76,6 +76,7 @@ FAULTS = {
         "ip link add vlan60 link bond0 type vlan id 60",
     ),
     "tagged": ("ip link set eth1 nomaster", "ip link set eth1 master bond0"),
+    "own": ("ip link set eth1 nomaster", "ip link set eth1 master bond0"),
     "aware": ("ip link set vmbr0 type bridge vlan_filtering 0", "ip link set vmbr0 type bridge vlan_filtering 1"),
 }
 """(command that breaks the network, command that `verify` reports as missing), by network kind and, if needed,
