@@ -57,7 +57,9 @@ TERMS = kinds.make_regex_value_type(
 )
 
 _BEGIN, _END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
-_PEM = rf"\s*{_BEGIN}([A-Za-z0-9+/=\s]{{1,20000}}){_END}\s*"
+# The pattern has no length limit, because Taplo rejects a schema with so large a repetition.
+_PEM = rf"\s*{_BEGIN}([A-Za-z0-9+/=\s]+){_END}\s*"
+_MAX_PEM_LENGTH = 20000
 _SEQUENCE, _BIT_STRING = 0x30, 0x03
 
 
@@ -81,7 +83,7 @@ def _split_der_values(data: bytes) -> list[tuple[int, bytes]]:
 def _parse_certificate(value: str) -> str:
     """Returns one PEM certificate in OpenSSL's layout. Only its outer structure is checked, which finds lost lines."""
     found = re.fullmatch(_PEM, value, re.ASCII)
-    text = "".join(found[1].split()) if found else ""
+    text = "".join(found[1].split()) if found and len(found[1]) <= _MAX_PEM_LENGTH else ""
     try:
         ((tag, content),) = _split_der_values(binascii.a2b_base64(text, strict_mode=True))
         tags = [tag, *(inner for inner, _ in _split_der_values(content))]

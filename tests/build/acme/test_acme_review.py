@@ -49,6 +49,8 @@ def format_entries(count: int) -> str:
         (describe(tables=ACCOUNT.replace("8443", "84430")), ["PVE890"]),
         (describe(tables=ACCOUNT + 'tos_url = "yes"\n'), ["PVE891"]),
         (describe(tables=ACCOUNT + 'ca = "/root/ca.pem"\n'), ["PVE892"]),
+        (describe(tables=ACCOUNT + EXAMPLE_CA.replace("-----END", " " * 10000 + "-----END")), []),
+        (describe(tables=ACCOUNT + EXAMPLE_CA.replace("-----END", " " * 20000 + "-----END")), ["PVE892"]),
         (describe(tables=ACCOUNT + EXAMPLE_CA.replace("CERTIFICATE", "PRIVATE KEY")), ["PVE131"]),
         (describe(tables=PLUGIN.replace("zone", "standalone")), ["PVE893"]),
         (describe(tables=PLUGIN + 'data = "CF_Token=x"\n'), ["PVE134"]),
