@@ -106,7 +106,7 @@ def test_git_ignores_bundles_and_the_files_from_nodes() -> None:
     assert ignored == [
         "receipts/",
         "/office.tar*",
-        "/office.iso",
+        "/office.iso*",
         "*.report",
         "*.receipt",
         "*.facts",
