@@ -365,6 +365,15 @@ def test_a_removed_key_is_reported_as_left_unchanged(project: Path) -> None:
     assert "left unchanged: no script removes it" in run_diff(project, "--against", "other.toml")
 
 
+def test_a_deleted_web_table_is_reported_as_left_unchanged(project: Path) -> None:
+    """The nodes keep their access list, so a reviewer must not expect the web interface to open."""
+    text = (project / "cluster.toml").read_text("utf-8")
+    (project / "other.toml").write_text(text + '[web]\nallow = ["10.0.0.0/24"]\n')
+    report = json.loads(run_diff(project, "--against", "other.toml", "--format", "json"))
+    assert {change["key"]: change["risk"] for change in report["changes"]} == {"web.allow": "left"}
+    assert report["run"] == []
+
+
 def test_a_changed_limit_is_harmless(project: Path) -> None:
     edit_description(project, ("[network]", "[limits]\njoin = 700\n\n[network]"))
     report = json.loads(run_diff(project, "--format", "json"))
