@@ -257,7 +257,11 @@ class Node(Machine):
 
     def enter(self) -> list[str]:
         """Returns the command prefix that runs a command in the node from anywhere, with a login environment."""
-        return [*self._enter(), "env", "-i", f"PATH={PATH}", "HOME=/root", "TERM=xterm", "USER=root", "LANG=C.UTF-8"]
+        # A shutdown briefly stops all processes of the node. nsenter would stop with its child and never continue,
+        # which keeps the node from ending. So a shell outside the node's PID namespace waits for the command instead.
+        parent = ["--no-fork", "dash", "-c", '"$@"; exit', "enter"]
+        environment = [f"PATH={PATH}", "HOME=/root", "TERM=xterm", "USER=root", "LANG=C.UTF-8"]
+        return [*self._enter(), *parent, "env", "-i", *environment]
 
     def _make_error(self, why: str) -> NodeFailed:
         return NodeFailed(f"{self.name}: {why}\n{self.console()}")

@@ -2,6 +2,7 @@
 
 import shutil
 from pathlib import Path
+from threading import Thread
 
 import pytest
 from sandbox import workdir
@@ -64,6 +65,22 @@ def test_lab_commands_start_control_and_stop_nodes(lab_folder: Path) -> None:
     assert run_lab_command("down", lab=lab_folder).returncode == 0
     assert run_lab_command("list", lab=lab_folder).stdout == "no lab is up\n"
     wait_until(lambda: list((lab_folder / "nodes").iterdir()) == [], "the nodes' disks are gone")
+
+
+@looks_for_leftovers
+@pytest.mark.lab
+@pytest.mark.target("pve-9")
+def test_a_node_powers_off_while_it_is_entered(lab_folder: Path) -> None:
+    """A command of `enter` ends with its node, and does not keep the node on."""
+    file = lab_folder / "cluster.toml"
+    file.write_text(description("pve-9", 1))
+    assert run_lab_command("up", str(file), lab=lab_folder).returncode == 0
+    # Like an interactive shell, the command ignores SIGTERM.
+    command = ("enter", "pve1", "sh", "-c", "trap '' TERM; systemctl poweroff; sleep infinity")
+    entered = Thread(target=run_lab_command, args=command, kwargs={"lab": lab_folder}, daemon=True)
+    entered.start()
+    wait_until(lambda: not entered.is_alive(), "the command has ended")
+    wait_until(lambda: "pve1         off" in run_lab_command("list", lab=lab_folder).stdout, "pve1 is off")
 
 
 @looks_for_leftovers
