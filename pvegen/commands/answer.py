@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import stat
 import sys
 from collections.abc import Sequence
 from functools import partial
+from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
@@ -87,12 +89,29 @@ def write_answer_files(
     login = RootLogin(hashed, public_keys)
 
     texts = {f"{node.name}.toml": render_answer_file(view, target, node, login) for node in view.nodes}
+    _add_to_gitignore(output / ".gitignore", list(texts))
     for name, text in texts.items():
         files.write_atomically(output / name, text.encode(), mode=0o600)
-    if not (output / ".gitignore").exists():
-        files.write_atomically(output / ".gitignore", b"*\n")
     _print_answer_summary(view, target, output, login)
     return 0
+
+
+def _add_to_gitignore(path: Path, names: Sequence[str]) -> None:
+    """Creates a .gitignore for its whole folder, or appends the missing file names to an existing one."""
+    if not path.exists():
+        files.write_atomically(path, b"*\n")
+        return
+    try:
+        present, mode = path.read_bytes(), stat.S_IMODE(path.stat().st_mode)
+    except OSError as error:
+        raise _make_error("unreadable", path=path, why=error) from error
+
+    # The last matching pattern decides (gitignore(5)), so a negation may cancel any pattern before it.
+    patterns = set(takewhile(lambda line: not line.startswith(b"!"), reversed(present.splitlines())))
+    missing = "".join(f"/{name}\n" for name in names if not patterns & {b"*", f"/{name}".encode()})
+    if missing:
+        separator = b"\n" if present and not present.endswith(b"\n") else b""
+        files.write_atomically(path, present + separator + missing.encode(), mode)
 
 
 def _check_positional_names(view: View, target: Target) -> None:

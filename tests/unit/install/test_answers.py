@@ -196,6 +196,28 @@ def test_answer_files_are_readable_only_by_their_owner(workstation: Path, capsys
     assert "alice@desk" in output and HASH not in output
 
 
+@pytest.mark.parametrize(
+    ("present", "added"),
+    [
+        (b"", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n"),
+        (b"# caf\xe9\r\n/pve2.toml\r\n/venv", b"\n/pve1.toml\n/pve3.toml\n"),
+        (b"*\n!*.toml\n", b"/pve1.toml\n/pve2.toml\n/pve3.toml\n"),
+        (b"*\n", b""),
+    ],
+)
+def test_answer_files_are_added_to_an_existing_gitignore_once(workstation: Path, present: bytes, added: bytes) -> None:
+    (workstation / ".gitignore").write_bytes(present)
+    for _ in range(2):
+        assert run_answer("--password-hash", "hash", "-o", ".") == 0
+        assert (workstation / ".gitignore").read_bytes() == present + added
+
+
+def test_no_answer_file_is_written_if_it_cannot_be_ignored(workstation: Path) -> None:
+    (workstation / "out/.gitignore").mkdir(parents=True)
+    assert run_answer("--password-hash", "hash", "-o", "out") != 0
+    assert not list((workstation / "out").glob("*.toml"))
+
+
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_key_and_hash_files_are_read_in_windows_encodings(workstation: Path, encoding: str) -> None:
     for path, text in ((workstation / "hash", HASH), (workstation / ".ssh" / "id_ed25519.pub", KEY)):
