@@ -41,6 +41,7 @@ may_need_filter() {
     case $1 in
         *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
         *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
+        *:[[:blank:]]*) set -- "${1%:[[:blank:]]*}" ;; # NAME: VALUE
         *) return 1 ;;
     esac
     has_secret_name "$1"

@@ -132,6 +132,28 @@ def test_free_text_is_hidden_without_misleading(text: str, shown: str) -> None:
     assert run(pipe(text, "hide_secrets text")) == f"{shown}\n"
 
 
+@pytest.mark.parametrize("awk", AWKS)
+def test_a_name_with_a_colon_hides_a_value_but_no_sentence(awk: str) -> None:
+    settings = [
+        ("password: {}", SECRET),
+        ("    #   - DB_Password:\t{} # old", f"'a {SECRET}'"),
+        ('  "api_key": {},', f'"a {SECRET}"'),
+        ("run curl -H 'X-Auth-Token: {}' --next a", SECRET),
+    ]
+    harmless = [
+        "password: value must have at least 8 characters",
+        "title /etc/site-secret: change",
+        "    ok 1 - changed: api-token: start",
+        "      secret: |2",
+        "  NOPASSWD: ALL",
+        "monkey: 1",
+    ]
+    text = "\n".join([*(form.format(value) for form, value in settings), *harmless])
+    shown = [*(form.format("(hidden)") for form, _ in settings), *harmless]
+    for command in ("hide_secrets text", "hide_secrets text | hide_secrets plan"):
+        assert run(pipe(text, command), awk).splitlines() == shown
+
+
 @pytest.mark.not_quick
 def test_the_filter_changes_no_message_of_the_catalogue() -> None:
     paths = sorted(workstation.ROOT.glob("snippets/**/*messages.toml"))
@@ -166,6 +188,7 @@ def test_the_output_the_log_and_the_source_of_the_receipt_are_filtered(tmp_path:
         note 'curl -u me:{SECRET}'
         out "$(margin '    #   ' '-----BEGIN PRIVATE KEY-----\n{SECRET}')" lines
         say 'Authorization: Bearer {SECRET}'
+        note 'password: {SECRET}'
         printf '%s' "$tap" | cat - "$log"
     """)
     assert SECRET not in output
@@ -191,7 +214,7 @@ def test_ordinary_output_starts_no_process() -> None:
 @pytest.mark.not_quick
 def test_text_that_skips_the_filter_would_not_be_changed_by_it() -> None:
     names = "passwd PASSWORD passphrase pwd psk secret token bearer community headers apikey key pass pin1".split()  # noqa: SIM905
-    texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x")]
+    texts = [form.format(name) for name in names for form in ("{}=x", "a --{} x", "-{} x", "{}: x", "{}:\t'x: y'")]
     texts += ["--user=a:b", "--user a:b", *generate_texts(1, 2000, [piece for piece in PIECES if piece != "\n"])]
     script = "".join(f"may_need_filter {shlex.quote(text)} || printf '%s\\n' {shlex.quote(text)}\n" for text in texts)
     skipped = run(script)
