@@ -52,10 +52,11 @@ def is_valid_for_value_type(kind: Kind, value: Any) -> bool:
 
 
 class ListOf(NamedTuple):
-    """A TOML array whose items are all of one kind."""
+    """A TOML array whose items are all of one kind. They must differ, unless it `may_repeat` them."""
 
     item: Kind
     at_least: int = 0
+    may_repeat: bool = False
 
 
 class MapOf(NamedTuple):

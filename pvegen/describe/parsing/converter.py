@@ -366,6 +366,7 @@ class _Converter:
         if len(value) < kind.at_least:
             self._reject_value("list_too_short", path, least=kind.at_least, example=VerbatimText(key.example))
 
+        items = []
         index_by_item: dict[Any, int] = {}
         for number, item in enumerate(value):
             error_count = len(self.diagnostics)
@@ -373,9 +374,11 @@ class _Converter:
             if len(self.diagnostics) > error_count:
                 continue
             first_index = index_by_item.setdefault(converted, number)
-            if first_index != number:
+            if first_index == number or kind.may_repeat:
+                items.append(converted)
+            else:
                 self._reject_value("duplicate_list_item", (*path, number), value=item, first=first_index + 1)
-        return tuple(index_by_item)
+        return tuple(items)
 
     def _convert_map(self, key: Key, kind: MapOf, path: Path, value: Any) -> Any:
         """Convert a table with freely chosen keys, reporting invalid keys, invalid values and duplicates."""

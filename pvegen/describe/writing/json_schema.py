@@ -68,6 +68,6 @@ def _build_value_schema(kind: Kind | ListOf | MapOf) -> dict[str, Any]:
         }
     if isinstance(kind, ListOf):
         least = {"minItems": kind.at_least} if kind.at_least else {}
-        return {"type": "array", "items": _build_value_schema(kind.item), "uniqueItems": True, **least}
+        return {"type": "array", "items": _build_value_schema(kind.item), "uniqueItems": not kind.may_repeat, **least}
     types = kind.base.replace("float", "number").split(" or ")
     return {"type": types if len(types) > 1 else types[0], **kind.schema}

@@ -64,6 +64,7 @@ LINK_TARGET = make_regex_value_type(
     "path", rf"(?!-)(?:[A-Za-z0-9_@+=,:./-]|{_ESCAPE})+", error_name="invalid_link_target", max_length=240
 )._replace(faults=_find_invalid_path_characters)
 ARGUMENT = Kind("text", "string", _parse_content, {"type": "string"}, faults=_find_unprintable_characters)
+COMMAND = ListOf(ARGUMENT, at_least=1, may_repeat=True)
 VALUE_NAME = make_regex_value_type(
     "value name", "[a-z][a-z0-9_]*", error_name="invalid_template_value_name", max_length=40
 )
@@ -221,7 +222,7 @@ class File(Table):
         unmanaged=True,
     )
     validate: tuple[str, ...] = declare_toml_key(
-        ListOf(ARGUMENT, at_least=1),
+        COMMAND,
         "A program and its arguments, which must accept the new content before the file is changed. `%s` stands for "
         "a copy in another folder. It runs as root, without a shell, and never in `check` or `plan`. If it fails "
         "while a secret file with the same `reload` or `restart` is missing, the file is left as a TO DO.",
@@ -231,7 +232,7 @@ class File(Table):
         derived="none",
     )
     run: tuple[str, ...] = declare_toml_key(
-        ListOf(ARGUMENT, at_least=1),
+        COMMAND,
         "A program and its arguments, which run after the file has changed, and before `reload` or `restart`. A new "
         "or changed command also runs once. It runs as root, without a shell. An undo does not run it, and leaves "
         "what it has produced.",

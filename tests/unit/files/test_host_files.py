@@ -8,6 +8,7 @@ from helpers.workstation import describe_small_cluster
 from pvegen import error_report
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.load import LoadResult, load_description_text
+from pvegen.describe.writing.json_schema import build_json_schema
 from pvegen.pve.host_paths import find_reservation
 from pvegen.targets import list_builtin_target_names, load_builtin_target
 
@@ -124,6 +125,15 @@ def test_the_files_that_a_target_names_are_reserved(name: str) -> None:
 )
 def test_entry_is_accepted_or_refused(tables: str, code: str) -> None:
     assert list_codes(tables) == code.split()
+
+
+def test_a_command_keeps_its_repeated_arguments() -> None:
+    command = ["sed", "-e", "p", "-e", "p", "%s"]
+    view = load(format_file("/a", f'content = ""\nrun = {command}\nvalidate = {command}')).view
+    assert view is not None
+    (file,) = view.description.file
+    assert list(file.run) == list(file.validate) == command
+    assert not build_json_schema()["properties"]["file"]["items"]["properties"]["run"]["uniqueItems"]
 
 
 def test_private_key_in_content_is_refused_and_not_printed() -> None:
