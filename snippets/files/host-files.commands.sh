@@ -36,9 +36,10 @@ report_rejected_file() {
     differs_how='' differs_shown=''
 }
 
-# print_unit_of_file: prints the unit that the current file names, or "-".
+# print_unit_of_file: prints the unit that the current file names, without ".service", or "-".
 print_unit_of_file() {
-    set -- "${on_change#*+}"
+    set -- "${on_change%.service}"
+    set -- "${1#*+}"
     printf '%s\n' "${1:--}"
 }
 

@@ -119,6 +119,22 @@ UNDOS = {
     "the unit lacks its secret": Case(
         "units_without_secret=cron; reload_changed_services", 0, "files.reload_postponed", given=PENDING
     ),
+    "the secret file names the unit with its suffix": Case(
+        "on_change=daemon-reload+cron.service secret_do=''; request_secret() { :; }; request_secret_file /a\n"
+        "reload_changed_services",
+        0,
+        "files.reload_postponed",
+        given=PENDING,
+    ),
+    "the changed file names the unit with its suffix": Case(
+        "units_without_secret=cron touched=cron.service; reload_changed_services", 0, "files.reload_postponed"
+    ),
+    "the rejected file names the unit with its suffix": Case(
+        "units_without_secret=cron on_change=cron.service run_output=''; report_rejected_file /a",
+        0,
+        "files.invalid_without_secret",
+    ),
+    "a timer is another unit": Case("units_without_secret=cron; postpone_reload cron.timer", 1),
     "the reload stops the unit": Case(
         "systemctl() { unit_active=failed; }; reload_changed_services", 0, "files.reload_stopped", given=PENDING
     ),
