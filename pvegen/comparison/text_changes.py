@@ -7,6 +7,7 @@ either the old and the new value of a key (`was`, `now`), or an added `table`.
 from __future__ import annotations
 
 import difflib
+import hashlib
 from typing import Any
 
 from pvegen.comparison.key_changes import KeyChange
@@ -52,10 +53,12 @@ def _is_text(value: Any, key: str | int) -> bool:
 
 
 def _split_lines(value: SourceFile | str | None) -> list[str]:
-    """Returns the lines of a text. A binary file has none, and only its checksum is shown."""
+    """Returns the lines of a text. A binary file has one line, with its checksum."""
     data = value.data if isinstance(value, SourceFile) else (value or "").encode()
-    if not data or b"\0" in data:
+    if not data:
         return []
+    if b"\0" in data:
+        return [f"(binary, sha256 {hashlib.sha256(data).hexdigest()})"]
     return data.decode("utf-8", "backslashreplace").removesuffix("\n").split("\n")
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import random
 import re
@@ -34,6 +35,7 @@ RICH_DESCRIPTIONS = [
     workstation.ROOT / "examples" / "company.toml",
     workstation.ROOT / "tests" / "fixtures" / "descriptions" / "whole_cluster.toml",
 ]
+BINARY_CHECKSUM = hashlib.sha256(b"\0\1").hexdigest()
 SUDO = '[[file]]\npath = "/etc/sudoers.d/ops"\nsource = "sudo"\n'
 
 
@@ -118,7 +120,9 @@ def test_every_format_shows_the_text_of_a_changed_source_file(tmp_path: Path) ->
         ('[[step]]\nname = "own"\nscript = "sudo"\n', "+last"),
         ('[[file]]\npath = "/etc/map"\nsecret = true\nrun = ["postmap", "a b"]\n', '+run = ["postmap", "a b"]'),
         ('[[file]]\npath = "/etc/aliases"\nlines."root:" = "root: a"\n', '+lines."root:" = "root: a"'),
-        ('[[file]]\npath = "/srv/data"\nsource = "binary"\n', None),
+        ('[[file]]\npath = "/srv/data"\nsource = "binary"\n', f"+(binary, sha256 {BINARY_CHECKSUM})"),
+        ('[[file]]\npath = "/srv/data"\ncontent = "\\u0000\\u0001"\n', f"+(binary, sha256 {BINARY_CHECKSUM})"),
+        ('[[file]]\npath = "/srv/data"\ncontent = ""\n', None),
     ],
 )
 def test_a_new_table_shows_all_of_its_text(tmp_path: Path, table: str, last_line: str | None) -> None:
