@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='a4e5051f349ff6fd5bcc5b1120c0d93595686e28ebc1e5ea0738913b2b2b9426'
+digest='ad0d9cce7edf85d6b457121989153929ec6a9ad820e4b584f98628510ab782a3'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4897,7 +4897,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet c8794b0e817cc20933b6c7eafca6549576ff5e9e05a3099c50eadcd90b225d13
+# RUNTIME 0.13.0 etcnet 7303208f868ea14d528e56d3a3933aaec9eeae402f5ef82c34db3de7afdb3e17
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -16076,6 +16076,10 @@ function hide_in_failure_id(text,    parts, count, i, at) {
 
 function hide_in_words(text,    done, word, before) {
     done = before = ""
+    if (find_value_after_colon(text)) {
+        done = substr(text, 1, RSTART - 1) "(hidden)"
+        text = substr(text, RSTART + RLENGTH)
+    }
     while (match(text, /[^ \t]/)) {
         done = done substr(text, 1, RSTART - 1)
         text = substr(text, RSTART)
@@ -16085,6 +16089,20 @@ function hide_in_words(text,    done, word, before) {
         before = word
     }
     return done text
+}
+
+# Returns whether the text is "NAME: VALUE" with a secret, and sets RSTART and RLENGTH to the value. Several words
+# without quotes are a message, such as "password: value is too short".
+function find_value_after_colon(text,    size, name, value) {
+    if (!match(text, /^[-+ \t#]*["'\'']?[A-Za-z_][A-Za-z0-9_.-]*["'\'']?:[ \t]+/)) return 0
+    size = RLENGTH
+    name = " " tolower(substr(text, 1, size))
+    value = substr(text, size + 1)
+    if (name !~ (SecretName "[\"'\'']?:") || name ~ /nopasswd:/ || value ~ /^[(]hidden/) return 0
+    if (value ~ /^([|>][-+0-9]*|[[{])$/) return 0    # the start of a YAML or JSON block
+    if (!match(value, /^("([^"\\]|\\.)*"|'\''[^'\'']*'\'')[^ \t,]*/) && !match(value, /^[^ \t]+/)) return 0
+    RSTART = size + 1
+    return substr(value, RLENGTH + 1) ~ /^,?[ \t]*([ \t]#.*|[?])?$/
 }
 
 # Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
@@ -16458,6 +16476,7 @@ may_need_filter() {
     case $1 in
         *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
         *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
+        *:[[:blank:]]*) set -- "${1%:[[:blank:]]*}" ;; # NAME: VALUE
         *) return 1 ;;
     esac
     has_secret_name "$1"

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='2868b26d959284eeb84002610002228fc0a9aa19750cd33641a9c63dc5ecbe89'
+digest='aa5f5c084e6e3ac1268f4768d241a190c6f3344c1856f0ae3bf9f556319817a8'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.

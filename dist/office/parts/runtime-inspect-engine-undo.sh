@@ -237,7 +237,7 @@ reload_changed_services() {
 # postpone_reload UNIT: returns whether the unit is running, and a secret file that names it does not exist yet, and
 # reports that. The unit might not survive the reload, which stays pending.
 postpone_reload() {
-    if [ -z "$1" ] || ! is_word "$1" "${units_without_secret:-}"; then return 1; fi
+    if [ -z "$1" ] || ! is_word "${1%.service}" "${units_without_secret:-}"; then return 1; fi
     look_at_unit "$1"
     if [ "$unit_active" != active ]; then return 1; fi
     actual=''

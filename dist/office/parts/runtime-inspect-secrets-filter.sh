@@ -43,6 +43,10 @@ function hide_in_failure_id(text,    parts, count, i, at) {
 
 function hide_in_words(text,    done, word, before) {
     done = before = ""
+    if (find_value_after_colon(text)) {
+        done = substr(text, 1, RSTART - 1) "(hidden)"
+        text = substr(text, RSTART + RLENGTH)
+    }
     while (match(text, /[^ \t]/)) {
         done = done substr(text, 1, RSTART - 1)
         text = substr(text, RSTART)
@@ -52,6 +56,20 @@ function hide_in_words(text,    done, word, before) {
         before = word
     }
     return done text
+}
+
+# Returns whether the text is "NAME: VALUE" with a secret, and sets RSTART and RLENGTH to the value. Several words
+# without quotes are a message, such as "password: value is too short".
+function find_value_after_colon(text,    size, name, value) {
+    if (!match(text, /^[-+ \t#]*["'\'']?[A-Za-z_][A-Za-z0-9_.-]*["'\'']?:[ \t]+/)) return 0
+    size = RLENGTH
+    name = " " tolower(substr(text, 1, size))
+    value = substr(text, size + 1)
+    if (name !~ (SecretName "[\"'\'']?:") || name ~ /nopasswd:/ || value ~ /^[(]hidden/) return 0
+    if (value ~ /^([|>][-+0-9]*|[[{])$/) return 0    # the start of a YAML or JSON block
+    if (!match(value, /^("([^"\\]|\\.)*"|'\''[^'\'']*'\'')[^ \t,]*/) && !match(value, /^[^ \t]+/)) return 0
+    RSTART = size + 1
+    return substr(value, RLENGTH + 1) ~ /^,?[ \t]*([ \t]#.*|[?])?$/
 }
 
 # Returns one shell word. A quote counts only at its start, or at the start of an assigned value.
@@ -425,6 +443,7 @@ may_need_filter() {
     case $1 in
         *://*@* | *-u[[:blank:]]*:* | *--user*:* | *Bearer*) return 0 ;; # credentials
         *=* | *-[-A-Za-z0-9_]*[[:blank:]]*) ;; # an assignment, or an option with a value
+        *:[[:blank:]]*) set -- "${1%:[[:blank:]]*}" ;; # NAME: VALUE
         *) return 1 ;;
     esac
     has_secret_name "$1"
