@@ -89,8 +89,8 @@ shut_down_guest() {
     if is_guest_paused "$1" "$2" && was_started_normally "$1" "$2"; then
         run on_node "$guest_node" qm resume "$2"
     fi
-    if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
-        # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
+    # "pct shutdown" refuses a container that HA has yet to start (vm_shutdown in PVE::API2::LXC::Status).
+    if is_ha_evacuating "$1" "$2" || { is_ha_guest_in_maintenance "$2" && ! may_be_running "$1" "$2"; }; then
         run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
     else
         run on_node "$guest_node" "$1" shutdown "$2" --timeout "$(get_shutdown_timeout "$1" "$2")"

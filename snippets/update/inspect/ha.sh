@@ -15,6 +15,19 @@ is_online_for_ha() {
     [ "$(get_ha_status "/node_status/$here")" = online ]
 }
 
+# is_ha_guest_in_maintenance ID: whether HA manages the guest, and its node is in maintenance mode.
+is_ha_guest_in_maintenance() {
+    is_ha_guest "$1" && [ "$(get_ha_status "/node_status/$(find_guest_node "$1")")" = maintenance ]
+}
+
+# is_ha_evacuating TOOL ID: whether HA is trying to move the guest off a node in maintenance mode. HA then drops a stop
+# command with its timeout (change_service_state in PVE::HA::Manager). A requested state works, but allows only 60
+# seconds (shutdown in PVE::HA::Resources::PVEVM and PVECT). A guest without a target node stays "started".
+is_ha_evacuating() {
+    is_ha_guest_in_maintenance "$2" &&
+        get_ha_status "/service_status/$(format_ha_id "$1" "$2")/state" | grep -q -x -e migrate -e relocate
+}
+
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
 is_ha_active() {
     has_ha && has_running_lrm || return 1

@@ -54,6 +54,10 @@ plan_shutdown() {
     if is_ha_guest "$2"; then
         method=ha-shutdown
     fi
+    if is_ha_evacuating "$1" "$2"; then
+        reasons="$reasons; HA is trying to migrate it, and will force it off after one minute"
+        reasons="$reasons (to allow more time, first run: ha-manager crm-command node-maintenance disable $here)"
+    fi
     paused=$(is_guest_paused "$1" "$2" && say 'resume and ')
     say "$1 $2 $method - ${paused}shutdown: $(say "$reasons" | join_lines '; ')"
 }

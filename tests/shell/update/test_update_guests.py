@@ -110,6 +110,27 @@ def test_a_container_that_ha_has_stopped_but_cannot_move_is_still_on_the_node(no
     assert node.call("select_next_action", "reboot").stdout == "reboot\n"
 
 
+@pytest.mark.parametrize(
+    ("node_state", "guest_state", "command"),
+    [
+        ("maintenance", "started", "qm shutdown 100 --timeout 600"),
+        ("maintenance", "migrate", "ha-manager set vm:100 --state stopped"),
+        ("maintenance", "relocate", "ha-manager set vm:100 --state stopped"),
+        ("online", "migrate", "qm shutdown 100 --timeout 600"),
+    ],
+)
+def test_an_ha_guest_gets_its_down_time_or_the_plan_warns(
+    node: ScriptedNode, node_state: str, guest_state: str, command: str
+) -> None:
+    node.add_guest(100, config="startup: down=600\n")
+    services = {"vm:100": {"node": "pve1", "state": guest_state}}
+    node.set_ha("vm: 100\n", node_status={"pve1": node_state}, service_status=services)
+    (line,) = plan_guests(node, "off=yes")
+    node.call("shut_down_guest", "qm", "100")
+    assert node.list_calls("^qm shutdown.*|^ha-manager set.*") == [command]
+    assert ("node-maintenance disable pve1" in line) == ("--timeout" not in command)
+
+
 def test_a_locked_guest_is_refused(node: ScriptedNode) -> None:
     node.add_guest(100, config="lock: backup\n")
     (line,) = plan_guests(node)
