@@ -173,6 +173,12 @@ run() {
     return "$1"
 }
 
+# create_log FILE: empties it. Only root may read it, because a program may print a secret, such as a password in a URL.
+create_log() {
+    : >"$1"
+    chmod 600 "$1"
+}
+
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
 run_on_all_nodes() {
     for member in $(list_nodes online); do

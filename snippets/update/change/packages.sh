@@ -59,8 +59,7 @@ read_package_state() {
 # run_installation: installs in a systemd unit, which outlives the login, and shows its output.
 run_installation() {
     if ! is_installing; then
-        : >"$log"
-        chmod 600 "$log" # APT may print the URL of a repository with its password
+        create_log "$log"
         rm -f "$installation_failed"
         [ -n "$source_dir" ] || rm -f "$medium_record"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||

@@ -145,7 +145,7 @@ stop_cluster() {
         if is_quorate; then
             take_stop_lock "$(list_nodes online)"
         fi
-        : >"$stop_log"
+        create_log "$stop_log"
         : >"$stop_unfinished"
         run systemd-run -q --collect --unit="$stop_unit" --setenv=PVEGEN_MARKERS="${PVEGEN_MARKERS:-}" \
             /bin/sh "$saved_script" shutdown || exit 1

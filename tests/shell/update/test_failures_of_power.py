@@ -60,7 +60,10 @@ def test_a_node_powers_off_only_if_it_is_prepared(tmp_path: Path, case: Case) ->
 def test_the_stop_of_the_cluster_succeeds_only_with_its_unit(tmp_path: Path, case: Case) -> None:
     healthy = succeed("require_no_shutdown", "ask_nodes", "confirm_cluster_stop") + deny("systemctl")
     healthy += 'rm "$lock"; follow_unit() { rm -f "$stop_unfinished"; }'
-    case.check(create_node(tmp_path), "run_stop", healthy)
+    node = create_node(tmp_path)
+    case.check(node, "run_stop", healthy)
+    if case.changes:
+        assert node.get_path("/var/log/pvegen-stop.log").stat().st_mode & 0o777 == 0o600
 
 
 UNMOUNTING = ["stop pvestatd", "umount"]
