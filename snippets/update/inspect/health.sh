@@ -56,7 +56,7 @@ drop_expected_failures() {
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
         # These tasks concern the description, and arise whenever a guest is deleted or moves.
-        /\t[a-z]+: (guest[.][a-z]+|replication[.][a-z]+_target|ha[.](suspended|no_[a-z]+))([|]|$)/ { next }
+        /\t[a-z]+: (guest[.][a-z_]+|replication[.][a-z_]+_target|ha[.](suspended|no_[a-z_]+))([|]|$)/ { next }
         # This run is what reboots the node.
         /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
 {% if kernel_pins %}
@@ -83,7 +83,7 @@ require_no_new_failures() {
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
     # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
-    health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
+    health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z_]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
     # A guest that cannot start must not keep the others away.
     failed_guest='[[:blank:]]health: health[.]guest_start[|]'
     tolerated="$health_fault|$failed_guest|$job_failure|$other_build|$old_zfs"

@@ -395,9 +395,13 @@ def test_a_build_that_another_run_has_recorded_during_the_update_is_only_a_warni
     assert (done.returncode, done.stdout) == (0, "Warning: requirements: host: another build\n")
 
 
-def test_a_member_that_was_offline_only_during_verify_is_no_new_failure(node: ScriptedNode) -> None:
+@pytest.mark.parametrize(
+    ("step", "key"),
+    [("join", "watch.up|name=pve3"), ("ha", "guest.gone|guest=100"), ("access", "guest.outlived_permission|guest=100")],
+)
+def test_a_briefly_offline_member_or_a_deleted_guest_is_no_new_failure(node: ScriptedNode, step: str, key: str) -> None:
     node.write(LOCK, EVACUATED)
-    report = "# Subtest: join\n    # id: watch.up|name=pve3\n    not ok 1 - pve3 is offline"
+    report = f"# Subtest: {step}\n    # id: {key}\n    not ok 1 - fault"
     (node.folder / "pve1.sh").write_text(f"echo '{report}'\nexit 1\n")
     assert node.call("require_no_new_failures").returncode == 0
 
