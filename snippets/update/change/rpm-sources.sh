@@ -1,6 +1,8 @@
 # stage_sources: writes the repositories of the next branch, for the simulation and the installation.
 stage_sources() {
     list_next_repositories >"$staged_sources/sources.list" || return 1
+    apt-repo list | grep -E -e "$local_repository" |
+        sed 's/^/Warning: the upgrade removes this local APT repository. Add it again later if you need it: /'
     say "$branch_priority" >"$staged_sources/.rpmmacros"
 }
 

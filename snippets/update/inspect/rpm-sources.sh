@@ -8,11 +8,13 @@
 final_repositories=$staged_sources/final.save
 # At equal versions, rpm prefers the package of this branch.
 branch_priority="%_priority_distbranch $suite" priority_file=/etc/rpm/macros.d/priority_distbranch
+# Repositories on a medium or in a local directory hold the packages of one branch, so an upgrade removes them.
+local_repository='[[:blank:]](file|cdrom):'
 
-# list_next_repositories: prints the node's repositories for the next branch, without those on a medium.
+# list_next_repositories: prints the node's repositories for the next branch, without the local ones.
 list_next_repositories() {
     own_repositories=$(apt-repo list) || return 1
-    say "$own_repositories" | sed -e '/^$/d; /file:/d; /cdrom:/d' -e "s/\\<$previous_suite\\>/$suite/g"
+    say "$own_repositories" | sed -E -e "/^\$|$local_repository/d" -e "s/\\<$previous_suite\\>/$suite/g"
 }
 
 # list_final_repositories: prints the repositories that the node must have after the upgrade.
@@ -46,7 +48,7 @@ has_stale_repositories() {
     # After an upgrade from a medium, the only trace is the macro that "apt-repo set" has written.
     [ ! -e "$upgrade_started" ] && [ "$(get_major_version)" -ge "$oldest_major" ] &&
         grep -q -s -x "$branch_priority" /etc/rpm/macros.d/* &&
-        apt-repo list | grep -v -e file: -e cdrom: | grep -q -w "$previous_suite" &&
+        apt-repo list | grep -v -E -e "$local_repository" | grep -q -w "$previous_suite" &&
         ! apt-repo list | grep -q -w "$suite"
 }
 

@@ -40,6 +40,25 @@ def test_find_newer_kernel_selects_the_newest_kernel_of_the_right_flavour(
     assert node.call("find_newer_kernel").stdout.strip() == newer
 
 
+@pytest.mark.parametrize(
+    ("source", "is_kept"),
+    [
+        ("rpm [p10] http://mirror/alt p10/branch/noarch classic", True),
+        ("rpm [p10] http://profile:8080/alt p10/branch/noarch classic", True),
+        ("rpm [p10] file:/srv/alt p10/branch/noarch classic", False),
+        ("rpm-dir file:///srv/own x86_64 hasher", False),
+        ("rpm cdrom:[ALT Server-V 10.1 x86_64]/ ALTLinux main", False),
+    ],
+)
+def test_an_upgrade_keeps_a_repository_or_names_it(tmp_path: Path, source: str, is_kept: bool) -> None:
+    node = ScriptedNode(tmp_path, "alt-p11")
+    node.mock("apt-repo", f"echo '{source}'")
+    done = node.run("mkdir $staged_sources; stage_sources")
+    assert done.returncode == 0 and (source in done.stdout) != is_kept
+    staged = (node.root / "etc/apt/p11/sources.list").read_text()
+    assert staged.strip() == (source.replace("p10", "p11") if is_kept else "")
+
+
 def test_leftover_p9_libraries_block_the_upgrade_to_p11(tmp_path: Path) -> None:
     node = ScriptedNode(tmp_path, "alt-p11")
     node.mock("systemctl", "[ $3 = networking ]")  # the node already uses ifupdown2
