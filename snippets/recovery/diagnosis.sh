@@ -6,54 +6,72 @@ answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
 }
 
-# get_node_state NODE=ADDRESS,...: prints "quorum", "on" or "off". A node is on if any of its addresses responds.
+# get_node_state NODE=ADDRESS,...: prints "quorum", "on", "unknown" or "off". A node is off if none of its addresses
+# responds, and its state is unknown if it responds but the login fails.
 get_node_state() {
+    node_state=off
     for address in $(say "${1#*=}" | tr , ' '); do
         answers "$address" || continue
+        node_state=unknown
         # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
         known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
         [ -r "$known" ] || known=/root/.ssh/known_hosts
+        # cat exits with 1 if that node has no /etc/pve.
         view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" cat /etc/pve/.members 2>/dev/null | parse_members)
-        if is_quorate_view "$view"; then say quorum; else say on; fi
+            "root@$address" cat /etc/pve/.members 2>/dev/null) || [ "$?" = 1 ] || continue
+        if is_quorate_view "$(say "$view" | parse_members)"; then say quorum; else say on; fi
         return 0
     done
-    say off
+    say "$node_state"
 }
 
-# survey_nodes: sorts the other nodes by state into $off, $on and $quorate.
+# survey_nodes: sorts the other nodes by state into $off, $unknown, $on and $quorate.
 survey_nodes() {
-    off='' on='' quorate=''
+    off='' unknown='' on='' quorate=''
     for node in $nodes; do
         name=${node%%=*}
         [ "$name" != "$here" ] || continue
         case $(get_node_state "$node") in
             quorum) quorate="$quorate $name" ;;
             on) on="$on $name" ;;
+            unknown) unknown="$unknown $name" ;;
             *) off="$off $name" ;;
         esac
     done
 }
 
+advise_rejoin() {
+    say "This machine is not a member. Remove the old node of this name, then join with this node's script." \
+        "For the steps: pvegen diff --replaced $here --runbook DIR"
+}
+
+advise_new_database() {
+    say "This node's /etc/pve database is damaged. To fetch a new one from the other nodes:" \
+        "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
+}
+
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
-        "  off or unreachable:${off:- none}" "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
+        ${unknown:+"  up, login failed:  $unknown"} "  off or unreachable:${off:- none}" \
+        "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  last local copy:    $(list_copies | tail -n 1 | grep . || say none)" ''
     if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
+    elif [ -n "$unknown" ] && [ -z "$quorate" ] && { [ ! -e /etc/corosync/corosync.conf ] || ! is_intact "$database"; }; then
+        say "The SSH login failed, so the cluster may be working on$unknown. Run there: pvecm status" \
+            "Only if no node has /etc/pve any more: power off$unknown, and run this again. Otherwise do not restore a copy." ''
+        if [ -e /etc/corosync/corosync.conf ]; then advise_new_database; else advise_rejoin; fi
     elif [ ! -e /etc/corosync/corosync.conf ] && [ -z "$quorate" ]; then
         say 'This machine is in no cluster. If it replaces a dead node, it needs a copy of /etc/pve: sh dead_cluster.sh restore'
     elif [ ! -e /etc/corosync/corosync.conf ]; then
-        say "The cluster is working on$quorate, with a complete /etc/pve. This machine is not a member. Remove the old node" \
-            "of this name, then join with this node's script. For the steps: pvegen diff --replaced $here --runbook DIR"
+        say "The cluster is working on$quorate, with a complete /etc/pve."
+        advise_rejoin
     elif [ -n "$quorate" ]; then
         say "The cluster is working on$quorate, but this node is cut off. Repair its network (corosync-cfgtool -s), then run here:" \
             '  systemctl restart corosync pve-cluster' "Never force quorum on this node: its guests may already be running on$quorate."
-        is_intact "$database" ||
-            say "This node's /etc/pve database is damaged. To fetch a new one from the other nodes:" \
-                "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
+        is_intact "$database" || advise_new_database
     elif ! is_intact "$database"; then
         say "$database is missing or damaged. Restore a copy: sh dead_cluster.sh restore"
     elif ! systemctl is-active corosync pve-cluster >/dev/null 2>&1; then

@@ -1,5 +1,5 @@
 # --- Quorum without some nodes
-# survey_nodes sorts the other nodes into $off, $on (up, but without quorum) and $quorate.
+# survey_nodes sorts the other nodes into $off, $unknown (up, but the login failed), $on (up, but without quorum) and $quorate.
 
 give_quorum() {
     survey_nodes
@@ -13,7 +13,7 @@ give_quorum() {
         is_among "$dead_node" "$*" || refuse "$dead_node is off, too. Start it, or name it as well."
     done
     # A node that is up but cut off could also force quorum, which would cause a split brain.
-    for dead_node in $on; do
+    for dead_node in $on $unknown; do
         corosync-quorumtool -l 2>/dev/null | grep -q -w -e "$dead_node" -e "$(get_address_pattern "$dead_node")" ||
             refuse "$dead_node is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
     done

@@ -66,6 +66,8 @@ refuse_working_node() {
         "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
     survey_nodes
     [ -z "$quorate" ] || refuse "the cluster is working on$quorate, with a complete /etc/pve. See: sh dead_cluster.sh"
+    [ -z "$unknown" ] || refuse "the SSH login failed, so the cluster may be working on$unknown." \
+        "Run there: pvecm status. Only if no node has /etc/pve any more: power off$unknown, and run this again."
 {% else %}
     running_guests=$(list_guests_with_process)
     [ -z "$running_guests" ] || refuse "these guests are running:$running_guests." \

@@ -39,6 +39,27 @@ def test_a_reinstalled_node_is_told_to_restore_only_without_a_cluster(node: Mock
     assert ("sh dead_cluster.sh restore" in output) != is_cluster_working
 
 
+@pytest.mark.parametrize("lost_file", ["etc/corosync/corosync.conf", "var/lib/pve-cluster/config.db"])
+def test_no_restore_is_advised_while_a_running_node_refuses_the_login(node: MockNode, lost_file: str) -> None:
+    """Both faults break the login: the cluster's known hosts and root's authorized keys are in /etc/pve."""
+    (node.root / lost_file).unlink()
+    node.mock_other_nodes(off=["pve3"])
+    node.mock("ssh", "exit 255")
+    status, output = node.run()
+    assert status == 1 and "up, login failed:   pve2\n" in output and "up, no quorum:      no other node" in output
+    assert "sh dead_cluster.sh restore" not in output
+    assert ("pvegen diff --replaced pve1" if "corosync" in lost_file else "systemctl start pve-cluster") in output
+    node.mock("ssh", "exit 1")  # the login works, but that node has no /etc/pve either
+    assert "sh dead_cluster.sh restore" in node.run()[1]
+
+
+def test_a_failed_login_is_repeated_at_the_other_addresses_of_the_node(node: MockNode) -> None:
+    node.script.write_text(node.script.read_text().replace("pve2=10.0.0.2", "pve2=10.0.9.2,10.0.0.2"))
+    node.mock_other_nodes(off=["pve3"], quorate=True)
+    node.mock("ssh", f"case $* in *@10.0.9.2*) exit 255 ;; esac\n{(node.bin / 'ssh').read_text()}")
+    assert "The cluster is working on pve2" in node.run()[1]
+
+
 def test_quorum_is_forced_only_if_exactly_the_offline_nodes_are_named(node: MockNode) -> None:
     assert node.run("quorum", "pve2") == (78, "Nothing was changed: pve3 is off, too. Start it, or name it as well.\n")
     node.mock_other_nodes(off=["pve2"])
@@ -50,9 +71,12 @@ def test_quorum_is_forced_only_if_exactly_the_offline_nodes_are_named(node: Mock
     assert (status, node.read_calls("pvecm")) == (0, "expected 1\n"), output
 
 
-def test_quorum_is_not_forced_if_corosync_does_not_see_a_running_node(node: MockNode) -> None:
+@pytest.mark.parametrize("is_login_refused", [False, True])
+def test_quorum_is_not_forced_if_corosync_does_not_see_a_running_node(node: MockNode, is_login_refused: bool) -> None:
     """That node could force quorum too."""
     node.mock_other_nodes(off=["pve3"])
+    if is_login_refused:
+        node.mock("ssh", "exit 255")
     status, output = node.run("quorum", "pve3")
     assert (status, node.read_calls("pvecm")) == (78, "") and "pve2 is up, but corosync does not see it" in output
 
