@@ -4,7 +4,9 @@
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
     announce_progress {{ m("text.waits", what="/etc/pve answers", seconds="10") }}
-    pve_answers 10 || stop {{ m("need.pve_hangs") }} {{ m("need.pve_hangs_do") }}
+    if pve_answers 10; then return 0; fi
+    is_pve_hanging=yes
+    stop {{ m("need.pve_hangs") }} {{ m("need.pve_hangs_do") }}
 }
 
 # pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system

@@ -205,6 +205,7 @@ def test_a_node_whose_pmxcfs_hangs_sends_its_own_report(cluster: Nodes) -> None:
         run_scheduled_check(cluster["pve2"])
         (mail,) = fetch_mails(cluster["pve2"])
         assert "Subject: pve2 (mypve): not as described: watch\n" in mail and "pmxcfs hangs" in mail
+        assert "\nstatus 1\n" in cluster["pve2"].read("/var/log/pvegen/mypve.watch.receipt")
     for name in NAMES:
         wait(cluster[name], """! tr -d ' \\n\\t' </etc/pve/.members | grep -e '"online":0' -e '"quorate":0'""")
     assert collect_reports(cluster) == {"pve2": ["pve2 (mypve): as described again"]}
