@@ -10,12 +10,18 @@ refuse() {
     printf '%s\n' "pvegen-bundle: $1 Nothing was run." | fold -s >&2
     # An earlier result must not pass for that of this run. A mistyped name is no run.
     [ -f "$bundle" ] || exit 1
+    case $call in apply | plan | verify) ;; *) exit 1 ;; esac
     report=${bundle%/*}/$cluster.report
-    case $call in apply | plan | verify)
-        if [ -f "$report" ] && grep -q -s -x -e 'call verify' "$report"; then mv -v -T "$report" "$report.old" >&2; fi
-        ;;
-    esac
+    if has_verify_result "$report"; then mv -v -T "$report" "$report.old" >&2; fi
+    # A read-only medium keeps its report. So does /root, because a refused bundle must not change the node.
+    for report in "$report" "/root/$cluster.report"; do
+        if has_verify_result "$report"; then printf '%s\n' "$report is from an earlier run. Do not rely on it." >&2; fi
+    done
     exit 1
+}
+
+has_verify_result() {
+    [ -f "$1" ] && grep -q -s -x -e 'call verify' "$1"
 }
 
 case ${1:--} in

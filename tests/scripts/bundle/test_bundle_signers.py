@@ -73,6 +73,9 @@ def test_the_launcher_runs_only_intact_bundles_of_the_described_signers(
         expect_refusal(box, "does not match its signature")
         assert box.exists(f"{MEDIUM}/mypve.report.old") and not box.exists(f"{MEDIUM}/mypve.report")
         carry_bundle(box, tmp_path / "anna", "other")
+        box.put("/root/mypve.report", "call verify\n")  # as after a run from a read-only medium
+        expect_refusal(box, "/root/mypve.report is from an earlier run")
+        assert box.read("/root/mypve.report") == "call verify\n"
         expect_refusal(box, "not a bundle of this cluster")
         carry_bundle(box, tmp_path / "boris")
         expect_refusal(box, "unknown or retired key")
