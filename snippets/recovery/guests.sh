@@ -7,11 +7,24 @@ list_unreachable_disks() {
     list_migration_obstacles "$1" "$here" | awk '$1 ~ /^(local|unused|disk|bind)$/ { printf "%s ", $3 }'
 }
 
+# has_eligible_node VMID NODE: returns whether HA may run the guest on an online node other than NODE. A node in
+# maintenance mode does not count (list_online_nodes in PVE::HA::NodeStatus, select_service_node in PVE::HA::Manager).
+has_eligible_node() {
+    maintained_nodes=$(read_ha_nodes | sed -n 's/ maintenance$//p' | tr '\n' ' ')
+    for candidate in "$here" $(list_member_nodes online); do
+        is_among "$candidate" "$2 $maintained_nodes" || [ -n "$(list_forbidden_nodes "$1" "$candidate")" ] || return 0
+    done
+    return 1
+}
+
 # find_ha_blocker RESOURCE NODE: prints why HA will not recover a resource from a node that is off; nothing if it will.
 # PVE/HA/Manager.pm, manage: the resources of a node whose LRM is in mode "restart" are frozen, and they stay frozen
 # until that LRM is active again. A reboot sets this mode (PVE/HA/LRM.pm, shutdown_request).
 find_ha_blocker() {
-    case $(get_ha_status "/service_status/$1/state")-$(get_lrm_mode "$2") in
+    service_state=$(get_ha_status "/service_status/$1/state")
+    # Such a resource enters the state "recovery" only after its node is fenced, and stays there.
+    [ "$service_state" = error ] || has_eligible_node "${1#*:}" "$2" || service_state=recovery
+    case $service_state-$(get_lrm_mode "$2") in
         error-*) say 'it is in the error state' ;;
         recovery-*) say 'no node is eligible; see its HA group or rules' ;;
         fence-* | migrate-* | relocate-*) ;;

@@ -199,6 +199,38 @@ def test_ha_guests_that_will_be_recovered_are_left_to_ha(node: MockNode, state: 
     assert (node.root / "etc/pve/nodes/pve2/qemu-server/100.conf").exists()
 
 
+STRICT_RULE = "node-affinity: a\n\tresources vm:100\n\tstrict 1\n\tnodes "
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "pve3_state", "is_recovered"),
+    [
+        ("rules", f"{STRICT_RULE}pve2\n", "online", False),
+        ("rules", f"{STRICT_RULE}pve2\n\tdisable 1\n", "online", True),
+        ("rules", "node-affinity: a\n\tresources vm:100\n\tnodes pve2\n", "online", True),
+        ("rules", f"{STRICT_RULE}pve2:2,pve1:1\n", "unknown", True),
+        ("rules", f"{STRICT_RULE}pve2,pve3\n", "online", True),
+        ("rules", f"{STRICT_RULE}pve2,pve3\n", "unknown", False),
+        ("rules", f"{STRICT_RULE}pve2,pve3\n", "maintenance", False),
+        ("groups", "group: a\n\tnodes pve2\n\trestricted 1\n", "online", False),
+    ],
+)
+def test_a_guest_without_an_eligible_node_is_named_before_fencing(
+    node: MockNode, file: str, text: str, pve3_state: str, is_recovered: bool
+) -> None:
+    """The HA manager and pmxcfs may still list pve2 as online."""
+    add_ha_guest(node, "started", node_status={"pve1": "online", "pve2": "online", "pve3": pve3_state})
+    members = json.loads((node.root / "etc/pve/.members").read_text())
+    online = {"pve1": 1, "pve2": 1, "pve3": int(pve3_state != "unknown")}
+    members["nodelist"] = {name: {"id": int(name[-1]), "online": value} for name, value in online.items()}
+    node.write("etc/pve/.members", json.dumps(members))
+    node.write(f"etc/pve/ha/{file}.cfg", text)
+    if file == "groups":
+        node.write("etc/pve/ha/resources.cfg", "vm: 100\n\tgroup a\n")
+    expected = "HA recovers it automatically" if is_recovered else "HA does not recover it: no node is eligible"
+    assert node.run("guests", "pve2")[1].startswith(f"100  {expected}")
+
+
 def test_no_automatic_recovery_is_promised_for_an_ha_guest_with_local_disks(node: MockNode) -> None:
     add_ha_guest(node, "started")
     node.write("etc/pve/nodes/pve2/qemu-server/100.conf", "scsi0: local:100/a.raw\n")
