@@ -46,7 +46,7 @@ def command(**given: Any) -> int:
     """Print the runtime, the code that all scripts share.
 
     There is one runtime for each network manager, and one without network code; each exists with and without
-    host code. FILE selects the runtime, and the chapters (optional shared modules) that its scripts include.
+    host code. FILE selects the runtime, and adds its scripts' self-check and chapters (optional shared modules).
     """
     for option in ("function", "chapter"):
         if given[option] is not None and (given["digest"] or given["form"] == "json"):
@@ -70,7 +70,7 @@ def print_shared_shell_library(
 ) -> int:
     """Prints the runtime, the shell library that every node script contains.
 
-    - `file`: a cluster description. The optional modules that its scripts use are printed first.
+    - `file`: a cluster description. The start of its scripts and the optional modules that they use are printed first.
     - `digest`: print only the checksum.
     - `function`: print only this shell function and the functions that it calls.
     - `chapter`: print only these optional modules, separated by commas.
@@ -115,13 +115,17 @@ def print_shared_shell_library(
 
 
 def _render_shared_code(renderer: Renderer, manager: str, scripts: list[Script]) -> tuple[Runtime, str]:
-    """Returns the runtime of these scripts, and its text after that of the chapters which they include."""
+    """Returns the runtime of these scripts, and all their shared code: the start, the chapters and the runtime.
+
+    The start is the help and the self-check. Each variant of it is included, because the help differs between nodes.
+    """
     rendered = [renderer.render_script(script) for script in scripts]
     has_host_code = not rendered or any(script.runtime.host_functions for script in rendered)
     runtime = renderer.get_runtime(manager, has_host_code=has_host_code)
     needed = {chapter.name for script in rendered for chapter in script.chapters}
     chapters = [chapter.text for chapter in runtime.chapters if chapter.name in needed]
-    return runtime, "".join(chapters) + runtime.text + END
+    starts = dict.fromkeys(script.split_head()[1] for script in rendered)
+    return runtime, "".join([*starts, *chapters]) + runtime.text + END
 
 
 def _print_chapters(renderer: Renderer, manager: str, names: list[str]) -> int:

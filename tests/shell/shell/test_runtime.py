@@ -245,9 +245,13 @@ printf '%s\n' "$answered" | sort
 def test_runtime_command_prints_the_runtime_of_the_described_scripts(tmp_path: Path) -> None:
     smallest = tmp_path / "smallest.toml"
     smallest.write_text(LOCAL.read_text("utf-8").replace("format = 3", "format = 2"), "utf-8")
-    script = workstation.render_scripts(workstation.load_view(smallest))[0].text
+    scripts = workstation.render_scripts(workstation.load_view(smallest))
+    script = scripts[0].text
     printed = workstation.run_pvegen("runtime", smallest)
-    assert printed.returncode == 0 and script.endswith(printed.stdout) and "\nmain() {\n" in printed.stdout
+    assert printed.returncode == 0 and "\nmain() {\n" in printed.stdout
+    # Only the title and the node's own part are left out.
+    assert all(rendered.split_head()[1] in printed.stdout for rendered in scripts)
+    assert printed.stdout.endswith(script.removeprefix(scripts[0].head))
     digest = workstation.run_pvegen("runtime", "--digest", smallest).stdout
     assert f"\n# RUNTIME {__version__} etcnet {digest}" in printed.stdout
     (tmp_path / "cluster.toml").write_text(smallest.read_text("utf-8") + "[sysctl]\n", "utf-8")
