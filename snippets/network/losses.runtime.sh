@@ -2,14 +2,19 @@
 # A NIC's "heir" is the interface that takes over its addresses, usually its new bridge. "new_network moves" prints
 # these as NIC:HEIR, and "new_network addresses" prints OLD=NEW for each replaced address. $network_state has the
 # described network as "ip" commands, and $network_lacks those that are not in effect.
-{!# $overwrite is set by --overwrite, which skips these tests. $activate is "now" or "reboot": when the change takes
-    effect. $own_now is the present address of the node's name. print_broken_references prints "PLACE: LINE", where
-    PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
+{!# $overwrite is set by --overwrite, which skips these tests, except that of a member's address. $activate is "now" or
+    "reboot": when the change takes effect. $own_now is the present address of the node's name. print_broken_references
+    prints "PLACE: LINE", where PLACE is a file or a label, such as "in force" for a rule in the kernel. #!}
 
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {
-    if [ -n "$overwrite" ]; then return 0; fi
+    if [ -z "$overwrite" ]; then need_safe_interface_changes; fi
+    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+}
+
+# need_safe_interface_changes: requires that new ports, recreated bridges and moved addresses break nothing.
+need_safe_interface_changes() {
     need_separate_networks
     need_carrier
     # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
@@ -26,7 +31,6 @@ need_nothing_lost() {
     ); do
         need_unused_nic "${pair%:*}" "${pair#*:}"
     done
-    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
 {!# print_dependents prints lines "in use: NAME DETAILS". #!}
@@ -71,6 +75,7 @@ need_unused_address() {
         fi
         broken={{ m("net.member_by_it", cluster=v("$member_cluster")) }}
     fi
+    if [ -n "$overwrite" ]; then return 0; fi
     if [ -n "$broken" ] && [ "$old_ip" = "$new_ip" ]; then
         old_cidr=$(ip -o address show to "$old_ip" | awk -v old="$old_ip" '{ old = $4 } END { print old }')
         need_failed {{ fault("net.old_prefix", old=v("$old_cidr")) }} \

@@ -52,6 +52,7 @@ REQUIREMENTS = {
         (f"{KEEPS_GUESTS}; is_classic=yes", "net.guests"),
         (f"{KEEPS_GUESTS}; call=rollback", "net.guests"),
         (f"{KEEPS_GUESTS}; network_lacks='vlan_filtering 1'", "net.guests"),
+        (f"{KEEPS_GUESTS}; network_lacks='vlan_filtering 0'", "net.guests"),
         (f"{RIVAL}; call=rollback", ""),
         ("script_file=pipe", "switch.no_file net.guests"),
         ("script_file=pipe call=check", "net.guests"),
@@ -85,6 +86,15 @@ REQUIREMENTS = {
         ("put /etc/dnsmasq.conf interface=eth0", "net.strays"),
         ("put /etc/dnsmasq.conf interface=eth0 interface=vmbr0", ""),
         (f"sed -i s/0.1/0.7/ {INTERFACES}; own_now=10.0.0.7; put /etc/default/app LISTEN=10.0.0.7", "net.old_address"),
+    ],
+    f"""sed -i s/0.1/0.7/ {INTERFACES}; own_now=10.0.0.7; put /etc/default/app LISTEN=10.0.0.7; overwrite=yes
+    need_nothing_lost""": [
+        ("# no member", ""),
+        (MEMBER, "cluster.address"),
+        (f"{MEMBER}; PVEGEN_NEW_ADDRESS=10.0.0.1", ""),
+        (f"{MEMBER}; other_nodes=''", ""),
+        (f"{MEMBER}; prints get_member_address 10.9.0.1", ""),
+        (f"{MEMBER}; prints new_network 10.0.0.7=10.0.0.7", ""),
     ],
     f"""put {NET}/eth1/carrier 1; prints ip 'default dev eth1'; network_lacks='eth0 master vmbr0'
     need_carrier""": [
