@@ -106,6 +106,7 @@ def plan_network(view: View, target: Target, node: NodeView) -> Step:
 
 
 def _plan_interface_values(target: Target, node: NodeView) -> dict[str, Any]:
+    state = network.list_expected_ip_commands(node, manages_vlan_filtering=target.network["vlan_aware"])
     return {
         # Whether an interface gets described addresses in addition to the one that it keeps.
         "beside_kept": any(interface.keep and interface.all_addresses for interface in node.interfaces),
@@ -115,7 +116,7 @@ def _plan_interface_values(target: Target, node: NodeView) -> dict[str, Any]:
         "has_bonds": bool(_list_names(node, "bond")),
         "boot_units": target.network["boot_units"],
         "bridges": " ".join(_list_names(node, "bridge")),
-        "state": "".join(f"{command}\n" for command in network.list_expected_ip_commands(node)),
+        "state": "".join(f"{command}\n" for command in state),
         "commands": network.list_routing_commands(node),
         "interface_names": " ".join(interface.name for interface in reversed(node.interfaces)),
     }

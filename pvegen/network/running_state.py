@@ -14,18 +14,21 @@ from pvegen.describe.derivation.views import NodeView, list_forwarding_sysctls
 from pvegen.network.common import list_masquerade_rules
 
 
-def list_expected_ip_commands(node: NodeView) -> list[str]:
+def list_expected_ip_commands(node: NodeView, *, manages_vlan_filtering: bool) -> list[str]:
     """Return the `ip` commands that describe the node's links, addresses and routes, with lower interfaces first."""
     masters = [interface for interface in node.interfaces if interface.kind in ("bridge", "bond")]
     master_by_port = {port: master for master in masters for port in master.lowers}
     commands = []
     for interface in node.interfaces:
-        for arguments in _list_interface_ip_commands(interface, master_by_port.get(interface.name)):
+        upper = master_by_port.get(interface.name)
+        for arguments in _list_interface_ip_commands(interface, upper, manages_vlan_filtering):
             commands.append(f"ip {arguments}")
     return commands
 
 
-def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -> Iterator[str]:
+def _list_interface_ip_commands(
+    interface: Interface, upper: Interface | None, manages_vlan_filtering: bool
+) -> Iterator[str]:
     """Yield the arguments of `ip` for one interface. `upper` is the bridge or bond that it is a port of."""
     name = interface.name
     yield f"link set {name} up"
@@ -33,8 +36,8 @@ def _list_interface_ip_commands(interface: Interface, upper: Interface | None) -
         yield f"link set {name} mtu {interface.mtu}"
     if upper:
         yield f"link set {name} master {upper.name}"
-    if interface.vlan_aware:
-        yield f"link set {name} type bridge vlan_filtering 1"
+    if manages_vlan_filtering and "vlan_aware" in interface.stated:
+        yield f"link set {name} type bridge vlan_filtering {interface.vlan_aware:d}"
     if interface.kind == "bond" and "mode" in interface.stated:
         yield f"link set {name} type bond mode {interface.bond_mode}"
     if interface.kind == "vlan":

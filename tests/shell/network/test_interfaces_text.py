@@ -186,7 +186,18 @@ CASES = {
     "VLANs that are described away": Case(
         'nic = "eno1"\nvlan_aware = false\n',
         f"{LO}\niface eno1 inet manual\n\n{BRIDGE.format('eno1')}\tbridge-vlan-aware yes\n",
+        has_not=("\tbridge-vlan-aware yes", "\tbridge-vlan-aware no"),
+    ),
+    "a bridge that is already not VLAN-aware": Case(
+        'nic = "eno1"\nvlan_aware = false\n',
+        f"{LO}\niface eno1 inet manual\n\n{BRIDGE.format('eno1')}\tbridge-vlan-aware no\n",
         has=("\tbridge-vlan-aware no",),
+    ),
+    "a bridge that is VLAN-aware despite its file": Case(
+        'nic = "eno1"\nvlan_aware = false\n',
+        f"{LO}\niface eno1 inet manual\n\n{BRIDGE.format('eno1')}\tbridge-vlan-aware no\n",
+        has_not=("\tbridge-vlan-aware no",),
+        lacks="ip link set vmbr0 type bridge vlan_filtering 0",
     ),
     "a bond as people write it": Case(
         BOND + 'mode = "802.3ad"\n',

@@ -81,6 +81,7 @@ ROUTE = "ip -4 route add 10.8.0.0/16 via 10.0.0.2 dev vmbr0"
 RULE = "ip -4 rule add pref {} from 10.9.0.0/16 lookup 9"
 PORT = "ip link set eth0 master vmbr0"
 ON_PORT = "ip address add 10.1.0.5/32 dev eth0"
+FILTERING = "ip link set vmbr0 type bridge vlan_filtering {}"
 MISSING = {
     "attributes that the kernel adds": ([OWN.replace(" dev", " brd 10.0.0.255 scope global dev")], [OWN], []),
     "another prefix length": ([OWN.replace("24", "16")], [OWN], ["ip address del 10.0.0.5/16 dev vmbr0", OWN]),
@@ -105,6 +106,9 @@ MISSING = {
         [RULE.format(9)],
         [RULE.format(8).replace("add", "del")],
     ),
+    "VLAN filtering that is on": ([FILTERING.format(1)], [FILTERING.format(0)], [FILTERING.format(0)]),
+    "VLAN filtering that is off": ([FILTERING.format(0)], [FILTERING.format(1)], [FILTERING.format(1)]),
+    "a new bridge without VLAN filtering": ([], [FILTERING.format(0)], []),
     "an interface that has disappeared": ([], ["ip link set tap100i0 master vmbr0"], []),
 }
 """Maps each case to the running state, the wanted state and the missing commands."""

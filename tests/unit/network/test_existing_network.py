@@ -103,6 +103,23 @@ def test_settings_of_the_main_bridge_need_nic(lines: str, setting: str) -> None:
     assert [(one.code, one.facts["key"]) for one in found] == [("PVE339", setting)]
 
 
+@pytest.mark.parametrize(
+    ("target", "line", "values"),
+    [
+        ("pve-9", "vlan_aware = true", ["1"]),
+        ("pve-9", "vlan_aware = false", ["0"]),
+        ("pve-9", "", []),
+        ("alt-p10", "vlan_aware = false", []),
+    ],
+)
+def test_the_running_bridge_must_filter_vlans_as_described(target: str, line: str, values: list[str]) -> None:
+    view = load_node(f'nic = "eth0"\n{line}', target).view
+    assert view
+    [script] = plan_node_scripts(view, load_builtin_target(target))
+    [state] = [step.values["state"] for step in script.steps if step.name == "bridge"]
+    assert re.findall(r"vlan_filtering (.)", state) == values
+
+
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
 def test_dns_servers_without_nic_have_their_own_step(target: str) -> None:
     tables = '[[node.bridge]]\nname = "vmbr1"\n[network]\nnameservers = ["10.0.0.53"]\n'
