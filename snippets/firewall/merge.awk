@@ -175,7 +175,8 @@ function put_undescribed(number, following,    entry, fate, effect) {
     if (is_own_rule(entry)) RuleCount[Want]++
     if (Key[entry] == "" || Section == "options" || is_own_rule(entry)) return put_line(Text[entry], 0)
     if ((File, Section) in IsComplete) return report_change("-", Value[entry], is_safe_to_remove(entry))
-    if (Section == "ipset pvegen") return put_line(Text[entry], 0)
+    # An IP set that is described without its members keeps them.
+    if (Section ~ /^ipset / && Section != "ipset management") return put_line(Text[entry], 0)
     fate = decide_fate(format_entry_name(entry), entry in IsDescribed)
     if (fate != "kept" && is_restriction(entry)) print "grants", format_entry_name(entry)
     if (fate == "removed") return report_change("-", format_entry(entry), 0)
@@ -183,7 +184,7 @@ function put_undescribed(number, following,    entry, fate, effect) {
     RuleCount[Want]++
     if (fate == "pending" || Section == "aliases") return
     if (Section == "ipset management" && Want in Header) print "extra", Value[entry]
-    if (Section ~ /^ipset / || Section == "group pvegen-allow") return
+    if (Section == "ipset management" || Section == "group pvegen-allow") return
     effect = find_precedence(entry, Section == "group pvegen" ? 1 : following)
     if (effect != "") print effect, format_entry_name(entry)
     remember_kept_rule(entry, following)

@@ -178,6 +178,14 @@ def test_an_exception_ignores_the_case_of_a_name_as_proxmox_ve_does() -> None:
     assert "change" not in found
 
 
+def test_an_exclusive_ip_set_without_described_members_keeps_its_members_and_their_aliases() -> None:
+    present = "[ALIASES];pest 192.0.2.9;[IPSET banned];192.0.2.1;dc/pest"
+    found = merge("[IPSET banned];@exclusive", present, removing="1")
+    assert "change" not in found and "undescribed" not in found
+    assert found["used"] == ["firewall/alias/pest"]
+    assert merge("[IPSET banned];@complete;@exclusive", present, removing="1")["cluster"] == ["[IPSET banned]"]
+
+
 def test_an_open_port_is_exclusive_even_if_the_own_group_has_no_described_rule() -> None:
     assert "change" not in merge("", OWN)
     found = merge("@exclusive", OWN, removing="1")
