@@ -32,6 +32,7 @@ UNITS_BY_PURPOSE = {
     "replication": ("pvesr.timer",),
     "spice": ("spiceproxy",),
     "firewall": ("pve-firewall", "pve-firewall-commit"),
+    "nftables": ("proxmox-firewall",),
     "firewall_log": ("pvefw-logger",),
     "daily_update": ("pve-daily-update", "pve-daily-update.timer"),
     "guests": ("pve-guests", "pve-manager", "pve-container@*"),

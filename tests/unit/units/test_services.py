@@ -60,6 +60,8 @@ def plan_steps(*entries: str) -> list[dict[str, dict[str, list[object]]]]:
         ("corosync", "stopped", ["PVE705"]),
         ("chronyd", "masked", ["PVE705"]),
         ("ceph-osd@3", "stopped", ["PVE705"]),
+        ("proxmox-firewall", "masked", ["PVE705"]),
+        ("proxmox-firewall", "running", []),
         ("pve-ha-lrm", "stopped", ["PVE710"]),
         ("pve-ha-crm.service", "masked", ["PVE710"]),
         ("pve-ha-crm", "running", ["PVE706"]),
