@@ -13,6 +13,7 @@ from pvegen.describe.derivation.interface_view import Interface
 from pvegen.describe.derivation.views import NodeView
 from pvegen.describe.model.kinds import ALL_VLANS
 from pvegen.document.source import Path
+from pvegen.messages.diagnostic import GlossaryTerm
 
 # The kernel's IFNAMSIZ, minus the terminating NUL.
 _LONGEST_NAME = 15
@@ -65,7 +66,9 @@ def _check_vlan_ranges(context: CheckContext, node: NodeView, bridge: Interface)
     _check_duplicate_vlans(context, path, bridge.vlans)
     aware = context.locate_interface_key(node, bridge, "vlan_aware")
     if bridge.vlans != ALL_VLANS and not bridge.vlan_aware and context.is_valid(aware):
-        context.report("vlans_on_bridge_not_vlan_aware", path, value=bridge.vlans)
+        is_supported = context.target is None or context.target.network["vlan_aware"]
+        advice = GlossaryTerm("add_vlan_aware" if is_supported else "no_vlan_aware")
+        context.report("vlans_on_bridge_not_vlan_aware", path, value=bridge.vlans, advice=advice)
 
 
 def _check_duplicate_vlans(context: CheckContext, path: Path, vlans: str) -> None:

@@ -17,6 +17,7 @@ from pvegen.describe.writing.commented_toml import dump_commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.main import run
 from pvegen.messages import errors
+from pvegen.messages.catalogue import load_catalogue
 from pvegen.shell.render import Renderer
 from pvegen.shell.snippets import SnippetError
 from pvegen.targets import list_builtin_target_names, load_builtin_target
@@ -118,6 +119,14 @@ def test_the_running_bridge_must_filter_vlans_as_described(target: str, line: st
     [script] = plan_node_scripts(view, load_builtin_target(target))
     [state] = [step.values["state"] for step in script.steps if step.name == "bridge"]
     assert re.findall(r"vlan_filtering (.)", state) == values
+
+
+@pytest.mark.parametrize(("target", "is_advised"), [("alt-p11", True), ("alt-p10", False)])
+def test_vlan_aware_is_advised_only_if_the_target_supports_it(target: str, is_advised: bool) -> None:
+    [warning] = [one for one in load_node('nic = "eth0"\nvlans = "10"', target).diagnostics if one.code == "PVE909"]
+    catalogue = load_catalogue()
+    advice = catalogue.format_diagnostic(catalogue.get_diagnostic_texts(warning.code).do, warning)
+    assert ("vlan_aware" in advice) == is_advised
 
 
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
