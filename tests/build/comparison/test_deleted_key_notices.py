@@ -33,7 +33,7 @@ def load_view(tables: str, description_format: int = 3) -> View:
         ("", '[datacenter]\nkeyboard = "de"', 3, "unset", "shared", "datacenter.keyboard"),
         ("", '[datacenter]\nmac_prefix = "02:AB"', 3, "keeps-value", "left", "no value undoes it"),
         (JOB, "keep_monthly = 6", 3, "keeps-value", "left", "keep_monthly = 0 would undo it"),
-        (JOB, 'days = ["sat"]', 3, "unset", "shared", "job/nightly, days"),
+        (JOB, 'days = ["sat"]', 3, "unset", "prunes_backups", "job/nightly, days"),
         (JOB, 'days = ["sat"]', 2, "keeps-value", "left", "days: format = 3 would undo it"),
         (JOB, "guests = [100]", 3, "widened", "widens", "removal:\n  job/nightly, guests"),
         (JOB, 'pool = "web"', 3, "widened", "widens", "removal:\n  job/nightly, pool"),
