@@ -243,7 +243,12 @@ def _import_cluster_table(
         comments.append(import_message("targets", said=listing))
 
     table["domain"] = _find_domain(first) or "localdomain"
-    table["timezone"] = first.one.get("timezone") or "UTC"
+    zone_by_node = {facts.node: facts.one.get("timezone") or "UTC" for facts in ordered}
+    if len(set(zone_by_node.values())) == 1:
+        table["timezone"] = zone_by_node[first.node]
+    else:
+        listing = ", ".join(f"{node}: {zone}" for node, zone in zone_by_node.items())
+        comments.append(import_message("timezones", zones=listing))
     if reason := _explain_unmanaged_hosts_file(ordered, hosts, table["domain"]):
         table["names"] = "dns"
         comments.append(reason)

@@ -490,6 +490,14 @@ def test_each_corosync_option_without_a_key_is_named_in_a_comment() -> None:
     assert named == ["quorum.two_node: 1", "logging.debug: on", "logging.logfile: <hidden>"]
 
 
+@pytest.mark.parametrize(("second_zone", "imported"), [("Europe/Moscow", "Europe/Moscow"), ("Asia/Omsk", None)])
+def test_the_time_zone_is_imported_only_if_all_nodes_have_it(second_zone: str, imported: str | None) -> None:
+    first, second = (build_node_facts(number, *build_corosync_lines("pve1", "pve2")) for number in (1, 2))
+    text = import_as_toml(first, second.replace("Europe/Moscow", second_zone))
+    assert tomllib.loads(text)["cluster"].get("timezone") == imported
+    assert second_zone in text
+
+
 def test_a_zone_on_a_fabric_is_named_in_a_comment() -> None:
     lines = ["sdn/zones.cfg vxlan: overlay", "sdn/zones.cfg fabric spine"]
     data: dict[str, object] = {}
