@@ -17,31 +17,44 @@ from pvegen.support.git import run_git
 
 
 class _TreeEntry(NamedTuple):
-    """The columns of `git ls-tree -l` before the path. The mode is octal, and a folder's size is "-"."""
+    """The columns of `git ls-tree -l` before the path. The mode is octal, and a folder's size is "-".
+
+    `repository` is the folder in which git finds the object.
+    """
 
     mode: str
     type: str
     object_id: str
     size: str
+    repository: Path
 
 
 class CommittedFolder(SourceFolder):
-    """A description's folder as it is at a git revision."""
+    """A description's folder as it is at a git revision. A submodule is at the commit that the revision records."""
 
     def __init__(self, folder: Path, revision: str) -> None:
         self._folder, self._revision = folder, revision
 
     @cached_property
     def _entries(self) -> dict[str, _TreeEntry]:
-        """Everything in the folder, by path."""
-        listing = self._run_git("ls-tree", "-rtlz", "--full-tree", "--end-of-options", f"{self._revision}:./")
-        entries = {".": _TreeEntry(mode="040000", type="tree", object_id="", size="-")}
+        """Everything in the folder, by path. The contents of a submodule are added when they are needed."""
+        root = _TreeEntry(mode="040000", type="tree", object_id="", size="-", repository=self._folder)
+        return {".": root} | self._list_tree(f"{self._revision}:./", prefix="")
+
+    def _list_tree(self, tree: str, prefix: str) -> dict[str, _TreeEntry]:
+        repository = self._folder / prefix
+        listing = _run_git(repository, "ls-tree", "-rtlz", "--full-tree", "--end-of-options", tree)
+        entries = {}
         for line in listing.split(b"\0")[:-1]:
             columns, _, path = os.fsdecode(line).partition("\t")
-            entries[path] = _TreeEntry(*columns.split())
+            mode, kind, object_id, size = columns.split()
+            entries[prefix + path] = _TreeEntry(mode, kind, object_id, size, repository)
         return entries
 
     def _get_mode_and_size(self, path: str) -> tuple[int, int]:
+        parent = path.rpartition("/")[0]
+        if path not in self._entries and parent in self._entries and self._entries[parent].type == "commit":
+            self._entries.update(self._list_tree(self._entries[parent].object_id, prefix=f"{parent}/"))
         if path not in self._entries:
             raise OSError(f"it is not committed at {self._revision}")
         entry = self._entries[path]
@@ -52,13 +65,15 @@ class CommittedFolder(SourceFolder):
         return os.fsdecode(self._read_bytes(path))
 
     def _read_bytes(self, path: str) -> bytes:
-        return self._run_git("cat-file", "blob", self._entries[path].object_id)
+        entry = self._entries[path]
+        return _run_git(entry.repository, "cat-file", "blob", entry.object_id)
 
-    def _run_git(self, *arguments: str) -> bytes:
-        try:
-            result = run_git(self._folder, *arguments)
-        except subprocess.TimeoutExpired as error:
-            raise OSError(str(error)) from error
-        if result.returncode != 0:
-            raise OSError(result.stderr.decode(errors="replace").strip().split("\n")[0])
-        return result.stdout
+
+def _run_git(folder: Path, *arguments: str) -> bytes:
+    try:
+        result = run_git(folder, *arguments)
+    except subprocess.TimeoutExpired as error:
+        raise OSError(str(error)) from error
+    if result.returncode != 0:
+        raise OSError(result.stderr.decode(errors="replace").strip().split("\n")[0])
+    return result.stdout

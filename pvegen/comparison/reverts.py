@@ -71,7 +71,7 @@ def find_later_change(path: Path, commit: str) -> str:
     now = load_unchecked_description(path)
     if now is None:
         return ""
-    files = list_description_files(path, now)
+    files = [*list_description_files(path, now), *list_submodules(path, now)]
     # Without --full-history, git skips a merge and its revert if both came in through another merge.
     arguments = ("rev-list", "--full-history", f"--max-count={MAX_COMMITS}", f"{commit}..HEAD", "--", *files)
     # The file may have had another name then.
@@ -94,6 +94,14 @@ def list_description_files(path: Path, view: View) -> list[str]:
     return [path.name, *list_included_files(path), *sorted(sources)]
 
 
+def list_submodules(path: Path, view: View) -> list[str]:
+    """Returns the submodules with files of a description, relative to its folder."""
+    root = path.parent.resolve()
+    folders = {folder for name in list_description_files(path, view) for folder in (root / name).resolve().parents}
+    inner = [folder for folder in folders if root in folder.parents and (folder / ".git").exists()]
+    return sorted(folder.relative_to(root).as_posix() for folder in inner)
+
+
 def load_committed_description(path: Path, commit: str, targets: Targets) -> View | None:
     """Returns a description at a commit, or None if it is missing or invalid. Raises the errors of `run_git`."""
     shown = run_git(path.parent, "show", f"{commit}:./{path.name}")
@@ -112,7 +120,7 @@ def _read_description_git_history(path: Path, now: View, targets: Targets) -> It
 
     A commit also counts if it changes only an included file or a source file of the current description `now`.
     """
-    files = list_description_files(path, now)
+    files = [*list_description_files(path, now), *list_submodules(path, now)]
     try:
         log = run_git(path.parent, "rev-list", "--abbrev-commit", f"--max-count={MAX_COMMITS}", "HEAD", "--", *files)
         for commit in log.stdout.decode().split():

@@ -14,7 +14,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from pvegen.comparison.reverts import list_description_files, load_committed_description
+from pvegen.comparison.reverts import list_description_files, list_submodules, load_committed_description
 from pvegen.describe.derivation.views import View
 from pvegen.pull.entries import Settings, list_settings
 from pvegen.pull.record import Apply
@@ -129,15 +129,25 @@ def list_description_commits(path: Path, view: View, targets: Targets, *options:
 
     The options are those of `git rev-list`. Raises the errors of `run_git`.
     """
-    if run_git(path.parent, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
+    submodules = list_submodules(path, view)
+    for name in (".", *submodules):
+        if run_git(path.parent / name, "rev-parse", "--is-shallow-repository").stdout.strip() != b"false":
+            return []
+    # After `git pull` without `git submodule update`, the old files would look like an intended edit.
+    if not all(_is_at_recorded_commit(path.parent / name) for name in submodules):
         return []
-    # For example, an included file is in a submodule, or is not committed.
+    # For example, an included file is not committed.
     if load_committed_description(path, "HEAD", targets) is None:
         return []
     # An earlier version may have included other files.
-    files = ("*.toml", *list_description_files(path, view))
+    files = ("*.toml", *list_description_files(path, view), *submodules)
     log = run_git(path.parent, "rev-list", "--parents", "--full-history", *options, "HEAD", "--", *files)
     return [line.split() for line in log.stdout.decode().splitlines()]
+
+
+def _is_at_recorded_commit(submodule: Path) -> bool:
+    recorded = run_git(submodule.parent, "rev-parse", f"HEAD:./{submodule.name}").stdout
+    return run_git(submodule, "rev-parse", "HEAD").stdout == recorded
 
 
 def _flatten(settings: Settings) -> dict[Setting, object]:

@@ -170,6 +170,30 @@ def test_a_clone_that_cannot_load_its_commits_is_not_called_stale(user: User, mo
     assert "git pull" not in plan(user, "group/ops")
 
 
+def test_an_included_file_in_a_submodule_has_a_history(user: User, monkeypatch: pytest.MonkeyPatch) -> None:
+    def commit_users(tables: str) -> None:
+        Path("shared/users.toml").write_text(tables)
+        for folder, path in (("shared", "users.toml"), (".", "shared")):
+            git("-C", folder, "add", path)
+            git("-C", folder, "-c", "user.name=Anna", "commit", "-m", "edit")
+
+    commit_and_apply_elsewhere(user, monkeypatch, "", EVE)
+    git("init", "shared")
+    FILE.write_text(f'include = ["shared/users.toml"]\n{HEAD}')
+    git("add", "cluster.toml")
+    commit_users(group("shared"))
+    assert "git pull" in plan(user, "group/ops")
+
+    commit_users(group("shared") + EVE)
+    commit_users(group("shared"))
+    assert "git pull" not in plan(user, "group/ops")
+
+    Path("shared/.git/shallow").write_bytes(run_git(Path("shared"), "rev-parse", "HEAD").stdout)
+    git("-C", "shared", "reflog", "expire", "--expire=now", "--all")
+    git("-C", "shared", "prune")
+    assert "git pull" not in plan(user, "group/ops")
+
+
 def test_one_step_starts_no_history_and_a_later_node_no_baseline(user: User) -> None:
     set_cluster("")
     assert user.type("apply --yes --node pve1 --only time").status == 0

@@ -93,6 +93,23 @@ def test_a_merge_of_a_stale_branch_and_a_shallow_clone_excuse_nothing() -> None:
 
 
 @pytest.mark.usefixtures("site")
+@pytest.mark.parametrize("included", ["shared/users.toml", "link.toml"])
+def test_an_edit_in_a_submodule_excuses_a_return_but_an_outdated_checkout_does_not(included: str) -> None:
+    git("init")
+    git("init", "shared")
+    Path("link.toml").symlink_to("shared/users.toml")
+    Path("cluster.toml").write_text(f'include = ["{included}"]\n{HEAD_3}')
+    for tables in (CARL, OTHER):
+        Path("shared/users.toml").write_text(tables)
+        for folder, paths in (("shared", ["users.toml"]), (".", ["shared", "link.toml", "cluster.toml"])):
+            git("-C", folder, "add", *paths)
+            git("-C", folder, "commit", "-m", "Edit", f"--date=@{BEFORE} +0000")
+    assert find_returns(CARL, REMOVAL) == [REMOVAL]
+    git("-C", "shared", "checkout", "HEAD~")
+    assert find_returns(CARL, REMOVAL) == []
+
+
+@pytest.mark.usefixtures("site")
 def test_each_kind_of_item_is_excused_on_its_own() -> None:
     key = make_key("carl")
     fingerprint = compute_fingerprint(key)
