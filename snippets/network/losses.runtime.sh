@@ -10,7 +10,7 @@
 # not is named in the refusal.
 need_nothing_lost() {
     if [ -z "$overwrite" ]; then need_safe_interface_changes; fi
-    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
+    for replacement in $(new_network addresses); do need_unused_address "${replacement%=*}" "${replacement#*=}"; done
 }
 
 # need_safe_interface_changes: requires that new ports, recreated bridges and moved addresses break nothing.
