@@ -32,7 +32,6 @@ UNITS_BY_PURPOSE = {
     "replication": ("pvesr.timer",),
     "spice": ("spiceproxy",),
     "firewall": ("pve-firewall", "pve-firewall-commit"),
-    "nftables": ("proxmox-firewall",),
     "firewall_log": ("pvefw-logger",),
     "daily_update": ("pve-daily-update", "pve-daily-update.timer"),
     "guests": ("pve-guests", "pve-manager", "pve-container@*"),
@@ -63,6 +62,9 @@ SHUTDOWN_UNITS = (
 
 # Only HA needs these. Node scripts skip them if they are masked, but a description cannot know whether HA is in use.
 HA_UNITS = ("pve-ha-lrm", "pve-ha-crm")
+
+# Only a node with the option "nftables" needs this. There, pve-firewall removes its own chains (PVE::Firewall::update).
+NFTABLES_UNIT = "proxmox-firewall"
 
 # Node scripts start these if they are installed, but Proxmox VE works without them.
 OPTIONAL_UNITS = ("ksmtuned",)

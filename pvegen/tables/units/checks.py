@@ -7,7 +7,15 @@ import shlex
 from pvegen.describe.checks.context import CheckContext
 from pvegen.messages.catalogue import load_catalogue
 from pvegen.messages.diagnostic import VerbatimText
-from pvegen.pve.units import HA_UNITS, NEEDED_UNITS, OPTIONAL_UNITS, SHUTDOWN_UNITS, UNITS_BY_PURPOSE, matches_unit
+from pvegen.pve.units import (
+    HA_UNITS,
+    NEEDED_UNITS,
+    NFTABLES_UNIT,
+    OPTIONAL_UNITS,
+    SHUTDOWN_UNITS,
+    UNITS_BY_PURPOSE,
+    matches_unit,
+)
 from pvegen.tables.units.model import Service
 
 
@@ -23,7 +31,7 @@ def check_services(context: CheckContext) -> None:
 
 def _explain_refusal(service: Service) -> dict[str, VerbatimText]:
     """Return why the unit cannot be stopped, and the alternative. Either text can be empty."""
-    purposes = UNITS_BY_PURPOSE | {"pvegen": ("pvegen-*",), "other": ("*",)}
+    purposes = UNITS_BY_PURPOSE | {"nftables": (NFTABLES_UNIT,), "pvegen": ("pvegen-*",), "other": ("*",)}
     purpose = next(purpose for purpose, units in purposes.items() if matches_unit(service.name, units))
 
     # The message PURPOSE is the reason, and PURPOSE_do the alternative.
@@ -39,6 +47,8 @@ def _find_error(context: CheckContext, service: Service) -> str:
         return "ha_service_stopped"
     if is_stopped and matches_unit(service.name, NEEDED_UNITS):
         return "required_service_stopped"
+    if is_stopped and service.name == NFTABLES_UNIT and _has_nftables_node(context, service):
+        return "required_service_stopped"
     if matches_unit(service.name, _list_managed_units(context)):
         return "service_already_managed"
     if is_stopped:
@@ -51,6 +61,12 @@ def _find_error(context: CheckContext, service: Service) -> str:
     if is_network_manager and any(node.managed_interfaces for node in nodes):
         return "second_network_manager"
     return ""
+
+
+def _has_nftables_node(context: CheckContext, service: Service) -> bool:
+    """Return whether the entry applies to a node that is described with the nftables firewall."""
+    nodes = [node for node in context.description.node if not service.nodes or node.name in service.nodes]
+    return any(node.firewall.nftables for node in nodes)
 
 
 def _list_managed_units(context: CheckContext) -> list[str]:

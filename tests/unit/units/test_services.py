@@ -60,8 +60,7 @@ def plan_steps(*entries: str) -> list[dict[str, dict[str, list[object]]]]:
         ("corosync", "stopped", ["PVE705"]),
         ("chronyd", "masked", ["PVE705"]),
         ("ceph-osd@3", "stopped", ["PVE705"]),
-        ("proxmox-firewall", "masked", ["PVE705"]),
-        ("proxmox-firewall", "running", []),
+        ("proxmox-firewall", "masked", []),
         ("pve-ha-lrm", "stopped", ["PVE710"]),
         ("pve-ha-crm.service", "masked", ["PVE710"]),
         ("pve-ha-crm", "running", ["PVE706"]),
@@ -74,6 +73,15 @@ def plan_steps(*entries: str) -> list[dict[str, dict[str, list[object]]]]:
 )
 def test_entries_that_would_harm_a_node_are_errors(name: str, state: str, errors: list[str]) -> None:
     assert list_errors(format_entry(name, state)) == errors
+
+
+@pytest.mark.parametrize(
+    ("state", "nodes", "errors"),
+    [("masked", [], ["PVE705"]), ("stopped", ["pve2"], ["PVE705"]), ("masked", ["pve1"], []), ("running", [], [])],
+)
+def test_a_node_with_nftables_keeps_its_firewall_service(state: str, nodes: list[str], errors: list[str]) -> None:
+    firewall = "[node.firewall]\nnftables = true\n[firewall]\nmanagement = ['10.0.0.0/24']\n"
+    assert list_errors(firewall, format_entry("proxmox-firewall.service", state, *nodes)) == errors
 
 
 @pytest.mark.parametrize(
