@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 from pvegen.bundle import format_bundle_message
-from pvegen.comparison.reverts import list_description_files
+from pvegen.comparison.reverts import list_description_files, list_submodules
 from pvegen.comparison.stale_build import find_built_description
 from pvegen.describe.load import load_unchecked_description
 from pvegen.messages.errors import print_error
@@ -33,7 +33,9 @@ def find_commit(manifest: Manifest, folder: Path) -> str:
 
     repository = path.parent
     try:
-        edited_file = _find_uncommitted_file(repository, list_description_files(path, view), manifest.snippets)
+        # git reports an edit inside a submodule only under the submodule's own path.
+        files = [*list_description_files(path, view), *list_submodules(path, view)]
+        edited_file = _find_uncommitted_file(repository, files, manifest.snippets)
         if edited_file:
             print_error(format_bundle_message("uncommitted_file", file=edited_file))
             return UNCOMMITTED

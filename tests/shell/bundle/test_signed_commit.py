@@ -77,6 +77,17 @@ def test_an_edited_or_missing_description_is_named(repository: Repository, capsy
     assert has_command_message(capsys.readouterr().err, "build", "description_missing")
 
 
+def test_an_edit_inside_a_submodule_is_named(repository: Repository, capsys: Capture) -> None:
+    repository.run("git init -q site/shared && echo '# A comment' >site/shared/users.toml")
+    repository.run("cd site/shared && git add . && git -c user.name=a -c user.email=a@example.org commit -qm add")
+    repository.run("""sed -i '1i include = ["shared/users.toml"]' site/cluster.toml""")
+    repository.commit()
+    assert sign() == repository.run("git rev-parse HEAD").strip()
+    repository.run("echo '# An edit' >>site/shared/users.toml")
+    assert sign() == "uncommitted"
+    assert has_command_message(capsys.readouterr().err, "bundle", "uncommitted_file", file="site/shared")
+
+
 def test_a_commit_without_the_custom_snippet_of_the_build_is_not_named(repository: Repository, capsys: Capture) -> None:
     repository.run("mkdir -p custom/steps && echo 'step_time() { :; }' >custom/steps/time.sh")
     assert run(["build", "site/cluster.toml", "--snippets", "custom", "--no-lint"]) == 0
