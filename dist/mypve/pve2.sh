@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='ad0d9cce7edf85d6b457121989153929ec6a9ad820e4b584f98628510ab782a3'
+digest='fb12a5afe61a37d80952bc406266ca650f9aa7882ebbaced374ee021da21fd84'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node
@@ -4897,7 +4897,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet 7303208f868ea14d528e56d3a3933aaec9eeae402f5ef82c34db3de7afdb3e17
+# RUNTIME 0.13.0 etcnet 96f2937e7bf043dd5d099a24ec9f4112f3c2b4d8ebbcc508d5485de29ebd7885
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -7066,6 +7066,7 @@ run_call() {
     out 'TAP version 14'
     remark "Node $node, cluster $cluster: $call"
     need_this_host
+    receipt_begin # before all other refusals, so that they replace an earlier result
     # Older shells store a here-document in a file below /run, and skip the command if /run is full.
     read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
 yes
@@ -7076,7 +7077,6 @@ END
     trap 'interrupted 143' TERM
     if [ -n "$plan_to" ]; then need_plan_path; fi
     need_pve_answers
-    receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock 0
@@ -7420,6 +7420,7 @@ receipt_lines() {
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
     if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
+    if [ -n "${is_pve_hanging:-}" ]; then return 0; fi
     if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
     for other in "$node=" $other_nodes; do
         probe_node "${other%%=*}" "${other#*=}" &
@@ -12474,7 +12475,12 @@ plan_network_commands() {
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {
-    if [ -n "$overwrite" ]; then return 0; fi
+    if [ -z "$overwrite" ]; then need_safe_interface_changes; fi
+    for replacement in $(new_network addresses); do need_unused_address "${replacement%=*}" "${replacement#*=}"; done
+}
+
+# need_safe_interface_changes: requires that new ports, recreated bridges and moved addresses break nothing.
+need_safe_interface_changes() {
     need_separate_networks
     need_carrier
     # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
@@ -12491,7 +12497,6 @@ need_nothing_lost() {
     ); do
         need_unused_nic "${pair%:*}" "${pair#*:}"
     done
-    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
 # need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
@@ -12535,6 +12540,7 @@ need_unused_address() {
         fi
         broken="this node uses that address in cluster $member_cluster"
     fi
+    if [ -n "$overwrite" ]; then return 0; fi
     if [ -n "$broken" ] && [ "$old_ip" = "$new_ip" ]; then
         old_cidr=$(ip -o address show to "$old_ip" | awk -v old="$old_ip" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \
@@ -13647,6 +13653,7 @@ function record_running(item,    name, essence) {
     name = item["interface"]
     essence = get_essence(item)
     Exists[name] = Running[essence, has_lifetime(item)] = 1
+    if (is_link_item(item, "vlan_filtering") && item["value"] == "1") IsVlanAware[name] = 1
     if (item["kind"] == "route") Running[get_route_path(item), 0] = 1
     if (item["kind"] == "rule") {
         Rule[++RuleCount] = item["text"]
@@ -13687,6 +13694,8 @@ function compare_wanted(item,    name) {
 
 function is_in_effect(item,    essence) {
     if (item["kind"] == "rule") return item["text"] in RuleEssence
+    # A bridge that does not exist yet filters no VLANs, and old versions of ip do not print this setting.
+    if (is_link_item(item, "vlan_filtering") && item["value"] == "0") return !(item["interface"] in IsVlanAware)
     # A permanent address satisfies a wanted lease, but not the other way round.
     essence = get_essence(item)
     if (((essence, 0) in Running) || ((essence, has_lifetime(item)) in Running)) return 1
@@ -14626,7 +14635,9 @@ is_signed_by_other_cluster() {
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
     announce_progress 'waiting up to 10 s: /etc/pve answers'
-    pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
+    if pve_answers 10; then return 0; fi
+    is_pve_hanging=yes
+    stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 
 # pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system

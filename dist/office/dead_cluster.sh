@@ -47,54 +47,72 @@ answers() {
     ping -c 1 -W 2 "$1" >/dev/null 2>&1 || ssh-keyscan -T 3 "$1" 2>/dev/null | grep -q .
 }
 
-# get_node_state NODE=ADDRESS,...: prints "quorum", "on" or "off". A node is on if any of its addresses responds.
+# get_node_state NODE=ADDRESS,...: prints "quorum", "on", "unknown" or "off". A node is off if none of its addresses
+# responds, and its state is unknown if it responds but the login fails.
 get_node_state() {
+    node_state=off
     for address in $(say "${1#*=}" | tr , ' '); do
         answers "$address" || continue
+        node_state=unknown
         # From pve-cluster 8.0.6 on Proxmox VE keeps the host keys there.
         known=/etc/pve/nodes/${1%%=*}/ssh_known_hosts
         [ -r "$known" ] || known=/root/.ssh/known_hosts
+        # cat exits with 1 if that node has no /etc/pve.
         view=$(ssh -n -o BatchMode=yes -o ConnectTimeout=5 -o "HostKeyAlias=${1%%=*}" -o "UserKnownHostsFile=$known" \
-            "root@$address" cat /etc/pve/.members 2>/dev/null | parse_members)
-        if is_quorate_view "$view"; then say quorum; else say on; fi
+            "root@$address" cat /etc/pve/.members 2>/dev/null) || [ "$?" = 1 ] || continue
+        if is_quorate_view "$(say "$view" | parse_members)"; then say quorum; else say on; fi
         return 0
     done
-    say off
+    say "$node_state"
 }
 
-# survey_nodes: sorts the other nodes by state into $off, $on and $quorate.
+# survey_nodes: sorts the other nodes by state into $off, $unknown, $on and $quorate.
 survey_nodes() {
-    off='' on='' quorate=''
+    off='' unknown='' on='' quorate=''
     for node in $nodes; do
         name=${node%%=*}
         [ "$name" != "$here" ] || continue
         case $(get_node_state "$node") in
             quorum) quorate="$quorate $name" ;;
             on) on="$on $name" ;;
+            unknown) unknown="$unknown $name" ;;
             *) off="$off $name" ;;
         esac
     done
 }
 
+advise_rejoin() {
+    say "This machine is not a member. Remove the old node of this name, then join with this node's script." \
+        "For the steps: pvegen diff --replaced $here --runbook DIR"
+}
+
+advise_new_database() {
+    say "This node's /etc/pve database is damaged. To fetch a new one from the other nodes:" \
+        "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
+}
+
 diagnose() {
     survey_nodes
     say "Node $here, cluster $cluster" "  up, with quorum:   ${quorate:- no other node}" "  up, no quorum:     ${on:- no other node}" \
-        "  off or unreachable:${off:- none}" "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
+        ${unknown:+"  up, login failed:  $unknown"} "  off or unreachable:${off:- none}" \
+        "  votes:              $(get_votes total) of $(get_votes expected); needed: $(get_votes quorum)" \
         "  last local copy:    $(list_copies | tail -n 1 | grep . || say none)" ''
     if has_quorum "$cluster"; then
         say "This node has quorum: the cluster is working.${off:+ Start the nodes that are off:$off.}"
         return 0
+    elif [ -n "$unknown" ] && [ -z "$quorate" ] && { [ ! -e /etc/corosync/corosync.conf ] || ! is_intact "$database"; }; then
+        say "The SSH login failed, so the cluster may be working on$unknown. Run there: pvecm status" \
+            "Only if no node has /etc/pve any more: power off$unknown, and run this again. Otherwise do not restore a copy." ''
+        if [ -e /etc/corosync/corosync.conf ]; then advise_new_database; else advise_rejoin; fi
     elif [ ! -e /etc/corosync/corosync.conf ] && [ -z "$quorate" ]; then
         say 'This machine is in no cluster. If it replaces a dead node, it needs a copy of /etc/pve: sh dead_cluster.sh restore'
     elif [ ! -e /etc/corosync/corosync.conf ]; then
-        say "The cluster is working on$quorate, with a complete /etc/pve. This machine is not a member. Remove the old node" \
-            "of this name, then join with this node's script. For the steps: pvegen diff --replaced $here --runbook DIR"
+        say "The cluster is working on$quorate, with a complete /etc/pve."
+        advise_rejoin
     elif [ -n "$quorate" ]; then
         say "The cluster is working on$quorate, but this node is cut off. Repair its network (corosync-cfgtool -s), then run here:" \
             '  systemctl restart corosync pve-cluster' "Never force quorum on this node: its guests may already be running on$quorate."
-        is_intact "$database" ||
-            say "This node's /etc/pve database is damaged. To fetch a new one from the other nodes:" \
-                "  systemctl stop pve-cluster; mv $database* /root/; systemctl start pve-cluster"
+        is_intact "$database" || advise_new_database
     elif ! is_intact "$database"; then
         say "$database is missing or damaged. Restore a copy: sh dead_cluster.sh restore"
     elif ! systemctl is-active corosync pve-cluster >/dev/null 2>&1; then
@@ -110,7 +128,7 @@ diagnose() {
 }
 
 # --- Quorum without some nodes
-# survey_nodes sorts the other nodes into $off, $on (up, but without quorum) and $quorate.
+# survey_nodes sorts the other nodes into $off, $unknown (up, but the login failed), $on (up, but without quorum) and $quorate.
 
 give_quorum() {
     survey_nodes
@@ -124,7 +142,7 @@ give_quorum() {
         is_among "$dead_node" "$*" || refuse "$dead_node is off, too. Start it, or name it as well."
     done
     # A node that is up but cut off could also force quorum, which would cause a split brain.
-    for dead_node in $on; do
+    for dead_node in $on $unknown; do
         corosync-quorumtool -l 2>/dev/null | grep -q -w -e "$dead_node" -e "$(get_address_pattern "$dead_node")" ||
             refuse "$dead_node is up, but corosync does not see it." "Run there: systemctl restart corosync; then try again."
     done
@@ -153,11 +171,24 @@ list_unreachable_disks() {
     list_migration_obstacles "$1" "$here" | awk '$1 ~ /^(local|unused|disk|bind)$/ { printf "%s ", $3 }'
 }
 
+# has_eligible_node VMID NODE: returns whether HA may run the guest on an online node other than NODE. A node in
+# maintenance mode does not count (list_online_nodes in PVE::HA::NodeStatus, select_service_node in PVE::HA::Manager).
+has_eligible_node() {
+    maintained_nodes=$(read_ha_nodes | sed -n 's/ maintenance$//p' | tr '\n' ' ')
+    for candidate in "$here" $(list_member_nodes online); do
+        is_among "$candidate" "$2 $maintained_nodes" || [ -n "$(list_forbidden_nodes "$1" "$candidate")" ] || return 0
+    done
+    return 1
+}
+
 # find_ha_blocker RESOURCE NODE: prints why HA will not recover a resource from a node that is off; nothing if it will.
 # PVE/HA/Manager.pm, manage: the resources of a node whose LRM is in mode "restart" are frozen, and they stay frozen
 # until that LRM is active again. A reboot sets this mode (PVE/HA/LRM.pm, shutdown_request).
 find_ha_blocker() {
-    case $(get_ha_status "/service_status/$1/state")-$(get_lrm_mode "$2") in
+    service_state=$(get_ha_status "/service_status/$1/state")
+    # Such a resource enters the state "recovery" only after its node is fenced, and stays there.
+    [ "$service_state" = error ] || has_eligible_node "${1#*:}" "$2" || service_state=recovery
+    case $service_state-$(get_lrm_mode "$2") in
         error-*) say 'it is in the error state' ;;
         recovery-*) say 'no node is eligible; see its HA group or rules' ;;
         fence-* | migrate-* | relocate-*) ;;
@@ -376,6 +407,8 @@ refuse_working_node() {
         "To restore single files: sh dead_cluster.sh unpack $1 FOLDER"
     survey_nodes
     [ -z "$quorate" ] || refuse "the cluster is working on$quorate, with a complete /etc/pve. See: sh dead_cluster.sh"
+    [ -z "$unknown" ] || refuse "the SSH login failed, so the cluster may be working on$unknown." \
+        "Run there: pvecm status. Only if no node has /etc/pve any more: power off$unknown, and run this again."
 }
 
 # --- Replacing /etc/pve with a copy
@@ -664,6 +697,47 @@ get_requested_ha_state() {
     read_ha_resources | awk -v id="$1" '$1 == "vm:" id || $1 == "ct:" id { print $2 }'
 }
 
+# list_forbidden_nodes VMID NODE...: prints those of the nodes on which HA must not run the guest. Proxmox VE 9 has
+# strict node affinity rules for that, earlier versions have restricted groups. A negative rule lists nodes to avoid.
+# Guests that must stay together share their rule (create_implicit_positive_resource_affinity_node_affinity_rules).
+list_forbidden_nodes() {
+    restricted_guest=$1
+    shift
+    for ha_file in resources groups rules; do
+        read_sections "/etc/pve/ha/$ha_file.cfg"
+    done | awk -v id="$restricted_guest" -v candidates="$*" '
+        function is_forbidden(node,    rule, is_listed) {
+            for (rule in applies) {
+                if (strict[rule] != 1 || disabled[rule] == 1) continue
+                is_listed = nodes[rule] ~ "(^|,)" node "([:,]|$)"
+                if (affinity[rule] == "negative" ? is_listed : !is_listed) return 1
+            }
+            return 0
+        }
+        function add_rules_of(guest,    rule, companions, number) {
+            if (is_visited[guest]++) return
+            for (rule in guests) {
+                if (!index("," guests[rule] ",", "," guest ",") || disabled[rule] == 1) continue
+                applies[rule] = 1
+                if (rule !~ /^resource-affinity/ || affinity[rule] != "positive") continue
+                number = split(guests[rule], companions, ",")
+                while (number > 0) add_rules_of(companions[number--])
+            }
+        }
+        { name = $1; type = $2; key = $3; value = $4 }
+        type ~ /^(vm|ct)$/ && name == id && key == "group" { applies["group", value] = 1 }
+        key == "resources" { gsub(/[a-z]+:/, "", value); guests[type, name] = value }
+        key == "nodes" { nodes[type, name] = value }
+        key == "restricted" || key == "strict" { strict[type, name] = value }
+        key == "disable" { disabled[type, name] = value }
+        key == "affinity" { affinity[type, name] = value }
+        END {
+            add_rules_of(id)
+            count = split(candidates, names, " ")
+            for (number = 1; number <= count; number++) if (is_forbidden(names[number])) print names[number]
+        }'
+}
+
 # read_ha_status: prints the manager's status as flatten_json does. It fails if there is none, or it cannot be read.
 read_ha_status() {
     read_json /etc/pve/ha/manager_status
@@ -672,6 +746,11 @@ read_ha_status() {
 # get_ha_status PATH: prints a value of the manager's status.
 get_ha_status() {
     read_ha_status | select_value "$1"
+}
+
+# read_ha_nodes: prints "NODE STATE" for each node that the manager knows, as in "pve1 maintenance".
+read_ha_nodes() {
+    read_ha_status | sed -n 's|^/node_status/||p'
 }
 
 # get_disarm_mode: prints "freeze" or "ignore" if HA is disarmed, or about to be.
@@ -827,6 +906,12 @@ is_quorate_view() {
     view_rest=${view_rest#*"${view_newline}cluster "}
     view_rest=${view_rest%%"$view_newline"*}
     [ "$view_rest" = "${2:-${view_rest% *}} 1" ]
+}
+
+# list_member_nodes [online|offline]: prints the names of all members, or of those in this state.
+list_member_nodes() {
+    read_members | awk -v wanted="${1:-}" '
+        $1 == "node" && (wanted == "" || wanted == ($4 == 1 ? "online" : "offline")) { print $2 }'
 }
 
 # parse_votes <STATUS: reads the output of "corosync-quorumtool -s" or "pvecm status". It prints "expected VOTES",

@@ -211,6 +211,12 @@ run() {
     return "$1"
 }
 
+# create_log FILE: empties it. Only root may read it, because a program may print a secret, such as a password in a URL.
+create_log() {
+    : >"$1"
+    chmod 600 "$1"
+}
+
 # run_on_all_nodes COMMAND...: runs the command on each online node, and stops at the first failure.
 run_on_all_nodes() {
     for member in $(list_nodes online); do
@@ -396,8 +402,8 @@ shut_down_guest() {
     if is_guest_paused "$1" "$2" && was_started_normally "$1" "$2"; then
         run on_node "$guest_node" qm resume "$2"
     fi
-    if is_ha_guest "$2" && [ "$(get_ha_status "/node_status/$guest_node")" = maintenance ]; then
-        # HA drops a stop command while it retries a migration (change_service_state in PVE::HA::Manager).
+    # "pct shutdown" refuses a container that HA has yet to start (vm_shutdown in PVE::API2::LXC::Status).
+    if is_ha_evacuating "$1" "$2" || { is_ha_guest_in_maintenance "$2" && ! may_be_running "$1" "$2"; }; then
         run ha-manager set "$(format_ha_id "$1" "$2")" --state stopped
     else
         run on_node "$guest_node" "$1" shutdown "$2" --timeout "$(get_shutdown_timeout "$1" "$2")"
@@ -683,7 +689,7 @@ stop_cluster() {
         if is_quorate; then
             take_stop_lock "$(list_nodes online)"
         fi
-        : >"$stop_log"
+        create_log "$stop_log"
         : >"$stop_unfinished"
         run systemd-run -q --collect --unit="$stop_unit" --setenv=PVEGEN_MARKERS="${PVEGEN_MARKERS:-}" \
             /bin/sh "$saved_script" shutdown || exit 1
@@ -1052,8 +1058,7 @@ read_package_state() {
 # run_installation: installs in a systemd unit, which outlives the login, and shows its output.
 run_installation() {
     if ! is_installing; then
-        : >"$log"
-        chmod 600 "$log" # APT may print the URL of a repository with its password
+        create_log "$log"
         rm -f "$installation_failed"
         [ -n "$source_dir" ] || rm -f "$medium_record"
         run systemd-run -q --collect --unit="$unit" /bin/sh "$(realpath "$0")" install ${source_dir:+"$source_dir"} ||
@@ -2127,6 +2132,10 @@ plan_shutdown() {
     if is_ha_guest "$2"; then
         method=ha-shutdown
     fi
+    if is_ha_evacuating "$1" "$2"; then
+        reasons="$reasons; HA is trying to migrate it, and will force it off after one minute"
+        reasons="$reasons (to allow more time, first run: ha-manager crm-command node-maintenance disable $here)"
+    fi
     paused=$(is_guest_paused "$1" "$2" && say 'resume and ')
     say "$1 $2 $method - ${paused}shutdown: $(say "$reasons" | join_lines '; ')"
 }
@@ -2287,6 +2296,19 @@ is_in_maintenance() {
 
 is_online_for_ha() {
     [ "$(get_ha_status "/node_status/$here")" = online ]
+}
+
+# is_ha_guest_in_maintenance ID: whether HA manages the guest, and its node is in maintenance mode.
+is_ha_guest_in_maintenance() {
+    is_ha_guest "$1" && [ "$(get_ha_status "/node_status/$(find_guest_node "$1")")" = maintenance ]
+}
+
+# is_ha_evacuating TOOL ID: whether HA is trying to move the guest off a node in maintenance mode. HA then drops a stop
+# command with its timeout (change_service_state in PVE::HA::Manager). A requested state works, but allows only 60
+# seconds (shutdown in PVE::HA::Resources::PVEVM and PVECT). A guest without a target node stays "started".
+is_ha_evacuating() {
+    is_ha_guest_in_maintenance "$2" &&
+        get_ha_status "/service_status/$(format_ha_id "$1" "$2")/state" | grep -q -x -e migrate -e relocate
 }
 
 # is_ha_active: whether HA is expected to act on requests. An administrator may have stopped or disarmed it.
@@ -2671,7 +2693,7 @@ drop_expected_failures() {
         # The DNS or time server may be a guest that has yet to start. return_guests reports HA guests that stay off.
         /\t[a-z-]+: (net[.]nameserver_responds|peers[.]clock|ha[.]error)([|]|$)/ { next }
         # These tasks concern the description, and arise whenever a guest is deleted or moves.
-        /\t[a-z]+: (guest[.][a-z]+|replication[.][a-z]+_target|ha[.](suspended|no_[a-z]+))([|]|$)/ { next }
+        /\t[a-z]+: (guest[.][a-z_]+|replication[.][a-z_]+_target|ha[.](suspended|no_[a-z_]+))([|]|$)/ { next }
         # This run is what reboots the node.
         /\t(kernel|files): kernel[.]reboot([|]|$)/ { next }
         # This run is what finishes the upgrade.
@@ -2694,7 +2716,7 @@ require_no_new_failures() {
     # The node works until its next boot, which "reboot" refuses.
     old_zfs='[[:blank:]]requirements: kernel: pin[.]old_zfs[|]'
     # Keeping the guests off would fix none of these, and one of the guests may serve the time or the inactive storage.
-    health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
+    health_fault='[[:blank:]][a-z]+: (health[.](ha_[a-z_]+|mtu|inactive|reserved|time)|path[.]web)([|]|$)'
     # A guest that cannot start must not keep the others away.
     failed_guest='[[:blank:]]health: health[.]guest_start[|]'
     tolerated="$health_fault|$failed_guest|$job_failure|$other_build|$old_zfs"

@@ -56,6 +56,7 @@ receipt_lines() {
         (bytes += length($0) + 1) > 60000 { print "cut"; exit }
         { print }'
     if [ "$1" -ge 128 ]; then return 0; fi # after a signal, do not contact other nodes
+    if [ -n "${is_pve_hanging:-}" ]; then return 0; fi
     if [ -r /etc/pve/.members ]; then printf 'members %s\n' "$(members | cut -c 1-20000)"; fi
     for other in "$node=" $other_nodes; do
         probe_node "${other%%=*}" "${other#*=}" &

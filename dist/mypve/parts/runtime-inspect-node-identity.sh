@@ -2,7 +2,9 @@
 need_pve_answers() {
     if pve_answers 2; then return 0; fi
     announce_progress 'waiting up to 10 s: /etc/pve answers'
-    pve_answers 10 || stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
+    if pve_answers 10; then return 0; fi
+    is_pve_hanging=yes
+    stop '/etc/pve does not respond: pmxcfs hangs' 'Running guests are not affected. Restart pmxcfs: systemctl restart pve-cluster. If that also hangs, see: journalctl -b -u pve-cluster -u corosync'
 }
 
 # pve_answers SECONDS: returns whether /etc/pve responds within SECONDS. A process that is blocked on a dead file system

@@ -3,7 +3,7 @@
 # all scripts that one pvegen version builds for the same network manager, with the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 ifupdown2 81fcb40dd952bb2a2b9b079abe666851f8ac075a2dabfd8c9abb6198767ccee5
+# RUNTIME 0.13.0 ifupdown2 2c3781865c9f15459ceb34938ff654948fc2d4ab0d61019be06028667d4b32a3
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"

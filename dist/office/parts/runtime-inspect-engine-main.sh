@@ -39,6 +39,7 @@ run_call() {
     out 'TAP version 14'
     remark "Node $node, cluster $cluster: $call"
     need_this_host
+    receipt_begin # before all other refusals, so that they replace an earlier result
     # Older shells store a here-document in a file below /run, and skip the command if /run is full.
     read -r _ 2>/dev/null <<END || refuse '/run is full, so the shell cannot create temporary files. See: df /run; du -xm /run | sort -n | tail'
 yes
@@ -49,7 +50,6 @@ END
     trap 'interrupted 143' TERM
     if [ -n "$plan_to" ]; then need_plan_path; fi
     need_pve_answers
-    receipt_begin
     if [ -n "$password_fd" ]; then read_password; fi
     if [ "$call" = apply ] || [ "$call" = rollback ]; then
         take_lock 0

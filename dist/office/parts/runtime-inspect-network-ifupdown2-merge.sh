@@ -277,14 +277,19 @@ function ensure_option(stanza, want,    name, present, count, i, kept) {
 
     if (Setting[want, "scope"] == "link") count = select_settings(File, name, Setting[want, "key"], present)
     else count = kept ? 0 : select_options(File, stanza, Setting[want, "key"], present)
+    # A missing option means "no". Proxmox VE takes any bridge-vlan-aware line for "yes" (__read_etc_network_interfaces
+    # in PVE::Network::Interfaces, and the hook "bridgevlan" of classic ifupdown).
+    if (Setting[want, "value"] == "no") {
+        for (i = 1; i <= count; i++) delete_setting(present[i])
+        return 0
+    }
     for (i = 1; i <= count; i++) {
         if (Setting[present[i], "value"] == Setting[want, "value"]) continue
         if (kept) delete_setting(present[i])
         else replace_setting(present[i], get_wanted_text(want))
         kept = 1
     }
-    # "no" is what a missing option means anyway.
-    return kept || Setting[want, "value"] == "no" ? 0 : add_setting(stanza, want)
+    return kept ? 0 : add_setting(stanza, want)
 }
 
 function add_setting(stanza, want) {

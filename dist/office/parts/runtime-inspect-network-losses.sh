@@ -6,7 +6,12 @@
 # need_nothing_lost: requires that everything which depends on a moved or replaced address follows it. Whatever would
 # not is named in the refusal.
 need_nothing_lost() {
-    if [ -n "$overwrite" ]; then return 0; fi
+    if [ -z "$overwrite" ]; then need_safe_interface_changes; fi
+    for replacement in $(new_network addresses); do need_unused_address "${replacement%=*}" "${replacement#*=}"; done
+}
+
+# need_safe_interface_changes: requires that new ports, recreated bridges and moved addresses break nothing.
+need_safe_interface_changes() {
     need_separate_networks
     need_carrier
     # The interfaces that are the parent of another one (mac0@vmbr1, dev vmbr1), or that a socket is bound to (%vmbr1).
@@ -23,7 +28,6 @@ need_nothing_lost() {
     ); do
         need_unused_nic "${pair%:*}" "${pair#*:}"
     done
-    for pair in $(new_network addresses); do need_unused_address "${pair%=*}" "${pair#*=}"; done
 }
 
 # need_no_dependents BRIDGE: requires that nothing depends on a bridge that is deleted and created again, unless the
@@ -67,6 +71,7 @@ need_unused_address() {
         fi
         broken="this node uses that address in cluster $member_cluster"
     fi
+    if [ -n "$overwrite" ]; then return 0; fi
     if [ -n "$broken" ] && [ "$old_ip" = "$new_ip" ]; then
         old_cidr=$(ip -o address show to "$old_ip" | awk -v old="$old_ip" '{ old = $4 } END { print old }')
         need_failed --fault "net.old_prefix|old=$old_cidr" "the prefix length of $old_cidr would change, but other parts of the system need the old one" \

@@ -328,6 +328,7 @@ function record_running(item,    name, essence) {
     name = item["interface"]
     essence = get_essence(item)
     Exists[name] = Running[essence, has_lifetime(item)] = 1
+    if (is_link_item(item, "vlan_filtering") && item["value"] == "1") IsVlanAware[name] = 1
     if (item["kind"] == "route") Running[get_route_path(item), 0] = 1
     if (item["kind"] == "rule") {
         Rule[++RuleCount] = item["text"]
@@ -368,6 +369,8 @@ function compare_wanted(item,    name) {
 
 function is_in_effect(item,    essence) {
     if (item["kind"] == "rule") return item["text"] in RuleEssence
+    # A bridge that does not exist yet filters no VLANs, and old versions of ip do not print this setting.
+    if (is_link_item(item, "vlan_filtering") && item["value"] == "0") return !(item["interface"] in IsVlanAware)
     # A permanent address satisfies a wanted lease, but not the other way round.
     essence = get_essence(item)
     if (((essence, 0) in Running) || ((essence, has_lifetime(item)) in Running)) return 1

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='63fdff16e1c8717a4e45366abf7bcc87ea19b41b7b2a7e71668123e22b33991a'
+digest='3e8c02c264317f04429cf2622d00164adf0a21cfa9d2288847971f400e12d345'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.
