@@ -38,11 +38,12 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
     """Find the places where the user forgot a TOML table header, and return {line index: missing header}.
 
     A header is missing where consecutive keys form a complete table, and the current table either does not accept those
-    keys or already has them.
+    keys or already has them. No header is missing directly below a table with required keys, which would stay empty.
     """
     headers = {header.strip("[]"): header for header, _, _ in list_tables()}
     kinds = {header.strip("[]"): kind for header, kind, _ in list_tables()}
     present_tables = set(_map_rows_to_table_names(lines).values())
+    tables_with_required_keys = {name for name, _, _, required in _list_required_keys_by_table() if required}
     missing = {}
     table = ""
     keys_in_table: set[str] = set()
@@ -55,7 +56,8 @@ def find_missing_headers(lines: list[str]) -> dict[int, str]:
             continue
 
         is_out_of_place = not kinds[table].find_key(key[1]) or spell_key(key[1]) in keys_in_table
-        if is_out_of_place:
+        can_table_end = bool(keys_in_table) or table not in tables_with_required_keys
+        if is_out_of_place and can_table_end:
             candidates = dict(_find_tables_accepting_keys(set(_iter_consecutive_keys(lines, row)), present_tables))
             if likely := _pick_likeliest_table(table, candidates):
                 table, keys_in_table = likely, set()
