@@ -11,6 +11,8 @@ from sandbox import Sandbox
 from scripts import nodes, plan_support, support
 from scripts.conftest import generate_root_key_files
 
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
+
 ANNA, BEN, OWN = make_key("anna"), make_key("ben"), make_key("own")
 CLUSTER_KEYS = "/etc/pve/priv/authorized_keys"
 SSH = format_table("[ssh]", root_keys=[ANNA], disable_password_login=True, root_login="prohibit-password")
@@ -43,7 +45,6 @@ def box() -> Iterator[Sandbox]:
         yield box
 
 
-@pytest.mark.weekly
 def test_the_last_entries_are_undone_and_can_be_described_again(box: Sandbox) -> None:
     assert box.run("runuser -u anna -- sudo -n id -u").check().stdout == "0\n"
     assert "passwordauthentication no" in box.run("/usr/sbin/sshd -T").stdout and ANNA in box.read(CLUSTER_KEYS)
@@ -60,7 +61,6 @@ def test_the_last_entries_are_undone_and_can_be_described_again(box: Sandbox) ->
     assert read_expiry(box, "anna") == "" and ANNA in box.read("/home/anna/.ssh/authorized_keys")
 
 
-@pytest.mark.weekly
 def test_a_rollback_restores_an_account_that_existed(box: Sandbox) -> None:
     box.run("useradd -m -s /bin/sh -G adm ben").check()
     box.run(f"mkdir /home/ben/.ssh && echo '{OWN}' >/home/ben/.ssh/authorized_keys", user="ben").check()
@@ -91,7 +91,6 @@ def test_accounts_that_cannot_be_as_described_are_refused(box: Sandbox) -> None:
     ]
 
 
-@pytest.mark.weekly
 def test_a_described_group_is_created_before_its_members_and_files(box: Sandbox) -> None:
     groups = format_table("[[linux_group]]", name="ops") + format_table("[[linux_group]]", name="media", gid=2500)
     folder = format_table("[[file]]", path="/opt/media", directory=True, group="media")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from helpers.account_support import declare_account, make_key
 from sandbox import Sandbox
 
@@ -10,6 +11,8 @@ from pvegen.probe.facts import parse_facts
 from pvegen.probe.script import build_probe_script
 from pvegen.targets import get_builtin_targets
 from scripts import support
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.core]
 
 ANNA, BEN, OTHER = map(make_key, ("anna", "ben", "other"))
 DESCRIPTION = f"""format = 3
