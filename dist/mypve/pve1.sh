@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='822d37b9e5f13dedc64d98fcb4d28cf1bf8b0bb32c0423903be794fcc984a540'
+digest='7f6e3624e4987aa9bd265b369f41b76c1b14e286ba59c98bd13fdfa37687b99b'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3656,7 +3656,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.13.0 etcnet 96f2937e7bf043dd5d099a24ec9f4112f3c2b4d8ebbcc508d5485de29ebd7885
+# RUNTIME 0.14.0 etcnet c9feecc22349f23716510e0ebeac80d41a116598da272692f3a9aa756de3ea85
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -6161,7 +6161,7 @@ short_digest() {
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \
         "part ${only:+only $only}${from:+from $from}" "status $1" "script $digest" \
-        'pvegen 0.13.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
+        'pvegen 0.14.0' "target $target" "steps $step_names" "pve ${pve_version:-}" \
         "kernel $(uname -r)" "began $receipt_began" "ended $(date -u '+%s %Y-%m-%dT%H:%M:%SZ')"
     print_warned_kinds
     # The limits on the number and the length of lines keep the receipt small.
@@ -7190,7 +7190,7 @@ mark_changes() {
 
 # print_plan: prints the plan of the finished check, without its last line.
 print_plan() {
-    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.13.0'
+    printf '%s\n' 'pvegen-plan 1' "cluster $cluster" "node $node" "script $digest" 'pvegen 0.14.0'
     printf 'machine %s\n' "$(print_salted_checksum machine)"
     plan_options=$repeated_options${overwrite:+ --overwrite}
     if [ -n "$plan_options" ]; then printf 'options%s\n' "$plan_options"; fi

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='3e8c02c264317f04429cf2622d00164adf0a21cfa9d2288847971f400e12d345'
+digest='d47406d91bc940f86afce8b40dbac5090fd1b78507d537ea934c411c3e44d985'
 # Sets up node pve1 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node creates the cluster: apply its script before all others.

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='24e6dc810571e8b512b403d5797af9815a1da70227fac62b6664acfeab283eb0'
+digest='b87e834d5e052654d5c91878da7a16bbfa898eddb17a71b517687c1046b46a75'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node
