@@ -8,8 +8,8 @@
   always_run: true
 - id: pvegen-build
   name: scripts are what the description makes
-  description: Show where dist/ is stale. State other descriptions, or -o DIR, in args.
-  entry: pvegen build --check
+  description: Show where dist/ is stale, or not added to git. State other descriptions, or -o DIR, in args.
+  entry: pvegen build --check --tracked
   language: python
   # A commit that only deletes a script names no file that is left to look at.
   always_run: true

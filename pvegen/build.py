@@ -27,11 +27,12 @@ from pvegen.compose.update import plan_update_script
 from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.messages.diagnostic import VerbatimText
-from pvegen.messages.errors import EXIT_CHANGES, InternalError, UserError
-from pvegen.output import collapsed, manifest, ownership, parts, staleness, uncommitted
+from pvegen.messages.errors import InternalError, UserError
+from pvegen.output import collapsed, manifest, parts, uncommitted
+from pvegen.output.check import CheckOptions, check_folders, explain_wrongly_tracked_files
 from pvegen.output.folder import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
-from pvegen.output.staleness import Difference
+from pvegen.output.previous import PreviousBuild, read_previous_build
 from pvegen.script import site_steps
 from pvegen.shell import layout
 from pvegen.shell.render import RenderedScript, Renderer
@@ -54,14 +55,13 @@ def build_clusters(
     snippets: Path | None,
     stream: TextIO | None = None,
     targets: Targets | None = None,
-    diff: bool = False,
+    check_options: CheckOptions | None = None,
     parts_only: bool = False,
     brief: bool = False,
 ) -> int:
     """Builds the node scripts of all clusters into the folder `place`, and returns the exit status.
 
-    - `check`: only compare the result with the existing files.
-    - `diff`: with `check`, show how each stale file differs.
+    - `check`: only compare the result with the existing files, as `check_options` says.
     - `snippets`: a folder of custom script templates.
     - `stream`: receives the summary; the default is standard output.
     - `parts_only`: keep the assembled scripts out of git, so that only their parts are committed. It takes
@@ -83,10 +83,11 @@ def build_clusters(
         for _ in scripts:
             pass
 
-    for folder in folders:
-        _warn_of_dropped_snippets(place / folder.name, _list_custom_snippets(snippets))
+    previous_builds = [read_previous_build(place / folder.name) for folder in folders]
+    for previous in previous_builds:
+        _warn_of_dropped_snippets(previous, _list_custom_snippets(snippets))
     if check:
-        return _report_stale_files(place, folders, stream, diff=diff)
+        return check_folders(place, folders, check_options or CheckOptions(), stream)
 
     if brief:
         output.write_folders(place, folders)
@@ -95,7 +96,10 @@ def build_clusters(
         output.write_folders(place, folders)
         for view, dropped, folder in zip(views, dropped_by_cluster, folders, strict=True):
             _print_build_summary(place / folder.name, view, dropped, stream)
-    _report_wrongly_tracked_files(place, folders)
+    for previous in previous_builds:
+        _report_replaced_build(previous, brief=brief)
+    for message in explain_wrongly_tracked_files(place, folders):
+        print(message, file=sys.stderr)
     return 0
 
 
@@ -132,14 +136,20 @@ def _list_custom_snippets(site: Path | None) -> list[str]:
     return sorted(list_snippet_files(str(site))) if site else []
 
 
-def _warn_of_dropped_snippets(place: Path, snippets: list[str]) -> None:
-    """Prints a warning if the build in a cluster's folder has used custom snippets other than these."""
-    try:
-        previous = open_built_folder(place).manifest.snippets
-    except UserError:
-        return
-    if dropped := [name for name in previous if name not in snippets]:
-        print(_format("dropped_snippets", path=place, files=", ".join(dropped)), file=sys.stderr)
+def _warn_of_dropped_snippets(previous: PreviousBuild, snippets: list[str]) -> None:
+    """Prints a warning if the previous build has used custom snippets other than these."""
+    if dropped := [name for name in previous.snippets if name not in snippets]:
+        print(_format("dropped_snippets", path=previous.place, files=", ".join(dropped)), file=sys.stderr)
+
+
+def _report_replaced_build(previous: PreviousBuild, *, brief: bool) -> None:
+    """Says if the replaced build was made by another pvegen version, or had a merge conflict."""
+    if notice := previous.format_version_notice():
+        print(notice, file=sys.stderr)
+    if previous.has_conflict:
+        # A declined `apply` puts the previous build back, with its conflict.
+        key = "conflict" if brief else "conflict_resolved"
+        print(_format(key, path=shlex.quote(previous.place.as_posix())), file=sys.stderr)
 
 
 def _render_clusters(
@@ -216,7 +226,10 @@ def _add_git_files(folder: Folder, view: View, customized: list[str], *, parts_o
     nodes = [node.name for node in view.nodes]
     if view.description.cluster.commit_scripts is False and not parts_only:
         hidden = {name: folder.files[name] for name in collapsed.list_hidden_files(folder.files, nodes, customized)}
-        git_files = {parts.GITATTRIBUTES: collapsed.SHOW_EVERYTHING, parts.GITIGNORE: uncommitted.render_record(hidden)}
+        git_files = {
+            parts.GITATTRIBUTES: collapsed.render_gitattributes_without_scripts(nodes),
+            parts.GITIGNORE: uncommitted.render_record(hidden),
+        }
         return Folder(folder.name, folder.files | git_files, ignored=(*hidden, parts.GITIGNORE))
 
     files = folder.files | {parts.GITATTRIBUTES: collapsed.render_gitattributes(nodes, customized)}
@@ -257,72 +270,6 @@ def _lint_scripts(views: list[View], scripts: Iterator[RenderedScript], site: Pa
     if site is not None and any((site / finding.snippet).exists() for finding in findings):
         raise _make_error("findings", findings=VerbatimText(listed))
     raise InternalError(f"ShellCheck found errors in the built scripts:\n{listed}")
-
-
-def _report_stale_files(place: Path, folders: list[Folder], stream: TextIO | None, *, diff: bool) -> int:
-    """Prints which output files differ from a fresh build, and returns the exit status.
-
-    If several cluster descriptions are given, the output of any other cluster counts as stale. If only one is given,
-    other clusters are compared only with their own manifests and parts.
-    """
-    with output.lock_for_reading(place):
-        output.reject_files_not_from_build(place, folders)
-        stale_files = list(staleness.find_stale_files(place, folders))
-        other_clusters = ownership.find_other_cluster_folders(place, folders)
-        edited = [path for other in other_clusters for path in ownership.find_edited_files(Path(other))]
-
-    differences = [stale for stale in stale_files if not stale.is_local]
-    for stale in differences:
-        lines = stale.format_unified_diff() if diff else [_format(_classify_stale_file(stale), path=stale.path)]
-        print(*lines, sep="\n", file=stream, flush=True)
-    for path in edited:
-        print(_format("edited", path=path), file=stream, flush=True)
-    has_all_descriptions = len(folders) > 1
-    if other_clusters:
-        print(_format("left" if has_all_descriptions else "others", folders=", ".join(other_clusters)), file=sys.stderr)
-    if any(map(_is_left_from_parts_only, differences)):
-        print(_format("built_parts_only"), file=sys.stderr)
-
-    if differences or (other_clusters and has_all_descriptions):
-        print(_format("stale" if diff else "stale_named", path=place), file=sys.stderr)
-        return EXIT_CHANGES
-    if edited:
-        print(_format("edited_do"), file=sys.stderr)
-        return EXIT_CHANGES
-    has_wrongly_tracked_files = _report_wrongly_tracked_files(place, folders)
-    if has_wrongly_tracked_files:
-        return EXIT_CHANGES
-
-    needs_build = any(stale.path.name != parts.GITIGNORE for stale in stale_files)
-    print(_format("current_in_git" if needs_build else "current", path=place), file=stream)
-    return 0
-
-
-def _is_left_from_parts_only(stale: Difference) -> bool:
-    """Returns whether a stale file is the .gitignore of --parts-only, and this build lacks that option."""
-    had_option = (stale.old or b"").startswith(parts.GIT_FILE_HEADER.rstrip())
-    has_option = (stale.new or b"").startswith(parts.GIT_FILE_HEADER)
-    return stale.path.name == parts.GITIGNORE and had_option and not has_option
-
-
-def _report_wrongly_tracked_files(place: Path, folders: list[Folder]) -> bool:
-    """Prints how to remove the files from git that `commit_scripts = false` excludes. Returns whether there are any."""
-    has_any = False
-    for folder in folders:
-        if tracked := ownership.find_wrongly_tracked_files(place, folder):
-            path = shlex.quote((place / folder.name).as_posix())
-            print(_format("wrongly_tracked", path=path, file=tracked[0]), file=sys.stderr)
-            has_any = True
-    return has_any
-
-
-def _classify_stale_file(stale: Difference) -> str:
-    """Returns the key of the message that says whether a stale file is missing, obsolete or different."""
-    if stale.old is None:
-        return "missing"
-    if stale.new is None:
-        return "left_over"
-    return "differs"
 
 
 def _print_build_summary(place: Path, view: View, dropped: list[DroppedObject], stream: TextIO | None) -> None:

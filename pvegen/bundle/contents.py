@@ -11,7 +11,7 @@ from pvegen.bundle import make_bundle_error
 from pvegen.bundle.change_runbook import RUNBOOK_FILES, read_change_runbook
 from pvegen.bundle.start import render_change_start, render_start_here
 from pvegen.output import collapsed, lock, uncommitted
-from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_manifest
+from pvegen.output.manifest import MANIFEST, NAME, SUMS, Manifest, compute_sha256sums, parse_folder_manifest
 from pvegen.output.parts import REVIEW_NAMES
 from pvegen.probe.script import build_probe_script
 from pvegen.support import textfile
@@ -96,7 +96,7 @@ def read_manifest(where: str, files: dict[str, bytes]) -> Manifest:
 def read_unverified_manifest(where: str, files: dict[str, bytes]) -> Manifest:
     """Parses the manifest among `files`. Raises UserError if it is missing or invalid."""
     try:
-        return parse_manifest(textfile.decode_text(files[MANIFEST]))
+        return parse_folder_manifest(textfile.decode_text(files[MANIFEST]), where)
     except (KeyError, ValueError) as error:
         if clusters := sorted(str(path.parent) for path in Path(where).glob(f"*/{MANIFEST}")):
             raise make_bundle_error("above", path=where, folders=", ".join(clusters)) from error

@@ -29,6 +29,8 @@ from pvegen.targets import Targets
 )
 @click.option("--check", is_flag=True, help="Write nothing; list the files in DIR that are out of date or modified.")
 @click.option("--diff", is_flag=True, help="With --check: show the differences.")
+@click.option("--no-others", is_flag=True, help="With --check: fail if DIR has a cluster that no FILE describes.")
+@click.option("--tracked", is_flag=True, help="With --check: fail if git does not track a file that belongs in it.")
 @options.no_lint
 @click.option(
     "--parts-only",
@@ -43,6 +45,8 @@ def command(no_lint: bool, **given: Any) -> int:
     """Compile descriptions to DIR/<cluster>/<node>.sh."""
     if given["diff"] and not given["check"]:
         raise click.UsageError("--diff requires --check. To compare descriptions, use `pvegen diff`.")
+    if (given["no_others"] or given["tracked"]) and not given["check"]:
+        raise click.UsageError("--no-others and --tracked require --check.")
     return build_descriptions(lint=not no_lint, **given)
 
 
@@ -52,6 +56,8 @@ def build_descriptions(
     *,
     check: bool,
     diff: bool,
+    no_others: bool,
+    tracked: bool,
     lint: bool,
     parts_only: bool,
     snippets: Path | None,
@@ -76,13 +82,14 @@ def build_descriptions(
             refresh_schema_file(result.source, all_targets)
 
     from pvegen.build import build_clusters
+    from pvegen.output.check import CheckOptions
 
     views = [result.view for result in loaded if result.view]
     return build_clusters(
         views,
         output,
         check=check,
-        diff=diff,
+        check_options=CheckOptions(diff=diff, no_others=no_others, tracked=tracked),
         lint=lint,
         snippets=snippets,
         stream=summary_stream,

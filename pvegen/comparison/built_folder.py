@@ -18,7 +18,7 @@ from pvegen.describe.load import LoadResult, load_description
 from pvegen.describe.parsing.converter import convert_to_description
 from pvegen.document.source import Source
 from pvegen.messages.catalogue import make_user_error
-from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
+from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_folder_manifest
 from pvegen.support import textfile
 from pvegen.targets import Targets
 
@@ -44,7 +44,7 @@ def open_built_folder(place: Path) -> BuiltFolder:
     """Reads the manifest of a built folder. Raises UserError if it is missing or invalid."""
     path = place / MANIFEST
     try:
-        return BuiltFolder(place, parse_manifest(textfile.read_text_file(str(path))))
+        return BuiltFolder(place, parse_folder_manifest(textfile.read_text_file(str(path)), place.as_posix()))
     except FileNotFoundError as error:
         raise make_user_error("review", "not_beside", path=path) from error
     except (OSError, ValueError) as error:

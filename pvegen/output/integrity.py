@@ -49,5 +49,5 @@ def list_inconsistent_files(files: Mapping[str, bytes]) -> list[str]:
         return name in (MANIFEST, SUMS, parts.GITIGNORE) or parts.is_script_part_file(name)
 
     # Without the shared parts, their checksum cannot be computed.
-    exempt = (collapsed.VERSION, parts.GITATTRIBUTES) if collapsed.commits_only_visible_files(files) else ()
+    exempt = (collapsed.VERSION,) if collapsed.commits_only_visible_files(files) else ()
     return [name for name, content in files.items() if name not in exempt and not is_consistent(name, content)]

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import hashlib
 import re
+import shlex
 import tomllib
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pvegen import __version__
 from pvegen.describe.model.source_file import SourceFile
+from pvegen.messages.catalogue import make_user_error
+from pvegen.support.conflicts import list_conflict_sides
 
 if TYPE_CHECKING:
     from pvegen.describe.derivation.views import View
@@ -193,6 +196,13 @@ def parse_manifest(text: str) -> Manifest:
         raise ValueError(f"it lacks {error.args[0]}") from error
     except (AttributeError, TypeError, RecursionError) as error:
         raise ValueError(str(error)) from error
+
+
+def parse_folder_manifest(text: str, folder: str) -> Manifest:
+    """Works like `parse_manifest`, but raises UserError with the remedy if the folder has a merge conflict."""
+    if list_conflict_sides(text):
+        raise make_user_error("build", "conflict", path=shlex.quote(folder))
+    return parse_manifest(text)
 
 
 def _parse_script_entry(entry: dict[str, Any]) -> Script:

@@ -18,6 +18,7 @@ from pathlib import Path
 from pvegen.output import collapsed, integrity, lock, parts, uncommitted
 from pvegen.output.folder import Folder, list_folder_entries
 from pvegen.output.manifest import MANIFEST, list_built_files
+from pvegen.output.previous import read_manifest_texts
 
 
 def find_files_not_from_build(output: Path, folders: list[Folder]) -> list[str]:
@@ -72,6 +73,18 @@ def find_wrongly_tracked_files(output: Path, folder: Folder) -> list[str]:
         return []
     tracked = uncommitted.list_tracked_files(output / folder.name) or set()
     return sorted(tracked.intersection(folder.ignored))
+
+
+def find_untracked_files(output: Path, folder: Folder) -> list[str]:
+    """Returns the built files that belong in git, but are not in its index.
+
+    There are none outside a repository, or if the user keeps the whole folder out of git.
+    """
+    place = output / folder.name
+    tracked = uncommitted.list_tracked_files(place)
+    if tracked is None or (not tracked and uncommitted.is_ignored(place / MANIFEST)):
+        return []
+    return sorted(folder.files.keys() - folder.ignored - tracked)
 
 
 def find_other_cluster_folders(output: Path, folders: list[Folder]) -> list[str]:
@@ -130,7 +143,4 @@ def _is_generated_git_file(path: Path) -> bool:
 
 def _list_files_in_previous_manifest(place: Path) -> set[str]:
     """Returns the files that the previous build created, according to its manifest."""
-    try:
-        return list_built_files((place / MANIFEST).read_text("utf-8"))
-    except (OSError, ValueError):
-        return set()
+    return {name for text in read_manifest_texts(place) for name in list_built_files(text)}

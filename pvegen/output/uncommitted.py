@@ -53,18 +53,29 @@ def list_local_files(place: Path) -> set[str]:
 
 def list_tracked_files(folder: Path) -> set[str] | None:
     """Returns the relative paths below a folder that are in git's index, or None if git cannot list them."""
+    listed = _ask_git(folder, "ls-files", "-z")
+    if listed is None:
+        return None
+    return {os.fsdecode(path) for path in listed.split(b"\0")[:-1]}
+
+
+def is_ignored(path: Path) -> bool:
+    """Returns whether a rule of git ignores a file."""
+    return _ask_git(path.parent, "check-ignore", "--", path.name) is not None
+
+
+def _ask_git(folder: Path, *arguments: str) -> bytes | None:
+    """Returns the output of a git command, or None if it fails."""
     # These load slowly, and a build that commits its scripts does not need them.
     import subprocess
 
     from pvegen.support.git import run_git
 
     try:
-        listed = run_git(folder, "ls-files", "-z")
+        result = run_git(folder, *arguments)
     except (OSError, subprocess.TimeoutExpired):
         return None
-    if listed.returncode != 0:
-        return None
-    return {os.fsdecode(path) for path in listed.stdout.split(b"\0")[:-1]}
+    return result.stdout if result.returncode == 0 else None
 
 
 def _has_checksum(path: Path, checksum: str) -> bool:

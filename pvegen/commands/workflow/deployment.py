@@ -6,7 +6,6 @@ transcript, and writes its result to a file, the receipt.
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -18,7 +17,6 @@ from pvegen.commands.workflow.attribution import Attribution
 from pvegen.commands.workflow.findings import format_findings
 from pvegen.commands.workflow.progress import ProgressMonitor
 from pvegen.commands.workflow.request import Request, WorkflowAdvice
-from pvegen.comparison.built_folder import open_built_folder
 from pvegen.comparison.dropped_report import format_dropped_objects_as_text
 from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_unchecked_description
@@ -28,6 +26,7 @@ from pvegen.node_output.built import get_build_folder, load_build
 from pvegen.node_output.plans.parser import SavedPlan
 from pvegen.output.manifest import hash_description
 from pvegen.output.ownership import is_built_with_parts_only
+from pvegen.output.previous import read_previous_build
 from pvegen.pull.returns import CloneHistory
 from pvegen.pve.removal import ACCESS_KINDS
 from pvegen.remote.nodes import Node, load_cluster
@@ -221,9 +220,7 @@ def build_deployment(
 ) -> Deployment:
     """Build a description into dist/, in the layout of the previous build. Raises UserError if that fails."""
     folder = get_build_folder(view.description.cluster.name)
-    previous_snippets: tuple[str, ...] = ()
-    with contextlib.suppress(UserError):
-        previous_snippets = open_built_folder(folder).manifest.snippets
+    previous_snippets = read_previous_build(folder).snippets
     if previous_snippets and request.snippets is None:
         raise workflow_error("snippets_missing", folder=folder, files=", ".join(previous_snippets))
 

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 
 def upgrade_first_rule(content: bytes, header: bytes) -> bytes:
-    """Adds `-text` to the rule below the header comment. It was missing before version 0.12.0."""
-    return content.replace(header + b"* diff ", header + b"* -text diff ", 1)
+    """Completes the rule below the header comment. Version 0.12.0 added `-text`, and 0.14.0 `-linguist-vendored`."""
+    content = content.replace(header + b"* diff ", header + b"* -text diff ", 1)
+    start = header + b"* -text diff "
+    return content.replace(start + b"-linguist-generated ", start + b"-linguist-vendored -linguist-generated ", 1)
 
 
 def list_earlier_rule_sets(current: bytes) -> list[bytes]:

@@ -19,9 +19,10 @@ from typing import Any
 import pytest
 from helpers import workstation
 
-from pvegen import build, output
+from pvegen import output
 from pvegen.messages.errors import EXIT_CHANGES, EXIT_FAILURE, UserError
 from pvegen.output import lock, ownership, staleness
+from pvegen.output.check import CheckOptions, check_folders
 from pvegen.output.folder import Folder
 from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.output.parts import REVIEW_NAMES
@@ -480,7 +481,7 @@ def test_an_unreadable_output_folder_is_reported_with_a_fix(dist: Path, monkeypa
     with pytest.raises(UserError, match=r"cannot read .*dist: Permission denied\. Nothing was changed\. .* -o\."):
         output.write_folders(dist, NEW)
     with pytest.raises(UserError, match="cannot read"):
-        build._report_stale_files(dist, NEW, None, diff=False)
+        check_folders(dist, NEW, CheckOptions(), None)
 
 
 def test_an_unreadable_folder_of_another_cluster_is_ignored(dist: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -126,8 +126,25 @@ def test_a_clone_with_autocrlf_passes_the_check(tmp_path: Path, key: str) -> Non
     repository.pvegen(*CHECK)
 
 
-def test_the_attributes_of_release_0_11_are_recognized() -> None:
-    released = GIT_FILE_HEADER + b"* diff -linguist-generated -gitlab-generated\n"
+def test_only_the_records_are_collapsed_and_nothing_is_vendored(repository: Repository) -> None:
+    repository.run("echo 'dist/** linguist-vendored' >.gitattributes && touch dist/small/parts/title-mine.sh")
+    repository.commit()
+    for attribute in ("linguist-generated", "gitlab-generated"):
+        folded = repository.run(f"git ls-files ':(attr:{attribute})'").replace("dist/small/", "").split()
+        assert folded == ["RUNBOOK.md", "SHA256SUMS", "manifest.toml", "parts/title-pve1.sh"]
+    assert repository.run("git ls-files dist ':(exclude,attr:-linguist-vendored)'") == ""
+
+
+def test_a_further_rule_in_another_clusters_attributes_is_found(repository: Repository) -> None:
+    repository.run("echo '/parts/node-pve1.sh linguist-generated' >>dist/small/.gitattributes")
+    folder = repository.place / "dist/small"
+    assert ownership.find_edited_files(folder) == [folder / ".gitattributes"]
+
+
+@pytest.mark.parametrize("rule", [b"* diff", b"* -text diff"], ids=["0.11", "0.13"])
+def test_the_attributes_of_earlier_releases_are_recognized(rule: bytes) -> None:
+    released = GIT_FILE_HEADER + rule + b" -linguist-generated -gitlab-generated\n"
+    assert collapsed.is_built_gitattributes(released, ["pve1"])
     assert collapsed.commits_only_visible_files({".gitattributes": released})
     further_rules = collapsed.render_gitattributes(["pve1"]).removeprefix(collapsed.SHOW_EVERYTHING)
     assert collapsed.is_built_gitattributes(released + further_rules, ["pve1"])
@@ -155,7 +172,7 @@ def test_the_cluster_of_another_branch_is_ignored_and_removed(repository: Reposi
 def test_a_file_that_is_forced_into_git_is_shown_and_fails_the_check(repository: Repository) -> None:
     build_on_another_branch(repository, describe().replace("10.0.0.1/", "10.0.0.7/"))
     repository.run("echo 'dist/** linguist-generated' >.gitattributes && git add -f dist/small/pve1.sh")
-    assert repository.run("git ls-files ':(attr:linguist-generated)'") == ""
+    assert "dist/small/pve1.sh" not in repository.run("git ls-files ':(attr:linguist-generated)'").split()
     checked = repository.pvegen(*CHECK, status=EXIT_CHANGES)
     assert has_command_message(checked, "build", "differs", path="dist/small/pve1.sh")
 
