@@ -356,7 +356,8 @@ unpack() {
         query_files "$copy/config.db" 'SELECT writefile(path, data) FROM files WHERE type = 8 AND data IS NOT NULL'
     ) >/dev/null || exit 1
     say "The copy of $copy_date is extracted to $2. Copy back the missing files, for example:" \
-        "  cp $2/storage.cfg /etc/pve/" "Then delete it, because it has private keys: rm -r $2"
+        "  cp $2/storage.cfg /etc/pve/"
+    say "Then delete the folder, because it has private keys: rm -r $2"
 }
 
 # --- The conditions of a restore

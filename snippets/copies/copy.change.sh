@@ -49,6 +49,7 @@ make_copy() {
     copy_name=${copy_date}_$installation.copy
     actual=$(exec 2>&1 && build_and_store_copy) || return 1
     actual=$(exec 2>&1 && prune_copies "$(print_copy_limit)" "$copy_name") || return 1
+    warn_of_missing_osd_keys "$copy_name"
     systemctl reset-failed pvegen-copy.service 2>/dev/null
     return 0
 }
@@ -61,6 +62,9 @@ build_and_store_copy() {
     trap 'rm -rf "$workspace"' EXIT
     trap 'exit 1' HUP INT TERM
     rm -rf "$workspace"
+    mkdir -p "$workspace/files" || return 1
+    collect_osd_keys "$workspace" "$copy_name" || return 1
+    if [ -s "$workspace/keys" ]; then mv "$workspace/keys" "$workspace/files/ceph-osd-keys" || return 1; fi
     pack_cluster_state "$workspace/files" "$workspace/archive" || return 1
     secret_sum=$(print_copy_secret_checksum)
     if ! encrypt_and_test "$workspace/archive" "$workspace/copy"; then
@@ -68,14 +72,15 @@ build_and_store_copy() {
         return 1
     fi
     store_copy "$workspace/copy" || return 1
+    cp "$workspace/record" "$state_dir/copy/osds.new" || return 1
+    replace "$state_dir/copy/osds.new" "$state_dir/copy/osds" || return 1
     copy_sum=$(sha256sum <"$workspace/copy" | cut -c -64)
     printf '%s\n' "$copy_name $copy_time $copy_sum $secret_sum" >"$state_dir/copy/newest.new" || return 1
     replace "$state_dir/copy/newest.new" "$state_dir/copy/newest"
 }
 
-# pack_cluster_state NEW-FOLDER ARCHIVE: collects the contents of a copy in the folder, and archives them.
+# pack_cluster_state FOLDER ARCHIVE: adds /etc/pve and the other files of a copy to the folder, and archives it.
 pack_cluster_state() {
-    mkdir -p "$1" || return 1
     if ! copy_cluster_state "$1" >/dev/null; then
         printf '%s\n' {{ m("cluster.no_copy") }}
         return 1

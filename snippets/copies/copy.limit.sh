@@ -16,8 +16,13 @@ print_copy_limit() {
     } | grep -x -E -e '[0-9]+' | sort -n | tail -n 1
 }
 
-# list_surplus_copies LIMIT NEWEST-NAME: prints this installation's copies beyond the limit. If the folder cannot be
-# read, it prints the error and fails.
+# list_copies_with_osd_keys: prints the copies that are the newest with the key of an encrypted OSD.
+list_copies_with_osd_keys() {
+    cut -d ' ' -f 2 "$(existing "$state_dir/copy/osds")" | sort -u
+}
+
+# list_surplus_copies LIMIT NEWEST-NAME: prints this installation's copies beyond the limit, except those with the last
+# instance of an OSD's key. If the folder cannot be read, it prints the error and fails.
 list_surplus_copies() {
     read -r own_installation <"$state_dir/copy/installation"
     if ! stored_names=$(access_copy_storage ls "$copy_folder"); then
@@ -25,7 +30,8 @@ list_surplus_copies() {
         return 1
     fi
     printf '%s\n' "$stored_names" | grep -x -E "[0-9-]{10}T[0-9]{6}Z_${own_installation}[.]copy" |
-        sort_copies_by_age "$2" | sed "1,${1}d"
+        sort_copies_by_age "$2" | sed "1,${1}d" | grep -v -x -F -e "$(list_copies_with_osd_keys)"
+    return 0
 }
 
 # want_copy_limit: ensures that the described number is in effect. Call find_copy_folder first.

@@ -3,6 +3,7 @@
 #   installation   a random ID, which is part of each copy's name. No copy contains it, so no restore brings it back
 #   keep           how many copies the timer keeps, if that is more than the script says
 #   newest         the last copy that was written: NAME SECONDS-SINCE-1970 SHA-256 CHECKSUM-OF-ITS-SECRET
+#   osds           for each encrypted OSD, the newest copy with its key: UUID NAME
 # CHAPTER copy {{ digest }}
 {!# The store is $state_dir. The step sets $copy_storage to the storage's ID, and $copy_hours to two periods of the
     schedule. $secret is "copies" during the command "secret copies". with_password passes the entered secret to a

@@ -76,5 +76,12 @@ unpack() {
         query_files "$copy/config.db" 'SELECT writefile(path, data) FROM files WHERE type = 8 AND data IS NOT NULL'
     ) >/dev/null || exit 1
     say "The copy of $copy_date is extracted to $2. Copy back the missing files, for example:" \
-        "  cp $2/storage.cfg /etc/pve/" "Then delete it, because it has private keys: rm -r $2"
+        "  cp $2/storage.cfg /etc/pve/"
+{% if has_scheduled_copies %}
+    if [ -e "$copy/ceph-osd-keys" ]; then
+        cp "$copy/ceph-osd-keys" "$2/" || exit 1
+        say "The keys of the encrypted OSDs are in $2/ceph-osd-keys. Never copy that file to /etc/pve."
+    fi
+{% endif %}
+    say "Then delete the folder, because it has private keys: rm -r $2"
 }

@@ -43,6 +43,11 @@ explain_restore() {
 {% if is_cluster %}
     [ -e "$copy/corosync.conf" ] || say "This copy is from before the cluster: $here becomes a single node again."
 {% endif %}
+{% if has_scheduled_copies %}
+    [ ! -e "$copy/ceph-osd-keys" ] ||
+        say "Keep the copy: it also has the keys of encrypted OSDs, which are not restored. If all Ceph monitors are lost," \
+            'get them with: sh dead_cluster.sh unpack COPY FOLDER'
+{% endif %}
     present_keys=$(read_authorized_keys 2>/dev/null <"$root_keys" | cut -d ' ' -f 1 | tr '\n' ' ')
     print_copied_file priv/authorized_keys | read_authorized_keys | while read -r fingerprint _ _ _ _ comment; do
         is_among "$fingerprint" "$present_keys" || say "This key can log in as root again: $fingerprint $comment"

@@ -61,10 +61,12 @@ def add_local_copy(node: MockNode, corosync_conf: str = "", more: dict[str, byte
     return node.root / LOCAL_COPY
 
 
-def add_scheduled_copy(node: MockNode, origin: str = "small pve1", corosync_conf: str = "") -> Path:
+def add_scheduled_copy(node: MockNode, origin: str = "small pve1", corosync_conf: str = "", osd_keys: str = "") -> Path:
     """Creates an encrypted copy with the same contents, and returns its file."""
     folder = add_local_copy(node, corosync_conf)
     (folder / "origin").write_text(f"{origin} {DATE}\n")
+    if osd_keys:
+        (folder / "ceph-osd-keys").write_text(osd_keys)
     archive = io.BytesIO()
     with tarfile.open(fileobj=archive, mode="w:gz") as tar:
         for file in sorted(folder.iterdir()):
@@ -252,6 +254,19 @@ def test_a_wrong_secret_and_a_changed_or_truncated_copy_are_refused_before_unpac
         copy.write_bytes(data)
         assert reason in refuse_restore(single, copy)
     assert single.read_calls("tar") == ""
+
+
+def test_only_unpack_writes_the_keys_of_encrypted_osds(single: MockNode) -> None:
+    key = "b3NkIGtleQ=="
+    copy = add_scheduled_copy(single, osd_keys=f"uuid {key}\n")
+    status, output = single.run("restore", str(copy), stdin=f"{SECRET}\n")
+    assert status == 0 and "keys of encrypted OSDs" in output and key not in output, output
+    assert [path for path, data in read_disk(single).items() if key.encode() in data] == []
+
+    status, output = single.run("unpack", str(copy), str(single.root / "out"), stdin=f"{SECRET}\n")
+    keys = single.root / "out/ceph-osd-keys"
+    assert status == 0 and str(keys) in output and key not in output, output
+    assert (keys.read_text(), keys.stat().st_mode & 0o077) == (f"uuid {key}\n", 0)
 
 
 def test_the_secret_is_asked_for_without_echo(single: MockNode) -> None:
