@@ -35,7 +35,8 @@ from pvegen.output.manifest import MANIFEST, SUMS
 from pvegen.output.previous import PreviousBuild, read_previous_build
 from pvegen.script import site_steps
 from pvegen.shell import layout
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.snippets import list_snippet_files
 from pvegen.tables.dropped_object import DroppedObject
 from pvegen.targets import Targets, get_builtin_targets

@@ -44,7 +44,8 @@ from pvegen.output.ownership import is_abandoned_folder
 from pvegen.runbook.change import render_change_runbook
 from pvegen.runbook.change.parts import list_manual_change_operations
 from pvegen.runbook.change.steps import SCRIPT
-from pvegen.shell.render import Renderer, read_script_digest
+from pvegen.shell.digest import read_script_digest
+from pvegen.shell.render import Renderer
 from pvegen.support.wrapping import wrap_for_terminal
 from pvegen.targets import Targets
 

@@ -24,7 +24,8 @@ from pvegen.messages.catalogue import escape_unprintable, make_user_error
 from pvegen.output.collapsed import VERSION, commits_only_visible_files, render_version_file
 from pvegen.output.manifest import MANIFEST, Manifest, hash_description, parse_manifest
 from pvegen.output.parts import PARTS, assemble_script, split_scripts_into_part_files
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.support import textfile
 from pvegen.support.git import read_committed_folder, run_git
 from pvegen.targets import Targets

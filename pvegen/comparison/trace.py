@@ -133,7 +133,7 @@ class Tracer:
             step = explained.name
             printed_by, number = self._find_source_of_purpose(explained)
 
-        title, why = self._renderer.describe_step(self._plan, step) if step else ("", "")
+        title, why = self._renderer.steps.describe(self._plan, step) if step else ("", "")
         influences = self._find_settings_affecting_lines(first, last)
         return Trace(
             first,
@@ -167,7 +167,7 @@ class Tracer:
             return None
 
         # A user's own script.sh may put other comments there, so all words of the line must occur in the purpose.
-        _, why = self._renderer.describe_step(self._plan, name)
+        _, why = self._renderer.steps.describe(self._plan, name)
         if not set(self.lines[line - 1].removeprefix("#").split()) <= set(why.split()):
             return None
         return next(step for step in self._plan.steps if step.name == name)

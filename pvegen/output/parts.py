@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from pvegen.shell.render import RenderedScript
+    from pvegen.shell.rendered_script import RenderedScript
 
 PARTS = "parts"
 GITATTRIBUTES = ".gitattributes"

@@ -18,7 +18,8 @@ from pvegen.node_output.receipts.parser import Receipt
 from pvegen.remote import run_message
 from pvegen.remote.absent_nodes import describe_absent_nodes
 from pvegen.remote.remaining_access import list_deleted_access, list_members_left_behind, list_nodes_with_access
-from pvegen.remote.session import CHANGES_PENDING, Session
+from pvegen.remote.session import Session
+from pvegen.remote.session_request import CHANGES_PENDING
 
 _MAX_NAMES = 5
 

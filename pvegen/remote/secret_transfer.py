@@ -22,7 +22,7 @@ from pvegen.remote.node_printer import print_node_line
 from pvegen.remote.nodes import Node, disconnect_nodes
 from pvegen.remote.parallel import run_parallel
 from pvegen.remote.script_run import RunLostError, ScriptRun
-from pvegen.remote.session import CHANGES_PENDING
+from pvegen.remote.session_request import CHANGES_PENDING
 from pvegen.remote.shell import build_remote_command, list_sh_arguments
 from pvegen.remote.ssh import LOST, CommandResult
 from pvegen.support.wrapping import print_wrapped

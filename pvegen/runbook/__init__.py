@@ -12,7 +12,8 @@ from pvegen.compose import Script
 from pvegen.describe.derivation.views import View
 from pvegen.runbook.content import build_runbook_values
 from pvegen.runbook.renderer import PageRenderer
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.targets import Target
 
 MARKDOWN, HTML = "RUNBOOK.md", "runbook.html"

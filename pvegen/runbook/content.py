@@ -27,7 +27,8 @@ from pvegen.runbook.messages import ScriptMessages
 from pvegen.runbook.ports import list_required_ports
 from pvegen.runbook.task import Task
 from pvegen.runbook.tree import build_interface_tree, format_interface_tree, list_node_networks, load_diagram_labels
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.tables.declaration import load_declaration
 from pvegen.targets import Target
 

@@ -20,7 +20,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, NamedTuple
 
 from pvegen.shell.lint_input import build_lint_input
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.support.cache import Cache
 
 # Optional checks that are disabled. The reasons are in docs/development/decisions/shellcheck.md.

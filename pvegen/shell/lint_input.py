@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.runtime import END
 
 _NAME = "[a-z_][a-z0-9_]*"

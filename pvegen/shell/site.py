@@ -59,7 +59,7 @@ def _find_included_snippets(site: Path, names: list[str]) -> set[str]:
     import jinja2
     from jinja2 import meta
 
-    from pvegen.shell.render import SYNTAX
+    from pvegen.shell.templates import SYNTAX
 
     environment = jinja2.Environment(**SYNTAX)
     included: set[str] = set()

@@ -8,7 +8,7 @@ import jinja2
 
 from helpers.workstation import ROOT
 from pvegen.shell import awk, quote
-from pvegen.shell.render import SYNTAX
+from pvegen.shell.templates import SYNTAX
 
 
 @cache

@@ -11,7 +11,7 @@ from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.describe.derivation.views import View
 from pvegen.runbook import MARKDOWN, render_runbook
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 
 
 class BuiltRunbook(NamedTuple):

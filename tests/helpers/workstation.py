@@ -21,7 +21,8 @@ from pvegen.build import build_clusters
 from pvegen.compose import plan_node_scripts
 from pvegen.describe import load as description
 from pvegen.describe.derivation.views import View
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 
 CommandResult = subprocess.CompletedProcess[str]
 ROOT = Path(__file__).resolve().parents[2]

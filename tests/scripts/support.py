@@ -126,7 +126,7 @@ def edit(box: Sandbox, *pairs: tuple[str, str], path: str = PLACE, to: str = "")
 
     to: another path to write the result to.
     """
-    from pvegen.shell.render import insert_script_digest
+    from pvegen.shell.digest import insert_script_digest
 
     box.put(to or path, insert_script_digest(replace_each(box.read(path), *pairs)))
 

@@ -35,7 +35,8 @@ from pvegen.remote.outcome import Outcome, add_remaining_access
 from pvegen.remote.questions import ask_yes
 from pvegen.remote.removals import can_ask
 from pvegen.remote.secret_transfer import ScriptOutput, group_secret_requests
-from pvegen.remote.session import REFUSED, InstallationNeeded, PlansRefused, Session
+from pvegen.remote.session import InstallationNeeded, PlansRefused, Session
+from pvegen.remote.session_request import REFUSED
 from pvegen.support.wrapping import print_wrapped
 
 _MAX_ROUNDS = 3

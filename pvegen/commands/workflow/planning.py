@@ -24,7 +24,8 @@ from pvegen.remote import plans as plan_files
 from pvegen.remote import run_message
 from pvegen.remote.hidden_lines import add_hidden_lines
 from pvegen.remote.outcome import Outcome
-from pvegen.remote.session import CHANGES_PENDING, InstallationNeeded, Session
+from pvegen.remote.session import InstallationNeeded, Session
+from pvegen.remote.session_request import CHANGES_PENDING
 from pvegen.support.wrapping import print_wrapped
 
 

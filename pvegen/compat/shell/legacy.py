@@ -22,8 +22,8 @@ from jinja2 import nodes
 
 from pvegen.shell import layout
 from pvegen.shell.documented_functions import find_shell_command_names
-from pvegen.shell.render import SYNTAX
 from pvegen.shell.snippets import list_snippet_files, read_builtin_file, read_normalized_bytes
+from pvegen.shell.templates import SYNTAX
 
 # The `pvegen` and `snippets` folders of the 0.2.0 release.
 RELEASED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "released-0.2.0.zip")

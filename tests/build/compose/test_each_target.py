@@ -26,7 +26,7 @@ from pvegen.describe.derivation.views import View
 from pvegen.messages import catalogue
 from pvegen.pve.versions import target_lacks_feature
 from pvegen.shell import layout, lint
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.snippets import read_builtin_file
 from pvegen.targets import Target
 from pvegen.targets.facts import parse_facts

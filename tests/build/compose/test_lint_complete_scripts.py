@@ -14,7 +14,7 @@ from scripts.acme_support import ACCOUNT, BY_DNS, BY_HTTP, EXAMPLE_CA, PLUGIN
 from scripts.disks_support import format_dataset_table, format_pool_table
 
 from pvegen.shell import lint
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 
 pytestmark = pytest.mark.slow
 

@@ -17,7 +17,7 @@ from pvegen.describe.writing.expanded import expand_description
 from pvegen.output.manifest import parse_manifest, render_manifest
 from pvegen.shell import layout
 from pvegen.shell.call_graph import build_call_graph, split_functions
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.runtime import MANAGERS
 from pvegen.shell.snippets import read_builtin_file
 

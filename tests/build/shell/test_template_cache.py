@@ -17,7 +17,8 @@ from helpers import workstation
 from pvegen import targets
 from pvegen.compose import plan_node_scripts
 from pvegen.shell import layout
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.support.cache import Cache
 
 pytestmark = pytest.mark.not_quick

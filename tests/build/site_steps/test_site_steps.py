@@ -15,7 +15,8 @@ from pvegen.describe.derivation.views import View
 from pvegen.describe.load import load_description
 from pvegen.messages.errors import UserError
 from pvegen.script.site_steps import STEP_PREFIX
-from pvegen.shell.render import RenderedScript, Renderer
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.snippets import read_builtin_file
 from pvegen.shell.steps import load_step_metadata
 from pvegen.tables.site_steps.model import SHELL_PREFIX

@@ -10,7 +10,7 @@ from sandbox.boot_layouts import ESPS, ZFS_ROOT
 
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.parser import parse_receipt
-from pvegen.shell.render import insert_script_digest
+from pvegen.shell.digest import insert_script_digest
 from scripts import support
 from scripts.receipt_support import APPLIED
 from scripts.support import Run

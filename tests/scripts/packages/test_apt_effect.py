@@ -10,7 +10,7 @@ from helpers.apt_repository_support import build_script
 from lab import packages
 
 from pvegen.node_output.receipts import tasks
-from pvegen.shell.render import insert_script_digest
+from pvegen.shell.digest import insert_script_digest
 from scripts import support
 from scripts.files.test_host_files import format_file
 

@@ -20,7 +20,7 @@ from pvegen.describe.model.description import Limits
 from pvegen.messages.errors import EXIT_BUG, EXIT_FAILURE
 from pvegen.shell import layout, lint, quote, snippets
 from pvegen.shell.lint_input import build_lint_input, build_stub_function, scan_identifiers
-from pvegen.shell.render import RenderedScript
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.runtime import END
 
 SIXTEEN_NODES = next(path for path in workstation.FIXTURES if path.stem == "sixteen_nodes")

@@ -33,7 +33,9 @@ from pvegen.describe.writing import commented_toml
 from pvegen.describe.writing.expanded import expand_description
 from pvegen.output.manifest import hash_description
 from pvegen.shell import lint
-from pvegen.shell.render import RenderedScript, Renderer, insert_script_digest
+from pvegen.shell.digest import insert_script_digest
+from pvegen.shell.render import Renderer
+from pvegen.shell.rendered_script import RenderedScript
 from pvegen.shell.snippets import SnippetError
 
 pytestmark = pytest.mark.not_quick

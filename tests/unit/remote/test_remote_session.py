@@ -98,7 +98,7 @@ def test_a_receipt_may_arrive_while_that_of_another_node_is_read(monkeypatch: py
         session.receipts["pve3"] = format_receipt("pve3", "apply")
         return parse_receipt(name, data)
 
-    monkeypatch.setattr("pvegen.remote.session.parse_receipt", parse_while_another_node_ends)
+    monkeypatch.setattr("pvegen.remote.node_runner.parse_receipt", parse_while_another_node_ends)
     assert session.run(2) and list(session.parse_receipts()) == ["pve2", "pve3"]
 
 
@@ -325,12 +325,12 @@ def test_a_node_does_not_start_its_join_without_access_to_the_member() -> None:
 def test_after_ctrl_c_no_script_starts_and_no_firewall_change_is_confirmed() -> None:
     cluster = make_cluster()
     node, session = cluster.nodes[0], make_session(cluster, "apply")
-    session._stop_scripts()
+    session._runner.stop_scripts()
     assert not session.run(1)
     assert (node.ssh.list_uploads(), node.ssh.list_script_runs()) == ({}, [])
 
     node.ssh.calls.clear()
-    session._confirm_firewall_change(node, NAMES, print)
+    session._runner._confirm_firewall_change(node, NAMES, print)
     assert node.ssh.calls == []
 
 

@@ -34,7 +34,7 @@ from pvegen.commands.workflow.planning import save_new_plans
 from pvegen.commands.workflow.verification import verify_nodes
 from pvegen.node_output.receipts import tasks
 from pvegen.node_output.receipts.text_report import load_receipt_messages
-from pvegen.remote import run_message, session
+from pvegen.remote import run_message, session_logins
 from pvegen.remote.change import ManualChange
 from pvegen.remote.outcome import Outcome
 from pvegen.tables.dropped_object import DroppedObject
@@ -61,7 +61,7 @@ def apply(site: Site, approval: Approval = YES, **options: Any) -> tuple[Outcome
 
 def need_manual_change(monkeypatch: pytest.MonkeyPatch, **fields: Any) -> None:
     change = ManualChange(b"script", (), True, {}, ())._replace(**fields)
-    monkeypatch.setattr(session, "find_manual_change", lambda *_: change)
+    monkeypatch.setattr(session_logins, "find_manual_change", lambda *_: change)
 
 
 @pytest.mark.not_quick
