@@ -102,11 +102,6 @@ def list_fixed_keys(kind: str, object_type: str) -> list[str]:
     return [key for key, option in load_options()[kind].items() if object_type in option.fixed]
 
 
-def list_options_that_keep_volumes() -> list[str]:
-    """Return the declared storage options that can be changed without making a volume unreachable."""
-    return sorted({option.name for option in load_options()["storage"].values() if option.keeps_volumes})
-
-
 def format_options(kind: str, table: Any, *, fixed: bool = False) -> list[str]:
     """Return a table's declared options as arguments for the shell function `want_thing`.
 

@@ -232,6 +232,11 @@ PRUNE_SINCE = "6.3"
 # Since this version, `maxfiles` is ignored and all backups are kept (libpve-storage-perl 9.0).
 _MAXFILES_GONE = "9.0"
 
+# The options with keys of their own in the model that apply only to backups or new volumes, or choose how to access
+# the same data. options.toml marks the others with `keeps_volumes`.
+_KEEP_VOLUMES = ("prune-backups", "maxfiles", "sparse", "blocksize", "nocow", "saferemove", "data-pool", "shared",
+                 "krbd", "fuse", "options", "smbversion", "port", "fingerprint")  # fmt: skip
+
 # The built-in storages. Only their content types and retention can be configured.
 OWN = {"local": ("dir", "/var/lib/vz")}
 INSTALLER_STORAGES = ("local-lvm", "local-zfs", "local-btrfs")
@@ -337,3 +342,16 @@ def keeps_fewer_backups(old: object, new: object, key: str) -> bool:
     if old_count is None or not any(getattr(old, name) for name in KEEP):
         return True
     return bool(new_count < old_count)
+
+
+def list_options_that_keep_volumes() -> list[str]:
+    """Return the storage options that can be changed without making a volume unreachable."""
+    declared = {option.name for option in load_options()["storage"].values() if option.keeps_volumes}
+    return sorted(declared.union(_KEEP_VOLUMES))
+
+
+def list_keys_that_keep_volumes() -> list[str]:
+    """Return the keys of [[storage]] that set the options of `list_options_that_keep_volumes`."""
+    declared = [key for key, option in load_options()["storage"].items() if option.keeps_volumes]
+    own = [name.replace("-", "_") for name in _KEEP_VOLUMES if name not in ("prune-backups", "maxfiles")]
+    return [*KEEP, *own, *declared]

@@ -3,10 +3,7 @@
 # PVE::API2::Storage::Config).
 # A volume's record is "NODE GUEST-TYPE VMID SNAPSHOT KEY VOLUME", with "-" for no snapshot.
 # CHAPTER storage-volumes {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". $makes is set if this run manages the cluster's objects. $maker is the node that normally does, and
-    $secret the object of the "secret" command. Each WORD is a described option, KEY=VALUE. value_of reads a present
-    one into $value. "cluster_values storage" prints "storage/ID KEY VALUE". #!}
+{!# Each WORD is a described option, KEY=VALUE. "cluster_values storage" prints "storage/ID KEY VALUE". #!}
 
 # check_storage_volumes TYPE ID WORD...: refuses each change of the storage that may cut off a volume, and then fails.
 # apply checks again just before the change, because /etc/pve may have been unreadable at its start.
@@ -82,9 +79,10 @@ select_cut_volumes() {
 # is_storage_change_safe KEY OLD NEW: returns whether all volumes are known to stay reachable. The first options apply
 # only to backups or new volumes, or choose how to access the same data (the options of PVE::Storage::*Plugin).
 is_storage_change_safe() {
+{% for options in safe_storage_options | rows(70) %}
+    if is_word "$1" {{ options | join(" ") }}; then return 0; fi
+{% endfor %}
     case $1 in
-        prune-backups | maxfiles | sparse | blocksize | nocow | saferemove | data-pool) return 0 ;;
-        shared | krbd | fuse | options | smbversion | port | fingerprint) return 0 ;;
         disable) [ "$3" = 0 ] ;;
         is_mountpoint) [ "$3" = 0 ] || { has_mountpoint "$@" && value_of "$thing" shared && [ "$value" != 0 ]; } ;;
         pool) [ "${2:-rbd}" = "$3" ] ;;
@@ -94,7 +92,7 @@ is_storage_change_safe() {
             [ -n "${secret:-}" ] || grep -q -s -x -F -e "[client.$3]" "/etc/pve/priv/ceph/$changed_storage.keyring" ||
                 { [ "$changed_storage_type" = cephfs ] && [ -z "$2" ] && [ "$3" = admin ]; } # the default user
             ;;
-        *) is_word "$1" {{ safe_storage_options }} ;;
+        *) return 1 ;;
     esac
 }
 

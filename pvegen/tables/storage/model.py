@@ -1,4 +1,8 @@
-"""The [[storage]] table. Its keys are named after Proxmox VE's options."""
+"""The [[storage]] table. Its keys are named after Proxmox VE's options.
+
+A new option belongs in pvegen/pve/options.toml, from which its key, checks and import follow. Declare a key here only
+if it needs code of its own.
+"""
 
 from __future__ import annotations
 

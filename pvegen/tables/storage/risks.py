@@ -12,17 +12,11 @@ from pvegen.describe.model.description import Description
 from pvegen.document.source import Path
 from pvegen.pve import storage as pve_storage
 from pvegen.pve.immutable import is_immutable_setting
-from pvegen.pve.options import load_options
 from pvegen.script.risks import Risk
 from pvegen.tables.edit import ChangedStep, Edit
 
-# The keys whose change leaves all volumes reachable: those that the shell function `is_storage_change_safe` always
-# accepts, and those that are not options of Proxmox VE.
-SAFE_KEYS = (
-    *pve_storage.KEEP, "sparse", "blocksize", "nocow", "saferemove", "data_pool", "shared", "krbd", "fuse",
-    "options", "smbversion", "port", "fingerprint", "keyring", "encrypt",
-    *(key for key, option in load_options()["storage"].items() if option.keeps_volumes),
-)  # fmt: skip
+# The keys whose change leaves all volumes reachable. The last two are not options of Proxmox VE.
+SAFE_KEYS = (*pve_storage.list_keys_that_keep_volumes(), "keyring", "encrypt")
 _GUEST_CONTENT = {"images", "rootdir", "iso", "snippets"}
 
 
