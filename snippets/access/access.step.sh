@@ -9,9 +9,8 @@
       realm_subjects      undescribed users and groups that a realm's sync or login creates
       undescribed_groups  groups that must exist already; pam_accounts are the Linux accounts that must
       rights              permissions: "who" is the holder, "of" its kind (users, groups or tokens), "stated" its roles
-    "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. tell_others makes verify list the undescribed objects of these kinds. The filter "rows" splits a
-    list into lines, and "sh" inserts text without quoting it. #!}
+    tell_others makes verify list the undescribed objects of these kinds. The filter "rows" splits a list into lines,
+    and "sh" inserts text without quoting it. #!}
 step_access() {
     made_by {{ maker }}
 {% for need in needs %}

@@ -3,11 +3,8 @@
 # "make_so TEST COMMAND..." runs the command unless TEST succeeds, and reports the result under the name $thing.
 # $described collects the names of the step's objects. $rights_key is the holder as user.cfg spells it.
 # CHAPTER permissions {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "value_of OBJECT
-    KEY" reads an option into $value; the key "type" tests whether the object exists. A token exists only after the
-    "secret" command, so its permissions wait until then. cluster_values prints lines such as "acl:/vms
-    @ops:PVEAdmin 1", in which 1 means that the role propagates. #!}
+{!# A token exists only after the "secret" command, so its permissions wait until then. cluster_values prints lines such
+    as "acl:/vms @ops:PVEAdmin 1", in which 1 means that the role propagates. #!}
 
 # want_rights PATH groups|users|tokens WHO ROLE...: ensures that WHO has exactly these roles on the path. ROLE=1
 # propagates to subpaths, and ROLE=0 does not. A plain ROLE keeps its current setting, and propagates if it is new.

@@ -1,11 +1,7 @@
 # ---------------------------------------------------------------------------
 # Resource pools and their storages.
 # CHAPTER pools {{ digest }}
-{!# "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. "make_so TEST COMMAND..." runs the command unless TEST succeeds, and reports the result under
-    the name $thing. value_of sets $value. $later_storages are the Ceph storages that another node adds. $call is
-    the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and then
-    "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. #!}
+{!# $later_storages are the Ceph storages that another node adds. #!}
 
 # want_pool NAME KEY=VALUE...: ensures that the resource pool exists. Its guests are not managed.
 want_pool() {

@@ -4,11 +4,7 @@
 # $realm_user_record lists the users and memberships that were applied. $missing_subjects lists the users and groups
 # that a realm has removed or has yet to create. CREATE and CHANGE are commands, and each WORD is an option KEY=VALUE.
 # CHAPTER realm-users {{ digest }}
-{!# "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. $call is the command: check, apply or verify. In each, $phase is "need" while the requirements
-    are tested, and then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join.
-    "value_of OBJECT KEY" reads an option into $value; the key "type" tests whether the object exists. $makes is set
-    if this run manages the cluster's objects. stays_older returns whether a newer script remains in force. #!}
+{!# stays_older returns whether a newer script remains in force. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_realm_groups={{ awk("access/realm_groups") }}

@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
 # The groups of users that the description does not define.
 # CHAPTER user-groups {{ digest }}
-{!# $makes is set if this run manages the cluster's objects. in_its_cluster fails if this run cannot judge cluster
-    objects, as before a join; with '' it reports nothing. read_user_entries prints lines of user.cfg, such as
-    "group:ops:anna@pve::". count_edits computes the Levenshtein distance. #!}
+{!# read_user_entries prints lines of user.cfg, such as "group:ops:anna@pve::". count_edits computes the Levenshtein
+    distance. #!}
 
 # need_user_group USER GROUP [DESCRIBED-GROUP...]: requires that the group exists, unless a site's step may create it.
 need_user_group() {

@@ -1,5 +1,5 @@
-{!# These are the state-changing functions of accounts. "run LABEL COMMAND..." runs a command and keeps its output.
-    record_entry stores the account's earlier state for its undo; undo.host.sh lists the states. #!}
+{!# These are the state-changing functions of accounts. record_entry stores the account's earlier state for its undo;
+    undo.host.sh lists the states. #!}
 # create_account NAME OPTION...: creates the account. Its password is "*" instead of useradd's "!", with which an sshd
 # without PAM rejects keys too (allowed_user in OpenSSH's auth.c).
 create_account() {

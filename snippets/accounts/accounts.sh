@@ -2,10 +2,8 @@
 # Linux accounts. They are changed only with the shadow tools, which on ALT also maintain /etc/tcb.
 # A closed account has the expiry day 1, in field 8 of its shadow record. An entry records a change for its undo.
 # CHAPTER accounts {{ digest }}
-{!# Requirements are tested before any change is made. So "provide" records what this run will create, and
-    will_provide lets a later requirement count on it. track_return notices access that was removed earlier and
-    would now return. An entry's data is "created" or "added" for our own changes, and "found" for what already
-    existed. #!}
+{!# track_return notices access that was removed earlier and would now return. An entry's data is "created" or "added"
+    for our own changes, and "found" for what already existed. #!}
 
 # want_account NAME UID SHELL COMMENT: ensures that the account exists and is usable. An empty value is left unchanged.
 want_account() {

@@ -1,7 +1,7 @@
 {!# "accounts" lists this node's described accounts, and "kept" their entries in the node's undo records, such as
     "alice" or "alice/group/adm". "sudoers_mode" is the file mode of a sudo rule. "is_exclusive" closes undescribed
-    accounts, except those that match "exceptions". $secret is "account/NAME" during the command "secret", which
-    only sets that account's password. $phase is "need" while the requirements are tested. #!}
+    accounts, except those that match "exceptions". $secret is "account/NAME" during the command "secret", which only
+    sets that account's password. #!}
 step_accounts() {
 {% if accounts %}
     if [ -n "$secret" ]; then

@@ -157,7 +157,6 @@ note_unseen_sources() {
     for_each_line note_unseen_source "$(printf '%s\n' "$1" | sed -n 's/^unseen //p')"
 }
 
-{!# $tap has the output of the run so far. #!}
 # note_unseen_source SETTING: names one such source.
 note_unseen_source() {
     set -- {{ m("key.unseen", found=v("$1")) }}

@@ -2,10 +2,8 @@
 # Root's SSH keys. All nodes share one file, which the first node's script changes.
 # $makes is set in the script that changes it.
 # CHAPTER root-keys {{ digest }}
-{!# in_its_cluster fails while this node has yet to join, and is_made_here fails if the change is left to the first
-    node. Both then report $thing, the key's name in the output, as skipped. The key's entry (its undo record) is
-    named by the fingerprint, and is "found" if this node has not added the key. track_key_return notices a key that
-    was revoked earlier and would now return. #!}
+{!# The key's entry (its undo record) is named by the fingerprint, and is "found" if this node has not added the key.
+    track_key_return notices a key that was revoked earlier and would now return. #!}
 
 # want_cluster_key FINGERPRINT LINE [OPTIONS]: ensures that the key can log in as root. OPTIONS are those that LINE
 # starts with. Every node records the key, because every node must revoke it from its own files.

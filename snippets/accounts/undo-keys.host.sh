@@ -3,8 +3,8 @@
 # revokes only an added key. A key that was described with options also has an entry with the suffix ":options", whose
 # data is the key's earlier lines in base64.
 # A function fails if the key has to stay, so that its entry is kept. The spare_ and leave_ functions always fail.
-{!# An entry is an undo record on this node. The first node creates the cluster, and normally edits its shared key
-    file. Every other node has the step "join" in $step_names. $only is the step that --only names. #!}
+{!# An entry is an undo record on this node. The first node creates the cluster, and normally edits its shared key file.
+    Every other node has the step "join" in $step_names. #!}
 
 # undo_root_keys [KEPT-FINGERPRINT...]: revokes root's other recorded keys.
 undo_root_keys() {
@@ -72,8 +72,8 @@ list_node_keys() {
     done
 }
 
-{!# awk reads the output of list_node_keys, and then "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for
-    each key of root. look_member sets $member_nodes to the members' names. $other_nodes has NAME=ADDRESS words. #!}
+{!# awk reads the output of list_node_keys, and then "FINGERPRINT LINE-NUMBER plain|options TYPE KEY [COMMENT]" for each
+    key of root. #!}
 # judge_root_key FINGERPRINT NODE-KEYS: prints "node" for a node's key, "unsure" if a member that did not answer may own
 # it, and otherwise "other". Proxmox VE creates RSA keys with the comment root@NODE (setup_rootsshconfig in
 # PVE/Cluster/Setup.pm). That comment counts for nodes that cannot be asked, like the one of "pvegen run" for a join.

@@ -2,10 +2,7 @@
 # ACME accounts. An account belongs to one server, and is never registered again or deactivated.
 # read_acme_account sets the $account_ variables to the stored values. $account_url is empty until it is registered.
 # CHAPTER acme-accounts {{ digest }}
-{!# DIRECTORY is the URL of the ACME server. Accounts are cluster-wide: in_its_cluster fails before this node has
-    joined, and is_made_here fails if another node makes the change. Both then report the account ($thing) as
-    skipped. leave_to_people with the test "false" always reports a manual task, and shows $actual as the value
-    found. #!}
+{!# DIRECTORY is the URL of the ACME server. Accounts are cluster-wide. #!}
 
 # want_acme_account NAME DIRECTORY CONTACTS TERMS: ensures that the account is registered. CONTACTS are separated by
 # commas, and TERMS is the URL of the accepted terms of service. An empty value is one that is not described.

@@ -2,9 +2,7 @@
 # Options in Ceph's configuration database. Options that are not described are left unchanged.
 # The options of the database, and those of ceph.conf, are read as records "SECTION NAME VALUE".
 # CHAPTER ceph-config {{ digest }}
-{!# change_thing runs its command in apply, and succeeds only then. Other runs report the option ($thing) with the
-    diff in $thing_lacks. report_outcome tests that the command has worked. In awk, appending "" forces a text
-    comparison. #!}
+{!# report_outcome tests that the command has worked. In awk, appending "" forces a text comparison. #!}
 
 # want_ceph_setting SECTION NAME VALUE: ensures that the database has this value, and that ceph.conf has no other.
 want_ceph_setting() {

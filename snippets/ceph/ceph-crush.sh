@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
 # Where Ceph can place data, and changes that must wait for the OSDs or metadata servers of other nodes.
 # CHAPTER ceph-crush {{ digest }}
-{!# $changes counts this run's changes, and $makes is set if this node makes the cluster-wide ones. has_answer and
-    remember_answer cache Ceph's answers. $crush_rules has the lines "ID NAME standard|erasure|custom CLASS
-    STEP...", where CLASS is a device class, or "-" for any. #!}
+{!# $crush_rules has the lines "ID NAME standard|erasure|custom CLASS STEP...", where CLASS is a device class, or "-"
+    for any. #!}
 
 # begin_ceph_services: starts counting the Ceph services that this run adds or starts. See made_by_or_completed.
 begin_ceph_services() {

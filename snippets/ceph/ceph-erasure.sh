@@ -6,8 +6,8 @@
 #   $erasure_coding  "profile NAME K M CLASS FAILURE-DOMAIN" and "pool K M PLUGIN overwrites|- NAME"
 #   $crush_rules     "ID NAME standard|erasure|custom CLASS STEP..."
 # CHAPTER ceph-erasure {{ digest }}
-{!# To "handle" a change is to make it in apply, and to report it otherwise. "conditionally" only lists a function's
-    changes in the plan as possible. add_pool_command collects commands, which change_ceph_pool then runs. #!}
+{!# To "handle" a change is to make it in apply, and to report it otherwise. add_pool_command collects commands, which
+    change_ceph_pool then runs. #!}
 
 # want_erasure_coded_pool NAME-data K M CLASS|- KEY=VALUE...: ensures that the pool exists with K data and M coding
 # chunks on different hosts. For the other settings, see want_ceph_pool_settings.

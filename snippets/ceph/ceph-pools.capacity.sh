@@ -1,6 +1,6 @@
 # --- Whether Ceph can hold a pool with its new settings. Each function that fails sets $pool_obstacle to the advice.
 # The pool is $ceph_pool. Its CRUSH rule has $rule_kind (standard, erasure or custom) and $rule_class ("-" for any).
-{!# SIZE is the number of copies, and CLASS a device class. $changes counts this run's changes. Ceph's answers are:
+{!# SIZE is the number of copies, and CLASS a device class. Ceph's answers are:
       $osd_map     "osd ID up|down in|out new|started UUID" for each OSD
       $osd_usage   "HOST CLASS up|down TOTAL-KIB USED-KIB" for each OSD that can take data #!}
 

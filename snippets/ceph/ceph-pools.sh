@@ -4,9 +4,8 @@
 # $final_ values those after the change. Its CRUSH rule has $rule_name, $rule_kind (standard, erasure or custom) and
 # $rule_class ("-" for any). The commands are collected in $pool_commands, which change_ceph_pool runs.
 # CHAPTER ceph-pools {{ digest }}
-{!# To "handle" a change is to make it in apply, and to report it otherwise. "conditionally" only lists a function's
-    changes in the plan as possible. $maker is the node in charge of the pools, and $makes is set if this run
-    changes them. A failed capacity test leaves its advice in $pool_obstacle. #!}
+{!# To "handle" a change is to make it in apply, and to report it otherwise. $maker is the node in charge of the pools.
+    A failed capacity test leaves its advice in $pool_obstacle. #!}
 
 # want_ceph_pool_settings NAME rbd|cephfs|mgr KEY=VALUE...: ensures that the pool has these settings. The keys are
 # those of [[ceph.pool]]. A missing rbd pool is created; want_cephfs and Ceph create the others.

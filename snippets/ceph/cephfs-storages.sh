@@ -3,9 +3,8 @@
 # system cannot be mounted before other nodes have OSDs. So the storage is added disabled, and then enabled, which does
 # not mount it (PVE::API2::Storage::Config, create and update). Proxmox VE mounts it as soon as it can.
 # CHAPTER cephfs-storages {{ digest }}
-{!# $makes is set on the node that changes storages. The step "ceph" lists the file systems that are not ready in
-    $waiting_file_systems. A storage in $checked_storages is not tested again for being active. change_thing runs or
-    reports a command; it takes the diff from $thing_lacks, and the name for the plan from $changed_object. #!}
+{!# The step "ceph" lists the file systems that are not ready in $waiting_file_systems. A storage in $checked_storages
+    is not tested again for being active. change_thing takes the name for the plan from $changed_object. #!}
 
 # want_cephfs_storage FILE-SYSTEM ID -- KEY=VALUE...: ensures that a storage on that CephFS exists. See want_storage.
 want_cephfs_storage() {

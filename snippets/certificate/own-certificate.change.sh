@@ -1,6 +1,4 @@
 # --- State-changing functions for a custom certificate that the administrator supplies
-{!# $undo names the function that runs if the script stops. "run" leaves a command's output and exit status in
-    $run_output and $run_status. The $limit_ variables are timeouts in seconds. Descriptor 8 is the run's log. #!}
 
 # install_certificate ADDRESS FINGERPRINT: installs $new_chain and $new_key as the files $web_certificate and $web_key.
 # Unless the web interface then presents them, the run stops, and $undo restores the previous files. Those are kept only

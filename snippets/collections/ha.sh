@@ -2,9 +2,8 @@
 # The services that run HA resources, and the state of those resources.
 # CHAPTER ha {{ digest }}
 {!# look_at_unit sets $unit_load and $unit_file to systemd's LoadState and UnitFileState. Debian enables units on
-    installation, so a disabled one was turned off there. leave_to_people reports a manual task with the finding
-    $actual, unless the test at its end succeeds. read_ha_services prints "SID NODE STATE ...", with a SID such as
-    vm:100. $described lists the step's objects. $makes is set if this run manages the cluster's objects. #!}
+    installation, so a disabled one was turned off there. read_ha_services prints "SID NODE STATE ...", with a SID such
+    as vm:100. $described lists the step's objects. #!}
 
 # expect_ha_services UNIT...: reports those of these units that are turned off. It does not enable them, because a node
 # with active HA services can fence itself. The step "manager" starts the units that were not turned off.

@@ -2,10 +2,8 @@
 # Notification matchers. Their conditions are either options or, from Proxmox VE 9.3 on, one expression.
 # CHAPTER matchers {{ digest }}
 {!# want_after applies OBJECT, such as notifications.cfg/errors, once its prerequisites exist. It runs the command
-    CREATE or CHANGE with the options WORD.... value_of reads an option into $value. convert_matcher_expression
-    turns the JSON into lines such as "match-severity error". leave_to_people reports a manual task unless its last
-    arguments, a test, succeed. in_its_cluster fails if this run cannot judge cluster objects, as before a join;
-    with '' it reports nothing. #!}
+    CREATE or CHANGE with the options WORD.... convert_matcher_expression turns the JSON into lines such as
+    "match-severity error". #!}
 
 # want_matcher "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the matcher exists. If it has an expression,
 # that is compared with the described conditions, and never changed. See want_after.

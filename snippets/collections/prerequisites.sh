@@ -3,10 +3,6 @@
 # want_thing applies an OBJECT, such as ha/rules.cfg/web, with the command CREATE or CHANGE and the options WORD....
 # $makes is set on the node that applies it. $described collects the step's objects, including those that wait.
 # CHAPTER prerequisites {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "conditionally" only
-    adds a possible change to a plan. leave_to_people reports a manual task with the finding $actual; its last
-    argument is a test, so "false" always reports. #!}
 
 # need_there WHAT...: requires that these nodes, directories or objects exist. It applies once there is a cluster;
 # verify reports them through want_after.

@@ -4,10 +4,9 @@
 # OBJECT is replication.cfg/GUEST-NUMBER. Guests' numbers are reused, so guests/references.sh decides whether the job
 # may be applied: select_references fails if this run cannot tell, and judge_references if it may not.
 # CHAPTER replication-jobs {{ digest }}
-{!# want_after applies OBJECT once its prerequisites exist, with the command CREATE or CHANGE. Each WORD is an
-    option, KEY=VALUE. find_described_option sets $described_option to one of those values, and with_replaced_option
-    with '' drops one. judge_references gets the guest's number only if the job exists. "value_of OBJECT KEY" reads
-    an option into $value; the key "type" tests whether the object exists. #!}
+{!# want_after applies OBJECT once its prerequisites exist, with the command CREATE or CHANGE. Each WORD is an option,
+    KEY=VALUE. find_described_option sets $described_option to one of those values, and with_replaced_option with ''
+    drops one. judge_references gets the guest's number only if the job exists. #!}
 
 # want_replication "PREREQUISITE..." OBJECT CREATE CHANGE WORD...: ensures that the job exists, unless its guest was
 # deleted. Its target must have the guest or a replica. See want_after.

@@ -2,9 +2,7 @@
 #
 # A change is pending until an activation copies it to .running-config. $described_sdn has a line "OBJECT OPTION..." for
 # each described object. $sdn_changes has a line "own NAME" or "draft NAME" for each pending change.
-{!# $tap is the run's output so far. In it, $awk_tap calls a result a "point"; one that is not ok is a pending
-    change of the object TapText. $makes is set if this run manages the cluster's objects. change_thing lists a
-    command as a change in check and runs it in apply, with $thing_lacks as its diff. #!}
+{!# In $tap, $awk_tap calls a result a "point"; one that is not ok is a pending change of the object TapText. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_sdn_changes={{ awk("collections/sdn_changes") }}

@@ -4,10 +4,9 @@
 # $makes is set on the node that activates them. change_thing handles a command as a change named $thing: it sets
 # $thing_ran, and succeeds only in apply. "conditionally" only adds to a plan what may become necessary.
 # CHAPTER sdn {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". $new_membership is set in a check if an earlier step will create or join the cluster. Drafts are
-    the pending SDN changes of other administrators. "within SECONDS TEST" retries a test. list_failing_nodes prints
-    the nodes on which a shell command fails. $other_nodes has words NAME=ADDRESS. #!}
+{!# $new_membership is set in a check if an earlier step will create or join the cluster. Drafts are the pending SDN
+    changes of other administrators. "within SECONDS TEST" retries a test. list_failing_nodes prints the nodes on which
+    a shell command fails. #!}
 
 # want_sdn_running: ensures that the described SDN configuration is active on every node.
 want_sdn_running() {

@@ -1,10 +1,9 @@
 # --- "apply --ask": a whole change at the console. It runs the commands plan, apply --plan, secret and verify
 #
 # Each is a new process of this script. The exit status 2 means that changes or access remain, and 78 a refusal.
-{!# run_own_command starts such a process. $ask_folder holds the temporary plans. $only, $from, $overwrite,
-    $confirm, $text, $quiet and $receipt_file hold the command-line options, and $again is this script's path as
-    advice shows it. page_rows takes a text that the reader may skip, here always empty, and one that must be read.
-    prompt_secret sets $secret_form and the other answers. #!}
+{!# run_own_command starts such a process. $ask_folder holds the temporary plans. $from, $confirm, $text, $quiet and
+    $receipt_file hold the command-line options. page_rows takes a text that the reader may skip, here always empty, and
+    one that must be read. prompt_secret sets $secret_form and the other answers. #!}
 
 # apply_interactively WORD...: plans, asks, applies, offers the missing secrets, verifies, and exits. The words are the
 # command line.

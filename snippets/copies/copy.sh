@@ -5,9 +5,8 @@
 #   newest         the last copy that was written: NAME SECONDS-SINCE-1970 SHA-256 CHECKSUM-OF-ITS-SECRET
 #   osds           for each encrypted OSD, the newest copy with its key: UUID NAME
 # CHAPTER copy {{ digest }}
-{!# The store is $state_dir. The step sets $copy_storage to the storage's ID, and $copy_hours to two periods of the
-    schedule. $secret is "copies" during the command "secret copies". with_password passes the entered secret to a
-    command on its standard input. #!}
+{!# The step sets $copy_storage to the storage's ID, and $copy_hours to two periods of the schedule. $secret is "copies"
+    during the command "secret copies". with_password passes the entered secret to a command on its standard input. #!}
 
 copy_secret_file=/etc/pve/priv/pvegen-copies.secret
 

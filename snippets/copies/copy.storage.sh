@@ -1,7 +1,6 @@
 # --- The storage of the copies
-{!# A copy is an encrypted archive of /etc/pve, and $copy_storage is the ID of the Proxmox VE storage that receives
-    it. Descriptors 7 and 9 hold the script's locks, and 8 is its log. A command that may hang must not inherit
-    them. #!}
+{!# A copy is an encrypted archive of /etc/pve, and $copy_storage is the ID of the Proxmox VE storage that receives it.
+    A command that may hang must not inherit the descriptors 7, 8 and 9. #!}
 
 # access_copy_storage COMMAND...: prints the command's output and errors, and gives up after a minute. As in
 # pve_answers, a process that a dead server blocks holds neither our lock nor the pipe of this function.

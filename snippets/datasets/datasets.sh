@@ -1,9 +1,7 @@
 # ---------------------------------------------------------------------------
 # ZFS datasets and their properties. Nothing is destroyed, unmounted or reset, and the system's datasets are refused.
 # CHAPTER datasets {{ digest }}
-{!# want_dataset sets $dataset_name and $dataset_pool for the other functions. It runs twice: with $phase "need" to
-    test the requirements, and with "want" to compare or change. "provide" records what this run will create, so
-    that later requirements can count on it with will_provide. #!}
+{!# want_dataset sets $dataset_name and $dataset_pool for the other functions. #!}
 
 # want_dataset NAME [PROPERTY=VALUE...]: creates the ZFS file system unless it exists, and sets its properties.
 want_dataset() {

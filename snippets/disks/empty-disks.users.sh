@@ -61,7 +61,6 @@ list_zfs_importers() {
     tr -d "'" | awk '$1 == "state:" { state = $2 } $1 == "hostname:" && state == 0 { print $2 }'
 }
 
-{!# look_member sets $member_nodes to the members' names. $other_nodes has a word NAME=ADDRESS for each other node. #!}
 # find_other_node <HOSTS: prints the first of these host names that is another member, or another described node.
 find_other_node() {
     look_member

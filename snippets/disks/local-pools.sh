@@ -16,7 +16,7 @@ was_creation_interrupted() {
     [ "$(cat "$pool_record" 2>/dev/null)" = "$pool_disks" ]
 }
 
-{!# $bad counts the failures of the run. lsblk prints "disk 0" for an entire disk that is not read-only. #!}
+{!# lsblk prints "disk 0" for an entire disk that is not read-only. #!}
 # need_empty_disks [CLEANUP]: requires that each disk of the pool is whole, writable and empty; fails otherwise.
 # CLEANUP are the commands that must precede wipefs after an interrupted creation.
 need_empty_disks() {

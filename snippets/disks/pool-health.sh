@@ -5,7 +5,6 @@
 # shellcheck disable=SC2016 # for awk
 awk_zfs_vdevs={{ awk("disks/vdevs") }}
 
-{!# Descriptors 7 and 9 hold the script's locks, and 8 is its log. #!}
 # query_disks COMMAND...: prints the command's output, or ends with status 124 after 30 seconds. As in pve_answers, a
 # process that a dead disk blocks holds neither our lock nor the pipe of this function.
 query_disks() {

@@ -1,10 +1,9 @@
 # --- Command line. Most options set the variable of their name, which is otherwise empty. The others are:
 #   plan FILE   $plan_to      --plan FILE   $plan_from      --ask   $asks
 #   --text      $text is "all". It is "screen" by default on a terminal, and empty for TAP
-{!# $call is the command. A chapter is an optional group of functions, so "command -v" tests whether this script has
-    a feature. $step_names lists the script's steps. --only also accepts $undo_steps, which an earlier script may
-    have applied. $activate, $confirm and $confirm_within control a network change; "proof" confirms it
-    automatically. $is_part_of_ask is set in the commands that "apply --ask" starts. #!}
+{!# A chapter is an optional group of functions, so "command -v" tests whether this script has a feature. --only also
+    accepts $undo_steps, which an earlier script may have applied. $activate, $confirm and $confirm_within control a
+    network change; "proof" confirms it automatically. #!}
 
 # read_call WORD...: parses the command and its options, in any order. Chapters add more by defining functions such as
 # call_admit and option_fingerprint.

@@ -2,11 +2,8 @@
 #
 # In $state_dir, "builds" lists the digests of the applied scripts, and newest.sh is a copy of the last one. STEP/look
 # is the program with which a timer runs that copy. --take-back allows an older script to revert changes.
-{!# $digest identifies this script, and $script_file is its path. $call is the command: check, apply or verify.
-    $take_back, $only and $from hold the options of those names, and "comes_to STEP" returns whether --only or
-    --from selects the step. $bad counts the failed requirements so far. "watch" is the step for scheduled drift
-    detection.
-    A script that is started from here must not inherit the descriptors 8 (the log) and 9 (the lock). #!}
+{!# $script_file is the path of this script. "watch" is the step for scheduled drift detection. A script that is started
+    from here must not inherit the descriptors 8 (the log) and 9 (the lock). #!}
 
 # need_newest: requires that an older script makes only changes that the newest applied one would make too, that is, it
 # only corrects drift.

@@ -2,10 +2,8 @@
 #
 # In $state_dir, first/PATH is the original of a file, written/PATH our last content, and "paths" has the checksums of
 # all that we wrote. $stage is set while the files of a network change are collected, to be installed together.
-{!# Each step runs twice: $phase "need" tests the requirements, and "want" handles the differences. "same" reports a
-    match. "differs WHAT HOW DIFF FUNCTION..." lists a change in check, and calls the function in apply. check
-    writes nothing, so provide_content remembers a future content, which later steps find with will_provide.
-    $on_change is the service that reads the current file. $matching_files caches each match as "PATH>CONTENT<PATH". #!}
+{!# check writes nothing, so provide_content remembers a future content, which later steps find with will_provide.
+    $matching_files caches each match as "PATH>CONTENT<PATH". #!}
 
 # want_content PATH CONTENT MODE [edited]: ensures that the file has this content. CONTENT ends in an extra "x", which
 # protects its final newlines; without it, generating the content has failed. An "edited" file also contains lines

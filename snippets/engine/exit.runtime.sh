@@ -4,11 +4,8 @@
 #   $bad             failures                      $changes_left      manual tasks
 #   $changes         changes, made or pending      $others_changes    changes that another node's script makes
 #                                                  $deferred_changes  changes that wait for the end of an upgrade
-{!# $call is the command, and $phase is "want" once the requirements are tested. $again is this script's path as
-    advice shows it. $is_part_of_ask is set in the commands that "apply --ask" starts. Two variables can name a
-    function: $undo reverts an unfinished operation, and $before_exit cleans up. $receipt_to is the receipt to
-    write, and $receipt_file the value of --receipt. $switch is the directory of a network change. The descriptors 8
-    and 9 are the log and the lock. #!}
+{!# Two variables can name a function: $undo reverts an unfinished operation, and $before_exit cleans up. $receipt_to is
+    the receipt to write, and $receipt_file the value of --receipt. $switch is the directory of a network change. #!}
 
 # finish: prints the summary and exits, after all steps have run.
 finish() {

@@ -1,9 +1,8 @@
 # --- Entry point and main loop. engine/modes.runtime.sh explains $call and $phase. $copy is the path of this script's
 # text, and $again its name in advice. $bad counts the failures, and $top the sections of the output.
 {!# main initializes the state of the run; ../variables.toml and variables.toml define each variable. read_call sets
-    those of the command line: $call (the command), $only, $from, $asks (--ask), $plan_to (plan FILE), $text and
-    $quiet. "out" prints a line of TAP output and adds it to $tap, and "subtest" starts a section. "refuse" exits
-    before any change. $other_nodes has a word NAME=ADDRESS for each other described node. #!}
+    those of the command line: $call (the command), $only, $from, $asks (--ask), $plan_to (plan FILE), $text and $quiet.
+    "out" prints a line of TAP output and adds it to $tap, and "subtest" starts a section. #!}
 
 # main WORD...: runs the command given on the command line.
 main() {

@@ -2,9 +2,7 @@
 #
 # The store is $state_dir. Each line of its lists starts with the step that has made the change. $undo_steps are the
 # steps that revert such a change when it leaves the description.
-{!# A host step configures the node itself, such as its files or accounts. $step_names lists this script's steps,
-    and each_step runs them. That happens twice, first with $phase "need", which only tests requirements.
-    has_host_code is true if the script includes the code that undoes host steps. #!}
+{!# has_host_code is true if the script includes the code that undoes host steps. #!}
 
 undo_steps='{{ undo_steps | sh }}'
 

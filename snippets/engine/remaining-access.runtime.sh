@@ -1,10 +1,8 @@
 # --- Access that the description has withdrawn, but that remains on this node
 #
 # Steps mark it with a comment in $tap, the run's output. Unless something has failed, the run then exits with 2.
-{!# A mark looks like "# access: account/anna"; $awk_tap calls it a "note", and puts its text into TapText. $call is
-    the command. $bad counts the failures, and $changes_left the manual tasks. "end STATUS TEXT" exits. "comes_to
-    STEP" returns whether --only or --from selects the step. $secret is set by the "secret" command, and
-    $is_part_of_ask under "apply --ask". #!}
+{!# A mark looks like "# access: account/anna"; $awk_tap calls it a "note", and puts its text into TapText. "end STATUS
+    TEXT" exits. #!}
 
 # note_access NAME: marks the next result as remaining access. "pvegen run" and the last line read these marks.
 note_access() {

@@ -1,7 +1,7 @@
 # --- Testing whether a file can be replaced safely
-{!# A file is replaced by renaming a new one over it. need_failed reports a failed requirement, and continues.
-    ask_once skips a test that has already succeeded. $overwrite is set by --overwrite, and $full names the places
-    that need_space has found full or read-only. The steps "files" and "apt-files" write the [[file]] entries. #!}
+{!# A file is replaced by renaming a new one over it. ask_once skips a test that has already succeeded. $full names the
+    places that need_space has found full or read-only. The steps "files" and "apt-files" write the [[file]]
+    entries. #!}
 
 # need_safe PATH: requires that the file can be replaced without losing anything.
 need_safe() {

@@ -1,7 +1,7 @@
 # --- Requirements, which the phase "need" tests before any change, and manual tasks. CONDITION says in words what must
 # be true. TEXT states the fault, and ID lets programs recognize it. "point" and "same" report one result.
-{!# $call is the command, and $subtest the open section of the output. $points_todo counts the pending results in
-    that section. A caller that already knows of a fault passes "false" as COMMAND. #!}
+{!# $subtest is the open section of the output. $points_todo counts the pending results in that section. A caller that
+    already knows of a fault passes "false" as COMMAND. #!}
 
 # read_fault [--fault ID TEXT] CONDITION...: sets $fault_id and $fault_text from the first arguments of a check, and
 # $fault_words to the number of arguments to shift. Without --fault, the text says that the condition is not true.

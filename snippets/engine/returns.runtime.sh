@@ -7,11 +7,9 @@
 # An item is "STEP NAME", and an entry is "TIME STEP NAME"; the time 0 means that it never gave access. The cluster and
 # the node each have a list of entries. $described_removals collects the listed items that this script describes, and
 # $returned_access the entries of those that are missing now.
-{!# For example, an apply deletes a user and lists "1767225600 access user/anna@pve". A script that still describes
-    her would create her again, and is refused.
-    $call is the command. $phase is "need" while the requirements are tested, before any change. $plan_to and
-    $plan_from are the files of "plan" and --plan. $is_part_of_ask is set under "apply --ask", and PVEGEN_RUN if the
-    workstation runs the script. $points_bad counts the failures of the current step. #!}
+{!# For example, an apply deletes a user and lists "1767225600 access user/anna@pve". A script that still describes her
+    would create her again, and is refused. $plan_to and $plan_from are the files of "plan" and --plan. PVEGEN_RUN is
+    set if the workstation runs the script. $points_bad counts the failures of the current step. #!}
 
 # load_removed_access: sets $removed_access to the entries of both lists, for a step that gives access.
 load_removed_access() {

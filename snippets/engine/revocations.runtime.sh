@@ -1,8 +1,7 @@
 # --- Revocations that a refused run holds up. Taking access away is urgent, so the refusal shows how to do only that.
 # To find them, the script runs its own check for each step that manages access.
-{!# $call is the command, and $only and $take_back hold the options of those names. A "return" gives back access
-    that an earlier apply has removed. $again is this script's path as advice shows it. The nested check must not
-    inherit the descriptors 8 (the log) and 9 (the lock). #!}
+{!# A "return" gives back access that an earlier apply has removed. The nested check must not inherit the descriptors 8
+    (the log) and 9 (the lock). #!}
 
 # note_revocation NODE|'': marks the next result of check as a revocation, which may need a plan on NODE.
 note_revocation() {

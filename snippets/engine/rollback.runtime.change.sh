@@ -2,11 +2,8 @@
 #
 # In the store, $state_dir, first/PATH is the original of a file and written/PATH our last content. The lists "paths"
 # and "units" name what each step has changed. The steps in $undo_steps have an undo function of their own.
-{!# is_first returns whether a file has its original content, and is_ours whether it is free of manual edits.
-    tell_left reports a file that stays because of such edits. "subtest" starts a section of the output, and
-    "point", "same" and "changed" report results. $only is the value of --only. The step "bridge" configures the
-    network. has_host_code is true if the script includes the undo functions, and the guard that reverts a harmful
-    change. #!}
+{!# tell_left reports a file that stays because of manual edits. The step "bridge" configures the network.
+    has_host_code is true if the script includes the undo functions, and the guard that reverts a harmful change. #!}
 
 # roll_back: reports the paths that cannot be restored, undoes the steps in reverse order, and exits.
 roll_back() {

@@ -3,8 +3,8 @@
 # In $state_dir, first/PATH is the original of a file. "paths" has lines "STEP SERVICE SHA-256 PATH", and "units" has
 # "UNIT ENABLED ACTIVE STEP VERB": the state before a systemctl command, and its verb. The verb "tell" is a reload.
 {!# $undo_steps have an undo function of their own, and $recorded_steps are those of them with something to undo.
-    $member_undoes_files and $member_undoes_units list the steps that a cluster member can safely undo. is_first
-    returns whether a file has its original content. $top counts the sections of the output, and $bad the failures. #!}
+    $member_undoes_files and $member_undoes_units list the steps that a cluster member can safely undo. $top counts the
+    sections of the output. #!}
 
 # On a cluster member, a rollback undoes only the files and the units of the steps that the node's own part names, and
 # of these steps, which an earlier script may have had.

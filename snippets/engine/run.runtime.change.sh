@@ -1,8 +1,7 @@
 # --- The lock (descriptor 9), log (descriptor 8), commands and receipt of a run
-{!# $call is the command. "refuse" exits before any change, and "stop" part way. Steps make their changes through
-    "differs", which sets $allows_commands meanwhile. $first_output is the target of the standard output at the
-    start of the run. The guard_ functions belong to the guard, which reverts a step that breaks the node;
-    has_host_code is true if the script includes it. #!}
+{!# Steps make their changes through "differs", which sets $allows_commands meanwhile. $first_output is the target of
+    the standard output at the start of the run. The guard_ functions belong to the guard, which reverts a step that
+    breaks the node; has_host_code is true if the script includes it. #!}
 
 # take_lock [SECONDS]: prevents other runs from changing this node. With SECONDS, it waits that long for the lock. The
 # lock is released when the run exits. If the run is killed, the command that it was running holds the lock until that

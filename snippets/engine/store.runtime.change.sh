@@ -13,9 +13,8 @@
 #   damage/STEP/     what worked before this step broke something that could not be put back
 #   STEP/end         a script that a rollback runs to stop what the step has started
 #   index, admitted  from scripts up to 0.2.0: their list of paths, and their marker for root's password login
-{!# $on_change is the service that must reload the file being written. $log is set once the run may change the node.
-    $undo names the function that runs if the script is stopped now. "beside PATH" prints the name of PATH's
-    temporary file, and cannot_write ends the run. #!}
+{!# $log is set once the run may change the node. "beside PATH" prints the name of PATH's temporary file, and
+    cannot_write ends the run. #!}
 
 # open_store: creates the store, or upgrades the store of an earlier version.
 open_store() {

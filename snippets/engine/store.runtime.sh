@@ -2,10 +2,9 @@
 #
 # The store, $state_dir, is /var/lib/pvegen/CLUSTER; its siblings belong to other cluster names. The record,
 # $described_record, lists the applied objects in /etc/pve, and has a line "cluster NAME".
-{!# $cluster is the name in this script, and is_member sets $member_cluster to the name in corosync.conf. $only is
-    the value of --only, and "comes_to STEP" returns whether the run includes the step. $secret is set by the
-    "secret" command. In a store, "index" is rewritten by each apply, "paths" has lines "STEP SERVICE SHA-256 PATH",
-    and "entries" has "STEP KEY DATA". $undo_steps are the steps that need those records to revert their changes. #!}
+{!# $cluster is the name in this script, and is_member sets $member_cluster to the name in corosync.conf. In a store,
+    "index" is rewritten by each apply, "paths" has lines "STEP SERVICE SHA-256 PATH", and "entries" has "STEP KEY
+    DATA". $undo_steps are the steps that need those records to revert their changes. #!}
 
 # need_same_cluster: ends the run if this node belongs to another cluster. No step may run then, even to advise: it
 # would take that cluster's objects for deleted ones.

@@ -2,12 +2,7 @@
 #
 # $unit_load, $unit_active and $unit_file are systemd's LoadState, ActiveState and UnitFileState. $seen_units caches the
 # output of query_units, which has six words for each unit.
-{!# An example of those six words: "sshd ssh.service loaded active - enabled". $unit_names lists the script's units.
-    has_answer tests that a cache is still current.
-    Each step runs twice: $phase "need" tests the requirements, and "want" handles the differences. "differs WHAT
-    HOW DIFF FUNCTION..." lists a change in check, calls the function in apply, and fails verify. "conditionally"
-    only adds a possible change to a plan. $touched lists the services whose files the step has changed. $limit_unit
-    is in seconds. #!}
+{!# An example of those six words: "sshd ssh.service loaded active - enabled". $unit_names lists the script's units. #!}
 
 # look_at_unit UNIT: reads the unit's state into $unit, $unit_id, $unit_load, $unit_active, $unit_state and $unit_file.
 # $unit_state is "busy" while systemd is starting or stopping the unit, and "unmet" if its start conditions do not hold.

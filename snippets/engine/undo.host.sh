@@ -4,11 +4,6 @@
 #
 # In the store, $state_dir, "entries" has lines "STEP KEY DATA", and "paths" has "STEP SERVICE SHA-256 PATH". first/PATH
 # is a file's original, and written/PATH our last content. To settle a service is to reload it after its files changed.
-{!# $call is the command. $phase is "need" while the requirements are tested, and then "want". "same" reports a
-    match, and "differs WHAT HOW DIFF FUNCTION..." lists a change in check and calls the function in apply.
-    leave_to_people reports a manual task; its last argument is a test, so "false" always reports, and $actual is
-    the finding to show. is_first tests for the original content, and is_ours for the absence of manual edits.
-    $touched lists the services to reload. #!}
 
 # undo_whole_step: calls the undo function of the current step, and keeps nothing.
 undo_whole_step() {

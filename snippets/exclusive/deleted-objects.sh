@@ -1,10 +1,9 @@
 # ---------------------------------------------------------------------------
 # Deleted objects: those that an applied description had, and this one lacks. The code of exclusive tables removes them.
 # CHAPTER deleted-objects {{ digest }}
-{!# An exclusive table allows no undescribed objects; $exclusive_kinds lists their kinds. want_exclusive removes
-    those, and the objects in $deleted_objects. The applied objects are known from the cluster's record and from
-    $last_objects, the list in the last applied script. read_guest_record prints "OBJECT GUEST IDENTITY VALUE".
-    in_its_cluster fails if this run cannot judge cluster objects, as before a join; with '' it reports nothing. #!}
+{!# An exclusive table allows no undescribed objects; $exclusive_kinds lists their kinds. want_exclusive removes those,
+    and the objects in $deleted_objects. The applied objects are known from the cluster's record and from $last_objects,
+    the list in the last applied script. read_guest_record prints "OBJECT GUEST IDENTITY VALUE". #!}
 
 # How each kind of object is removed, and the arguments for cluster_values. exclusive/model.awk explains the rules.
 removal_rules={{ format_removal_rules() | lines }}

@@ -7,11 +7,8 @@
 #   leaving     Proxmox VE is removing it      waits       other objects must be created or removed first
 # Any other verdict names an obstacle that needs a manual step, such as in-use. $removal_cause has the details.
 # CHAPTER exclusive {{ digest }}
-{!# In $removals, the details of an object come first, such as "option comment=Old" and "run COMMAND". The line
-    "object VERDICT NAME CAUSE" ends them.
-    $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "differs" lists a
-    change in check and makes it in apply, and "irreversible" marks it in a plan. #!}
+{!# In $removals, the details of an object come first, such as "option comment=Old" and "run COMMAND". The line "object
+    VERDICT NAME CAUSE" ends them. "irreversible" marks a change in a plan. #!}
 
 # want_exclusive: ensures that the exclusive tables have no undescribed objects. Only the first node removes them: its
 # history of applied scripts keeps an older script from removing what a newer one has added.

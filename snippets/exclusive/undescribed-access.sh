@@ -3,11 +3,9 @@
 # has recorded (has_entry) is left to its undo. An account is closed, not deleted. The functions spare_... and leave_...
 # report access that stays, because removing it could lock out the administrator or a node, or is unsafe.
 # CHAPTER undescribed-access {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join; with '' it reports
-    nothing. $kept_accounts lists the described accounts. $root_key_records has lines "FINGERPRINT LINE-NUMBER
-    plain|options TYPE KEY COMMENT"; the pattern "." keeps every comment. note_unseen_keys names the key sources
-    that no script can read, such as an AuthorizedKeysCommand. #!}
+{!# $kept_accounts lists the described accounts. $root_key_records has lines "FINGERPRINT LINE-NUMBER plain|options TYPE
+    KEY COMMENT"; the pattern "." keeps every comment. note_unseen_keys names the key sources that no script can read,
+    such as an AuthorizedKeysCommand. #!}
 
 # want_exclusive_accounts [PATTERN...]: ensures that each regular account is described, excepted or closed.
 want_exclusive_accounts() {

@@ -1,6 +1,5 @@
 # --- Downloading the content of a [[file]]
-{!# The store is $state_dir, the script's directory on the node. A local URL names a file on a mounted medium. tidy
-    removes the run's temporary files. "run LABEL COMMAND..." leaves the command's output in $run_output. #!}
+{!# A local URL names a file on a mounted medium. tidy removes the run's temporary files. #!}
 
 # download_host_file PATH URL SHA-256 MODE OWNER: downloads the content into the store unless the file has it, and then
 # writes the file like any other. After a kill, tidy removes the partial download.

@@ -1,11 +1,9 @@
 # ---------------------------------------------------------------------------
 # Files whose content comes from a URL. Only apply downloads it, and only if the file has another checksum.
 # CHAPTER host-downloads {{ digest }}
-{!# A local URL names a file on a mounted medium, which is copied instead of downloaded. want_downloaded_file runs
-    twice: with $phase "need" to test the requirements, and then with "want". $call is check, apply or verify.
-    is_host_file_to_write reports a file that is already correct. Otherwise it sets $host_how to the report's word
-    for creating or changing it. path_differs calls download_host_file in apply, and only reports the difference in
-    other runs. will_have_program takes a program and the package that provides it; both are named curl. #!}
+{!# A local URL names a file on a mounted medium, which is copied instead of downloaded. is_host_file_to_write reports a
+    file that is already correct. Otherwise it sets $host_how to the report's word for creating or changing it.
+    will_have_program takes a program and the package that provides it; both are named curl. #!}
 
 # want_downloaded_file PATH URL SHA-256 [MODE [OWNER]]: ensures that the file has the content with this checksum.
 want_downloaded_file() {

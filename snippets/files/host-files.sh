@@ -3,10 +3,8 @@
 # An empty MODE or OWNER is left unchanged. OWNER is USER, USER:GROUP or :GROUP.
 # A file is "ours" unless someone has edited it since we wrote it. --overwrite ($overwrite) replaces it anyway.
 # CHAPTER host-files {{ digest }}
-{!# Each want_ function runs with $phase "need" to test the requirements, and then with "want". path_differs calls
-    the writing function in apply, and only reports the difference in other runs. remember_candidate and the provide
-    functions record a future state for later tests. $bad counts the failures of the run. $state_dir/paths has a
-    line "STEP SERVICE SHA-256 PATH" for each path that we have written. #!}
+{!# remember_candidate and the provide functions record a future state for later tests. $state_dir/paths has a line
+    "STEP SERVICE SHA-256 PATH" for each path that we have written. #!}
 
 # want_host_file PATH FUNCTION SHA-256 [MODE [OWNER]]: ensures that the file has the content that FUNCTION prints.
 want_host_file() {

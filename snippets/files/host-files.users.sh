@@ -1,8 +1,7 @@
 # --- Entries in a user's directory, such as a home. That user can put anything in their place, and must not be able to
 # block apply by that. So such an obstacle is a task for the administrator, and no failed requirement.
-{!# An entry is a [[file]] of the description. The report_ functions succeed if they have reported an obstacle, and
-    the caller then skips the entry. is_ours is true unless someone has edited the file since we wrote it, and
-    is_own_link is true for a link that we have created. --overwrite sets $overwrite. #!}
+{!# An entry is a [[file]] of the description. The report_ functions succeed if they have reported an obstacle, and the
+    caller then skips the entry. is_own_link is true for a link that we have created. #!}
 
 # report_user_file PATH SHA-256: returns whether a user may have made the file unsafe to replace, and reports that.
 report_user_file() {

@@ -2,9 +2,8 @@
 # The links and the absent paths of [[file]]. The file or link that they displace is kept as the original.
 # is_ours is true unless someone has changed the path since we wrote it. is_first is true if it equals the original.
 # CHAPTER host-links {{ digest }}
-{!# "provide" and remember_candidate record the future state of a path for later tests. "differs" and path_differs
-    call the writing function in apply, and only report in other runs. $on_change is the service that belongs to the
-    path, and $touched lists the services to reload. record_follow_up stores that service for the undo. #!}
+{!# remember_candidate records the future state of a path for later tests. record_follow_up stores $on_change for the
+    undo. #!}
 
 # want_host_link PATH TARGET: ensures that PATH is a symbolic link to TARGET.
 want_host_link() {

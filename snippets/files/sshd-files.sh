@@ -3,7 +3,7 @@
 # In the preview, a program sees the future files ($sshd_candidates) in place of the real ones.
 # CHAPTER sshd-files {{ digest }}
 {!# The arguments are pairs of a PATH and the FUNCTION that prints its content. A blocker is an sshd setting that
-    prevents a login. $other_nodes has a word NAME=ADDRESS for each other node. --overwrite sets $overwrite. #!}
+    prevents a login. #!}
 
 # need_valid_sshd_files PATH FUNCTION...: requires that sshd accepts these files, and still lets root log in.
 need_valid_sshd_files() {

@@ -3,8 +3,7 @@
 # Twins are identical lines, of which any may be ours. They are never restored.
 {!# An undo is the same edit with no described lines, so it passes the command "true", which prints nothing, as
     FUNCTION. A finding is a line "KIND NUMBERS KEY", where NUMBERS are line numbers, separated by commas.
-    $on_change is the file's service, $touched lists the services to reload, and $change_difference is the diff that
-    is being reported. #!}
+    $change_difference is the diff that is being reported. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_lines={{ awk("files/lines", "files/line_matches", "files/line_findings") }}

@@ -1,8 +1,7 @@
 # --- Undoing a [[file]] that a package has installed or upgraded since our first write. The stored original then
 # belongs to an older version, or there is none, so restoring it would damage the installed package.
-{!# The original is stored as $state_dir/first/PATH. is_ours is true unless someone has edited the file since we
-    wrote it. release_path forgets the file without changing it. read_packaged_file, below, sets the $packaged_
-    variables. #!}
+{!# The original is stored as $state_dir/first/PATH. release_path forgets the file without changing it.
+    read_packaged_file, below, sets the $packaged_ variables. #!}
 
 # undo_packaged_file PATH: returns whether PATH is such a file, and reports it. It is forgotten once it has the content
 # of the package, or the original one.

@@ -6,9 +6,8 @@
 #   3. If a new login must confirm the change, the script creates "ready".
 #   4. "pending" is renamed to "kept" or to "reverting". Only one of these renames can succeed.
 # $run_output is the message that a failure shows, so it is set before the commands that can fail.
-{!# The "merge" has computed the new files in memory, and list_firewall_records reads its result. A FILE is
-    "cluster" or "node/NAME". $enabled is the option "enable" before the change. Descriptors 8 and 9 are the run's
-    log and lock. #!}
+{!# The "merge" has computed the new files in memory, and list_firewall_records reads its result. A FILE is "cluster" or
+    "node/NAME". $enabled is the option "enable" before the change. #!}
 
 # change_firewall: replaces the changed files, on trial unless the firewall is disabled afterwards.
 change_firewall() {

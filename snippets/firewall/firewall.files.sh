@@ -2,9 +2,9 @@
 # A FILE is "cluster" or "node/NAME". In the input of the merge, a line with "@" is a directive, ">" marks a present
 # line, "?" a line of a file that is not merged, and all others are described lines (firewall/model.awk). The output has
 # records "KIND VALUE", such as "text FILE LINE" for the new content and "change FILE LINE" for a difference.
-{!# $firewall_lines has the described lines. $is_removing is 1 if the merge also removes undescribed objects. $makes
-    is set on the node that changes the cluster's objects. The "described record" is the cluster's list of the
-    objects that earlier scripts have described, which shows what has since been deleted from the description. #!}
+{!# $firewall_lines has the described lines. $is_removing is 1 if the merge also removes undescribed objects. The
+    "described record" is the cluster's list of the objects that earlier scripts have described, which shows what has
+    since been deleted from the description. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_firewall_model={{ awk("firewall/model", "firewall/chains", "firewall/services", "firewall/overlap") }}

@@ -1,7 +1,7 @@
 # --- Reports on undescribed firewall objects and options
 # The findings are records of the last merge (firewall/merge.awk). $maker is the first node, which changes the cluster's
 # objects. If $is_removing is set, the change itself has reported the removals.
-{!# $call is the command: check, apply or verify. "point" prints one result. The kinds of findings are:
+{!# "point" prints one result. The kinds of findings are:
       undescribed  an object that is to be removed
       used         such an object that stays, because something else refers to it
       precedes     an undescribed rule that takes effect before a described one

@@ -3,7 +3,6 @@
 # shellcheck disable=SC2016 # awk text
 awk_firewall_loaded={{ awk("firewall/loaded") }}
 
-{!# leave_to_people reports a manual task unless the command at the end of its arguments succeeds. #!}
 # report_loaded_rules: reports whether this node filters as its files say. pve-firewall updates every 10 seconds.
 report_loaded_rules() {
     leave_to_people {{ check("firewall.in_effect") }} {{ m("firewall.in_effect_task") }} {{ m("firewall.in_effect_do") }} \

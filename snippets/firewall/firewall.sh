@@ -6,9 +6,8 @@
 #   $new_enable   the value that the merge gives that option; empty if it stays as it is
 #   $is_removing  1 if the merge also removes undescribed objects. Only $maker, the first node, does that, by a plan
 # CHAPTER firewall {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $thing is the object's name in the output. A "trial" is a change that is reverted unless a new
-    login confirms it. The line "@complete" says that a section may have only described entries. #!}
+{!# A "trial" is a change that is reverted unless a new login confirms it. The line "@complete" says that a section may
+    have only described entries. #!}
 
 # The described lines that want_firewall applies. See firewall/model.awk below.
 firewall_lines=''

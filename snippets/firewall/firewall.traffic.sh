@@ -3,8 +3,8 @@
 #   flow     a needed connection: "IN|OUT NODES INTERFACE PEER PROTOCOL PORTS", where "*" is any or unknown
 #   verdict  "blocked FILE RULE" if none of a flow passes, "limited FILE RULE" if some may not. RULE would accept it
 # The "merged" files are those that this run would write. With "unless-off", a manually disabled firewall stays off.
-{!# $enabled is the present option "enable", and $new_enable its new value if this run changes it. $makes is "yes"
-    on the node that changes the cluster's objects. $is_removing makes the merge remove undescribed objects. #!}
+{!# $enabled is the present option "enable", and $new_enable its new value if this run changes it. $is_removing makes
+    the merge remove undescribed objects. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_firewall_flows={{ awk("firewall/flows") }}

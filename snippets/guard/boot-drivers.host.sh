@@ -1,8 +1,7 @@
 # --- The condition "boot": whether the drivers of the NICs and of the root file system can be loaded
 # A verdict is a line "works|SUBJECT", or "broken" or "unsure" with "|SUBJECT|CAUSE". RULES are the output of
 # "modprobe -c": lines "KIND MODULE ...", such as "blacklist igb" or "install igb /bin/false".
-{!# The guard compares these verdicts before and after a step, and reverts a step that makes one worse. "consult"
-    runs a program, which in a preview sees the files that the run would write. #!}
+{!# The guard compares these verdicts before and after a step, and reverts a step that makes one worse. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_text_options={{ awk("guard/text_options") }}

@@ -4,8 +4,7 @@
 #   STATE  "linux"; "waits" without a time limit; "locked" by a password; "none" or "other" if it starts nothing or
 #          something else; "fails" if update-grub does, with the error in place of the parameters
 #   FILES  the kernel and its initramfs, separated by commas, or "-"
-{!# get_boot_tool prints nothing unless Proxmox's boot tool manages the ESPs. "consult" runs a program, which in a
-    preview sees the files that the run would write. #!}
+{!# get_boot_tool prints nothing unless Proxmox's boot tool manages the ESPs. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_grub_entries={{ awk("guard/grub_entries") }}

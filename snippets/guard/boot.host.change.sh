@@ -1,6 +1,5 @@
 # --- The condition "boot": the trial of update-grub, and the boot files after a step's files were put back
-{!# The guard reverts a step after which the node would not boot. "consult" runs a program, which in a preview sees
-    the files that the run would write. #!}
+{!# The guard reverts a step after which the node would not boot. #!}
 
 # try_update_grub: prints the grub.cfg that update-grub would write. If update-grub fails, it prints its output and
 # returns 1; any other status means that there is no answer. update-grub executes its configuration, which may be

@@ -6,7 +6,6 @@
 #                      "seen" if it is known to work in spite of the cause. That is guarded like "works"
 #   print_NAME_repair  prints the advice for a broken subject
 #   reload_condition_NAME  optional: loads the files again after they were put back
-{!# A "host step" applies a table that configures the operating system, such as files or kernel settings. #!}
 
 condition_names='boot nic_names logins apt'
 
@@ -93,7 +92,7 @@ print_without_names() {
     printf '%s\n' "$1" | cut -d '|' -f 2-
 }
 
-{!# $bad counts the failures so far. The "candidates" are the files that this run would write. #!}
+{!# The "candidates" are the files that this run would write. #!}
 # need_conditions: in verify, requires that the conditions hold. Otherwise it requires that the files of this run break
 # none of them.
 need_conditions() {

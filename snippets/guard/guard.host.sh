@@ -6,9 +6,8 @@
 #   $has_unjudged_files   set if the step has written a file since the conditions were judged
 #   $latest_change        the change in progress; guard_path empties it, because a file can be put back
 #   $lasting_changes      the step's earlier changes that cannot be put back, for the report
-{!# A "host step" applies a table that configures the operating system. A "site's step" is the user's own shell
-    code. The "inputs" of a condition are the files that its verdicts depend on. $changes counts the run's changes
-    so far. #!}
+{!# A "site's step" is the user's own shell code. The "inputs" of a condition are the files that its verdicts depend
+    on. #!}
 
 # begin_guard WHAT HOW DIFF FUNCTION...: records what works, before "differs" calls the function to make this change.
 begin_guard() {

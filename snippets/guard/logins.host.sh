@@ -3,9 +3,8 @@
 # logins test PAM's rules.
 # A fault is a line "broken CAUSE" or "unsure CAUSE". The faults of one login give its verdict, "VERDICT|SUBJECT|CAUSE":
 # broken, unsure, works, or "seen" if the login has worked in spite of them. SSHD-SETTINGS is the output of "sshd -T".
-{!# print_login prints "ssh USER METHOD [FINGERPRINT...]" for the login of this run. The method "relayed" is root's
-    key login from another node. $other_nodes has a word NAME=ADDRESS for each other node. "consult" runs a program,
-    which in a preview sees the files that the run would write. #!}
+{!# print_login prints "ssh USER METHOD [FINGERPRINT...]" for the login of this run. The method "relayed" is root's key
+    login from another node. #!}
 
 # list_logins_inputs: prints the files of sshd, the account database, and the key files of root and the administrator.
 list_logins_inputs() {

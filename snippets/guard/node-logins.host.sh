@@ -181,7 +181,6 @@ get_main_address() {
     fi
 }
 
-{!# Descriptors 8 and 9 are the run's log and lock. #!}
 # run_in_new_login NAME=ADDRESS COMMAND...: runs the command there. ssh's own time limit covers only the connection.
 run_in_new_login() {
     ssh_command=$(print_ssh_command "$1")

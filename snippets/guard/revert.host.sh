@@ -3,8 +3,8 @@
 # working. The journal has the files and verdicts from before the step. $lasting_changes and $latest_change name the
 # changes that are not files, and cannot be put back. $workstation_error is set if the workstation's login has failed.
 
-{!# $subtest names the open section of the output, and $changes counts the run's changes. phase=want tells the
-    engine that the requirements are over, so that changes are made. #!}
+{!# $subtest names the open section of the output. phase=want tells the engine that the requirements are over, so that
+    changes are made. #!}
 # revert_guarded_step LOST-SUBJECTS [KEPT-FILES [SUDO-FILES]]: puts back the step's files except the kept ones, reports
 # the result, and exits. The report names the SUDO-FILES, which have locked this login out of sudo.
 revert_guarded_step() {

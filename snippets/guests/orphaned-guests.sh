@@ -2,10 +2,8 @@
 # Guests in a folder of /etc/pve/nodes that belongs to no node. They keep their numbers, but cannot be started or backed
 # up. A renamed node leaves such a folder, and change.sh keeps the guests of a dead node in NODE-saved.
 # CHAPTER orphaned-guests {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". look_member sets $member_nodes, which is empty outside a cluster. $other_nodes has a word
-    NAME=ADDRESS for each other described node. storages_are_active is called only to load the states for
-    has_storage_state; old versions print 1 for "active". read_ha_resources prints lines such as "vm:100 ignored -". #!}
+{!# storages_are_active is called only to load the states for has_storage_state; old versions print 1 for "active".
+    read_ha_resources prints lines such as "vm:100 ignored -". #!}
 
 # report_orphaned_guests: reports each guest whose folder in /etc/pve/nodes belongs to no node.
 report_orphaned_guests() {

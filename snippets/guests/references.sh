@@ -13,10 +13,8 @@
 # The record has lines "NAME GUEST IDENTITY VALUE": the object, the guest, its UUID or MAC addresses, and the roles or
 # the HA state that were applied, or "-".
 # CHAPTER references {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". $makes is set if this run manages the cluster's objects. $secret is the object of the "secret"
-    command. $guest_record is the record's path. $awk_guests sets GuestId, GuestType, Section ("-" for the current
-    configuration) and Key, and leaves the value in $0. #!}
+{!# $guest_record is the record's path. $awk_guests sets GuestId, GuestType, Section ("-" for the current configuration)
+    and Key, and leaves the value in $0. #!}
 
 # shellcheck disable=SC2034 # read by the runtime
 reference_keeper='keep_last_references'

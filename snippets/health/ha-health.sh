@@ -2,9 +2,7 @@
 # Whether HA can recover its guests, described or not. It selects the new node without looking at the guest's disks
 # (select_service_node in PVE::HA::Manager).
 # CHAPTER ha-health {{ digest }}
-{!# A disk is "stranded" if no other node on which HA may start its guest has it. $phase is "want" once the
-    requirements are met. fail_or_warn fails verify, and warns in other runs; its argument '' means that there is no
-    found value to show. #!}
+{!# A disk is "stranded" if no other node on which HA may start its guest has it. #!}
 
 # shellcheck disable=SC2016 # for awk
 awk_disk_nodes={{ awk("health/disk_nodes") }}

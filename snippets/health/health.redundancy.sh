@@ -1,7 +1,6 @@
 # --- Redundancy outside ZFS pools: boot partitions, Btrfs and mdraid.
 # $used_devices collects the block devices below the system and the storages.
-{!# query_disks runs a command, and ends with status 124 after 30 seconds. "same" reports a passed test.
-    fail_or_warn fails verify, and warns in other runs; its argument '' means that there is no found value to show. #!}
+{!# query_disks runs a command, and ends with status 124 after 30 seconds. #!}
 
 # expect_boot_partitions POOL: tests that the node still boots after one disk of its redundant root pool has failed.
 # Call read_zfs_pool first.

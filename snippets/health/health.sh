@@ -2,8 +2,6 @@
 # The disks below the system and the enabled storages, whether or not they are described. Proxmox VE calls a storage
 # active even if its pool is degraded or its disk is not mounted (status in PVE::Storage::ZFSPoolPlugin and DirPlugin).
 # CHAPTER health {{ digest }}
-{!# $phase is "want" once the requirements are met. "same" reports a passed test. fail_or_warn fails verify, and
-    warns in other runs; its argument '' means that there is no found value to show. #!}
 
 # shellcheck disable=SC2016 # for awk
 awk_used_disks={{ awk("health/used_disks") }}

@@ -2,9 +2,7 @@
 # Lines in chrony's configuration that keep a described time server from answering the other nodes.
 # list_chrony_directives prints "FILE LINE-NUMBER pvegen|site DIRECTIVE ARGUMENT...".
 # CHAPTER time-serving {{ digest }}
-{!# "pvegen" marks our own lines, and "site" all others. $call is the command, such as check, apply or verify.
-    $phase is "need" while the requirements are tested, and then "want". fail_or_warn fails verify, and warns in
-    other runs; its argument '' means that there is no found value to show. #!}
+{!# "pvegen" marks our own lines, and "site" all others. #!}
 
 # expect_time_serving CHRONY-UNIT: reports chrony settings that keep this node from serving the time. They count only if
 # the running chronyd shows their effect. A client can only report that the server is silent.

@@ -1,9 +1,6 @@
 # ---------------------------------------------------------------------------
 # The node's time source. It is tested late, because chrony may need the network, the names and the firewall rules.
 # CHAPTER time-source {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". fail_or_warn fails verify, and warns in other runs; its argument '' means that there is no found
-    value to show. #!}
 
 # shellcheck disable=SC2016 # for awk
 awk_time_rejections={{ awk("health/time_rejections") }}

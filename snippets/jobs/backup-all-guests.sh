@@ -3,10 +3,7 @@
 # retention then prunes the backups that the further guests have on its storage.
 # $makes is set in the script that changes the jobs. With $removed_part, a plan lists the change as a removal.
 # CHAPTER backup-all-guests {{ digest }}
-{!# want_job creates or updates a job with the options WORD..., each KEY=VALUE or unset:KEY. "value_of OBJECT KEY"
-    reads an option into $value; the key "type" tests whether the object exists. $call is the command: check, apply
-    or verify. In each, $phase is "need" while the requirements are tested, and then "want". in_its_cluster fails if
-    this run cannot judge cluster objects, as before a join; with '' it reports nothing. is_step_deferred returns
+{!# want_job creates or updates a job with the options WORD..., each KEY=VALUE or unset:KEY. is_step_deferred returns
     whether changes wait for the end of an upgrade. #!}
 
 # want_job_for_all_guests ID WORD...: like want_job, and ensures that the job has no list of guests and no pool.

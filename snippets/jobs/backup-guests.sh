@@ -5,9 +5,8 @@
 # sets $kept_guests to the guests that may be listed, and fails if there is none.
 # CHAPTER backup-guests {{ digest }}
 {!# Each WORD is an option, such as vmid=100,101. find_described_option sets $described_option to its value, and
-    with_replaced_option runs the command with another word for it, or with none for ''. "value_of OBJECT KEY" reads
-    an option into $value; the key "type" tests whether the object exists. "cluster_values cron" prints lines such
-    as "cron/1 starttime 21:00". #!}
+    with_replaced_option runs the command with another word for it, or with none for ''. "cluster_values cron" prints
+    lines such as "cron/1 starttime 21:00". #!}
 
 # with_backup_guests COMMAND...: ensures a backup job without its deleted guests. COMMAND is like "want_job ID WORD...".
 with_backup_guests() {

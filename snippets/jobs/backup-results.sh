@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
 # The results of all backup jobs on this node, described or not, from the scheduler's state files and the task logs.
 # CHAPTER backup-results {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". read_json prints a line "PATH VALUE" for each value, such as "/state started". A UPID is the ID of
-    a Proxmox VE task. jobs/backup_guests.awk defines the records of list_backup_guests. #!}
+{!# read_json prints a line "PATH VALUE" for each value, such as "/state started". A UPID is the ID of a Proxmox VE
+    task. jobs/backup_guests.awk defines the records of list_backup_guests. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_backup_guests={{ awk("jobs/backup_guests") }}

@@ -3,10 +3,8 @@
 # The Nth job is the object cron/N. thing_is compares the object $thing with the options, and leaves the differing ones
 # in $thing_differs, which starts with "new" if there is no such object. make_thing then runs $thing_create.
 # CHAPTER cron-jobs {{ digest }}
-{!# $old_jobs names the function through which the object readers get these jobs. "value_of OBJECT KEY" reads an
-    option into $value; the key "type" tests whether the object exists. $phase is "need" while the requirements are
-    tested, and then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join; with
-    '' it reports nothing. list_present_values prints "shown|hidden KEY VALUE", first for the type. #!}
+{!# $old_jobs names the function through which the object readers get these jobs. list_present_values prints
+    "shown|hidden KEY VALUE", first for the type. #!}
 
 old_jobs=list_cron_jobs
 

@@ -1,6 +1,6 @@
 # --- Undoing the step "sysctl". Its entries are the described keys, each with the value that it had before.
 {!# undo_entries calls its function with the key and the value of each entry. $sysctl_found is the key's running
-    value. "conditionally" changes nothing: it lists the change in the plan as possible. #!}
+    value. #!}
 
 # undo_sysctl: removes the file, and restores the running values.
 undo_sysctl() {

@@ -1,8 +1,7 @@
 # --- State-changing functions of "admit" and "close". Their files are in /run: $admission is a copy of sshd_config that
 # allows root's password, the drop-in $admission_unit makes sshd read it, and the script $admission_ends undoes both.
-{!# A joining node logs in here as root. "admit" allows that by password for $open_minutes minutes, and "close" ends
-    it sooner. $undo names the function that the engine calls if the run stops early. end_call takes an exit status,
-    and take_lock the seconds to wait for another run. #!}
+{!# A joining node logs in here as root. "admit" allows that by password for $open_minutes minutes, and "close" ends it
+    sooner. end_call takes an exit status, and take_lock the seconds to wait for another run. #!}
 
 # call_admit: allows root password login, and starts a systemd timer that ends it.
 call_admit() {

@@ -2,8 +2,6 @@
 # Cluster creation. The other nodes are queried first, because two clusters can never be merged.
 # CHAPTER creating {{ digest }}
 
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $other_nodes has a word NAME=ADDRESS for each other described node. #!}
 # want_cluster NAME [OPTION...]: creates the cluster, unless this node is already a member.
 want_cluster() {
     if [ "$phase" = need ]; then

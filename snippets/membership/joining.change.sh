@@ -26,8 +26,7 @@ prepare_join() {
     if [ -n "$valuables" ]; then stop {{ m("cluster.valuables") }} {{ m("cluster.valuables_do", found=v("$valuables")) }}; fi
 }
 
-{!# $member_socket is the control socket of an earlier password login of this run. Descriptors 8 and 9 are the run's
-    log and lock. #!}
+{!# $member_socket is the control socket of an earlier password login of this run. #!}
 # send_key: copies root's public key to the member. ssh asks for the password, unless the requirements have logged in.
 send_key() {
     if [ ! -S "${member_socket:-}" ]; then announce {{ m("join.asks", member=v("$join_member")) }}; fi

@@ -2,9 +2,8 @@
 # packets are then dropped, a single member loses quorum, and HA fences it.
 # This node joins through $join_member, whose state get_member_value reads. The test runs among the requirements, and
 # again just before the join. A refusal sets $wrong to the fault, and $wrong_do to the fix.
-{!# $phase is "need" during the requirements, before any change. "will_provide network" then returns whether an
-    earlier step is going to change the network. $overwrite is set by --overwrite, which allows a join over blocked
-    links unless HA is active. #!}
+{!# "will_provide network" returns whether an earlier step is going to change the network. --overwrite allows a
+    join over blocked links unless HA is active. #!}
 
 # The program for both ends: perl -e PROGRAM send|answer LINES, with the lines of list_link_ends.
 # The member sends first, because pve-firewall accepts only answers from a node that corosync.conf lacks. It uses a raw

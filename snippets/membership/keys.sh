@@ -1,9 +1,7 @@
 # ---------------------------------------------------------------------------
 # The root SSH keys of the other nodes.
 # CHAPTER keys {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". "conditionally" only adds a change to a
-    plan, as one that may become necessary. want_block keeps the lines between two markers, here with the tag
-    "keys". #!}
+{!# want_block keeps the lines between two markers, here with the tag "keys". #!}
 
 # want_authorized_keys <<END: authorizes the root keys of the other nodes. The first start of pveproxy turns the file
 # into a link into /etc/pve, even on a standalone node (PVE/Cluster/Setup.pm: setup_ssh_keys). All nodes write to that

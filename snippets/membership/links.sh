@@ -5,9 +5,7 @@
 #   link NAME LINK ADDRESS                       a link in corosync.conf; $corosync_links lacks the first word
 #   nodelist.node.N.ringLINK_addr ... ADDRESS    a link in the configuration that corosync runs with
 # CHAPTER links {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". leave_to_people reports a manual task unless the command at the end of its arguments succeeds.
-    ONLINE and CONNECTED are 1 or 0. #!}
+{!# ONLINE and CONNECTED are 1 or 0. #!}
 
 # want_links "NUMBER=ADDRESS ...": checks that corosync.conf has these links for this node. Changing them is a manual
 # task.

@@ -1,8 +1,7 @@
 # ---------------------------------------------------------------------------
 # Why another node does not respond although it is up: a filter, its sshd, or a network that loses large packets.
 # CHAPTER network-path {{ digest }}
-{!# answers_ping takes an address, a packet size in bytes, and the seconds to wait. fail_or_warn fails verify, and
-    warns in other runs; its argument '' means that there is no found value to show. #!}
+{!# answers_ping takes an address, a packet size in bytes, and the seconds to wait. #!}
 
 # find_path_fault NAME ADDRESS 22|8006: returns whether the network explains a failed connection. Only then it sets
 # $path_fault to the ID, $wrong to the fault, and $wrong_do to the fix.

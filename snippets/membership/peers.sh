@@ -3,8 +3,8 @@
 # That login prints two lines: "pvegen", which ssh_to sends as the console ticket, and "pvegen-facts TIME KEY-CHECKSUM
 # API-STATUS". $compared_peers lists the peers whose facts have arrived, and one further list exists for each fault.
 # CHAPTER peers {{ digest }}
-{!# $other_nodes has a word NAME=ADDRESS for each peer. "expect" runs the command at the end of its arguments, here
-    with 0 seconds for retries, and shows $actual if the command fails. #!}
+{!# "expect" runs the command at the end of its arguments, here with 0 seconds for retries, and shows $actual if the
+    command fails. #!}
 
 # expect_logins: makes verify log in to every online node, as Proxmox VE does. It then compares their corosync authkeys
 # and clocks with this node's, tests that a restricted web interface is open to them, and logs in to them again in the

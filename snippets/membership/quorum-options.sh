@@ -2,8 +2,7 @@
 # Quorum options that were added to corosync.conf manually. The script reports them, and never edits that file.
 # CONFLICTS are lines "FILE:LINE: OPTION: VALUE (EFFECT)", one for each option that does not fit the cluster.
 # CHAPTER quorum-options {{ digest }}
-{!# leave_to_people reports a manual task unless the command at the end of its arguments succeeds. $corosync_options
-    has lines "SECTION KEY VALUE", such as "quorum two_node 1". #!}
+{!# $corosync_options has lines "SECTION KEY VALUE", such as "quorum two_node 1". #!}
 
 # report_quorum_conflicts ""|qdevice --fault ID TEXT CONDITION: reports a manual task if an option does not fit the
 # cluster, as it is or with a QDevice.

@@ -1,7 +1,6 @@
 # ---------------------------------------------------------------------------
 # Quorum as a requirement. Without it /etc/pve is read-only, and a run would stop after its local changes.
 # CHAPTER quorum {{ digest }}
-{!# $only is the step that --only selects, or empty. $other_nodes has a word NAME=ADDRESS for each other node. #!}
 
 # need_quorum: requires that this node does not lack quorum because other members are offline. It is tested once in a
 # run. Other causes, such as a stopped corosync, are left to the steps that repair them.
@@ -36,8 +35,7 @@ advise_on_absent_members() {
     fi
 }
 
-{!# The script runs itself in check mode, with this run's --take-back and --overwrite. $again is its name in advice.
-    Descriptors 8 and 9 are the run's log and lock. #!}
+{!# The script runs itself in check mode, with this run's --take-back and --overwrite. #!}
 # advise_on_repair_steps: prints the command for each step that has changes, and may reconnect this node.
 advise_on_repair_steps() {
     if [ -n "$only" ] || [ ! -f "$script_file" ]; then return 0; fi

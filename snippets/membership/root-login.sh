@@ -2,9 +2,7 @@
 # Root login over SSH. $root_policy is the wanted PermitRootLogin. Its value for "keys only" has two spellings, and
 # $root_by_key is that of this system. The user "-" at 0.0.0.0 asks sshd for its settings outside of Match blocks.
 # CHAPTER root-login {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $other_nodes has a word NAME=ADDRESS for each other node. A "blocker" is an sshd setting that
-    prevents a login, such as "permitrootlogin no". #!}
+{!# A "blocker" is an sshd setting that prevents a login, such as "permitrootlogin no". #!}
 
 # root_login: prints the value of PermitRootLogin outside of Match blocks, in this system's spelling.
 root_login() {

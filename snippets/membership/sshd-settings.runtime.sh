@@ -1,9 +1,7 @@
 # --- The effective settings of sshd
 # SETTINGS are the output of "sshd -T": lines "keyword value", with the keyword in lower case. A "blocker" is a line
 # that names a setting or an account state which prevents a login.
-{!# print_login_connection prints "CLIENT PORT SERVER PORT" for the login of this run. $other_nodes has a word
-    NAME=ADDRESS for each other node. "consult" runs a program, which in a preview sees the files that the run would
-    write. #!}
+{!# print_login_connection prints "CLIENT PORT SERVER PORT" for the login of this run. #!}
 
 # print_sshd_settings USER ADDRESS [OPTION VALUE]: prints the effective sshd settings for a login from that address. All
 # connection parameters are given, because sshd prints nothing if a Match block needs a missing one (match_cfg_line in

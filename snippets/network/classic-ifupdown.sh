@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
 # Support for classic ifupdown, the default of Proxmox VE 6.
 # CHAPTER classic-ifupdown {{ digest }}
-{!# The requirements are over when $phase is "want". $network_lacks has the "ip" commands that the running network
-    lacks, and what_boots prints the configuration of the next boot in that form: "ip address add 10.0.0.2/24 dev
-    vmbr0". "ifquery --state" prints a line such as "vmbr0=vmbr0" for each interface that is up. #!}
+{!# $network_lacks has the "ip" commands that the running network lacks, and what_boots prints the configuration of the
+    next boot in that form: "ip address add 10.0.0.2/24 dev vmbr0". "ifquery --state" prints a line such as
+    "vmbr0=vmbr0" for each interface that is up. #!}
 
 is_classic=$(type ifreload >/dev/null 2>&1 || echo yes)
 

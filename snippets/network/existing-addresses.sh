@@ -1,8 +1,6 @@
 # ---------------------------------------------------------------------------
 # Addresses that the node must already have, because the script does not manage their interfaces.
 # CHAPTER existing-addresses {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". leave_to_people reports a manual task
-    unless the command at the end of its arguments succeeds. #!}
 
 # need_address ADDRESS/PREFIX address|address6|addresses: requires that an interface that is up has this address. The
 # second argument is its key in the description, which selects the advice.

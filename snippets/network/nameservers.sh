@@ -3,8 +3,6 @@
 # resolvconf, if it is installed, generates /etc/resolv.conf from one record for each interface. Only a network change
 # renews a record, and $servers_lack tells it that one is outdated. A failed test shows $actual.
 # CHAPTER nameservers {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". leave_to_people reports a manual task unless the command at the end of its arguments succeeds. #!}
 
 # expect_nameserver ADDRESS: tests that the DNS server is in /etc/resolv.conf.
 expect_nameserver() {

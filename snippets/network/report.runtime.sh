@@ -2,9 +2,8 @@
 # A new network has SECONDS to pass a test, and is otherwise reverted. A file in the directory $switch marks the stage:
 # is-for-now or is-for-reboot (not started), is-trying, and then is-kept or is-restored. "must-answer" lists the
 # addresses that are tested, "missing" what the test lacked, and "not-back" what a revert could not restore.
-{!# $call is the script's command, and $again its name in advice. $confirm is "manual" if the administrator must
-    confirm the network. $confirm_within is the requested time limit, which is shortened while the HA watchdog is
-    active. #!}
+{!# $confirm is "manual" if the administrator must confirm the network. $confirm_within is the requested time limit,
+    which is shortened while the HA watchdog is active. #!}
 
 # announce_network_change LOGIN-ADDRESS SECONDS: prints what the administrator must know before the network changes.
 announce_network_change() {

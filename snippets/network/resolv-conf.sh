@@ -1,10 +1,9 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers that the main bridge does not pass on to /etc/resolv.conf.
 # CHAPTER resolv-conf {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". want_content takes a text with a final "x",
-    which protects trailing newlines and shows that the text is complete. Its arguments '' and "edited" give no
-    mode, and mark a file that also has lines of others. $state_dir/written has a copy of each file that pvegen has
-    written. #!}
+{!# want_content takes a text with a final "x", which protects trailing newlines and shows that the text is complete.
+    Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. $state_dir/written has a
+    copy of each file that pvegen has written. #!}
 
 # want_resolv_conf SERVERS SEARCH DOMAIN: ensures that /etc/resolv.conf has exactly these servers and search domains.
 # With an empty SEARCH it keeps its own, or else gets DOMAIN. A file that a program generates is only checked.

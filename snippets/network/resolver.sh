@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
 # Described DNS servers, with etcnet.
 # CHAPTER resolver {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". $is_network_reloaded is set once check has
-    reported a network change. "provide network" tells the requirements of later steps that the network will change.
-    "conditionally" only adds a change to a plan, as one that may become necessary. #!}
+{!# $is_network_reloaded is set once check has reported a network change. "provide network" tells the requirements of
+    later steps that the network will change. #!}
 
 # want_resolver INTERFACE [SEARCH]: ensures that /etc/resolv.conf lists the interface's DNS servers first, and has these
 # search domains. etcnet sets them only when it brings the interface up, which would disconnect the guests.

@@ -1,9 +1,9 @@
 # ---------------------------------------------------------------------------
 # Kernel settings and NAT rules of a node that routes for its guests.
 # CHAPTER routing {{ digest }}
-{!# $phase is "want" once the requirements are met. $network_differs has the word "network" if a network file
-    differs, and $is_network_reloaded is set once check has reported a network change. In apply, "differs" executes
-    its last arguments: "run network COMMAND" runs the command under the label "network". #!}
+{!# $network_differs has the word "network" if a network file differs, and $is_network_reloaded is set once check has
+    reported a network change. In apply, "differs" executes its last arguments: "run network COMMAND" runs the command
+    under the label "network". #!}
 
 # want_command COMMAND...: ensures that "sysctl -w SETTING=1" or "iptables -t TABLE -A|-I CHAIN RULE..." is in effect.
 # The network configuration repeats the command whenever the interface comes up.

@@ -19,7 +19,7 @@
 #   not-back     what the old network lacked after it was restored
 switch=/etc/pvegen-switch
 
-{!# $undo names the function that the engine calls if the run stops early. $activate is "now" or "reboot". #!}
+{!# $activate is "now" or "reboot". #!}
 # switch_over: changes to the described network, or in a rollback to the original one. Fails if that is not kept.
 switch_over() {
     undo=end_network_change
@@ -37,7 +37,6 @@ switch_over() {
     return "$switch_status"
 }
 
-{!# Descriptors 8 and 9 are the run's log and lock. #!}
 # await_network_change: starts the unit, unless it is running, and waits until the new network is kept or reverted.
 await_network_change() {
     # If the unit ends without is-kept or is-restored, revert_network was killed. Starting it again repeats that.
@@ -52,8 +51,7 @@ await_network_change() {
     if [ -w "$switch" ]; then revert_network >>"$switch/log" 2>&1; fi
 }
 
-{!# The store, $state_dir, keeps what a rollback needs. Its file "paths" lists the written files, and
-    "paths-before.new" is that list from before this change. #!}
+{!# Its file "paths" lists the written files, and "paths-before.new" is that list from before this change. #!}
 # end_network_change: reverts a new network that is still being tested, and removes the directory and the units.
 end_network_change() {
     undo=''

@@ -2,9 +2,8 @@
 # The time servers that chrony has besides the described ones.
 # want_time_service has chosen the unit $time_service. An input line is "UNIT FILE TEXT", or "serve DIRECTIVE".
 # CHAPTER chrony {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". "settle UNIT COMMAND" runs the command if the unit's files have changed. Until then the unit is in
-    $touched, or has a file in $state_dir/pending. #!}
+{!# "settle UNIT COMMAND" runs the command if the unit's files have changed. Until then the unit is in $touched, or has
+    a file in $state_dir/pending. #!}
 
 # want_chrony_servers disable|enable <<END: ensures that chrony has the described servers, and disables or enables its
 # others. It follows want_time_service, and takes the same input lines. The lines "file PATH" and "source LINE" add
@@ -80,8 +79,7 @@ set_other_time_sources() {
         { print }'
 }
 
-{!# chronyc prints "MODE,STATE,NAME,..." for each source. leave_to_people reports a manual task unless the command
-    at the end of its arguments succeeds. #!}
+{!# chronyc prints "MODE,STATE,NAME,..." for each source. #!}
 # expect_no_other_time_servers: reports the servers that the running chronyd has besides the described ones, for
 # example from an included file. Only chrony 4 reports the configured names.
 expect_no_other_time_servers() {

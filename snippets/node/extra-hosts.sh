@@ -1,8 +1,8 @@
 # ---------------------------------------------------------------------------
 # The lines of /etc/hosts for machines other than the nodes.
 # CHAPTER extra-hosts {{ digest }}
-{!# $extra_hosts has the described lines, "ADDRESS NAME...". $phase is "need" while the requirements are tested.
-    "provide network" tells the requirements of later steps that the network will change, in this case its names. #!}
+{!# $extra_hosts has the described lines, "ADDRESS NAME...". "provide network" tells the requirements of later steps
+    that the network will change, in this case its names. #!}
 
 # set_extra_hosts <<END: adds these lines to our block in /etc/hosts. Requires that no other line contradicts them.
 set_extra_hosts() {

@@ -1,5 +1,4 @@
-{!# Basic requirements of a run: a responsive /etc/pve, a plausible clock, free space and a single network manager.
-    They are tested before any change, while $phase is "need". Descriptors 8 and 9 are the run's log and lock. #!}
+{!# Basic requirements of a run: a responsive /etc/pve, a plausible clock, free space and a single network manager. #!}
 # need_pve_answers: ends the run if /etc/pve does not respond, for example because pmxcfs hangs.
 need_pve_answers() {
     if pve_answers 2; then return 0; fi

@@ -1,7 +1,6 @@
-{!# The OS release, the Proxmox VE version and the installed packages. Requirements are tested before any change,
-    while $phase is "need". will_provide then returns whether an earlier step is going to install ("package") or
-    remove ("removal") a package. $bad counts the failures. report_upgrade succeeds only while a major upgrade is
-    under way. #!}
+{!# The OS release, the Proxmox VE version and the installed packages. will_provide returns whether an earlier step
+    is going to install ("package") or remove ("removal") a package. report_upgrade succeeds only while a major upgrade
+    is under way. #!}
 # need_release FILE PATTERN [MAJOR-VERSION]: requires this OS release and Proxmox VE major version.
 need_release() {
     read -r release 2>/dev/null <"$1" || release=${release:-}
@@ -72,7 +71,7 @@ is_managed_by_dpkg() {
     dpkg-query -W pve-manager >/dev/null 2>&1
 }
 
-{!# $package_records is a cache of lines "STATE NAME VERSION". has_answer returns whether it is still valid. #!}
+{!# $package_records is a cache of lines "STATE NAME VERSION". #!}
 # query_packages NAME...: adds those packages to $package_records that this run has not asked for yet, with one query.
 query_packages() {
     # A step of the site's own may install packages without "run".

@@ -1,10 +1,8 @@
 # ---------------------------------------------------------------------------
 # ALT only: settings in /etc/sysconfig, and corosync's example configuration.
 # CHAPTER sysconfig {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". want_content takes a text with a final "x",
-    which protects trailing newlines and shows that the text is complete. Its arguments '' and "edited" give no
-    mode, and mark a file that also has lines of others. path_differs reports a change to a path, which apply makes
-    with the given function. #!}
+{!# want_content takes a text with a final "x", which protects trailing newlines and shows that the text is complete.
+    Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. #!}
 
 # want_copy PATH SOURCE...: ensures that the file is a copy of the first source that exists.
 want_copy() {

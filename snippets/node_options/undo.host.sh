@@ -1,8 +1,7 @@
 # --- Undoing node options. An entry is "OPTION VALUE": the value before our first change, or empty if it was unset. The
 # store's file OPTION.applied has the checksum of the value that we applied last
-{!# These are the options of "pvenode config set". An option is undone when it is no longer described, or in a
-    rollback. "--fault ID TEXT" is the failure that verify reports for a difference. "conditionally" only adds a
-    change to a plan, as one that may become necessary. #!}
+{!# These are the options of "pvenode config set". An option is undone when it is no longer described, or in a rollback.
+    "--fault ID TEXT" is the failure that verify reports for a difference. #!}
 
 # undo_node_options [KEPT-OPTIONS...]: returns the other options that we have set to their earlier values.
 undo_node_options() {

@@ -5,10 +5,6 @@
 # the names of the step's objects. The current object is $thing, and $thing_lacks is its diff. After change_thing,
 # $thing_ran is the command as text, and $thing_had the diff before it.
 # CHAPTER cluster {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". $only is the value of --only, and $other_nodes has words NAME=ADDRESS. look_member sets
-    $member_nodes. "point" and "same" report a result. "differs" lists a change in check, makes it in apply, and
-    fails verify. "conditionally" only adds a possible change to a plan. #!}
 
 built_in_objects=' storage/local realm/pam realm/pve user/root@pam notifications.cfg/mail-to-root '
 built_in_objects=$built_in_objects'notifications.cfg/default-matcher priv/acme/plugins.cfg/standalone '

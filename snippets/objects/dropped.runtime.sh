@@ -5,8 +5,8 @@
 #   deleted   it was applied, and is no longer described      access   such an object still gives access
 #   stays     any other dropped object that remains           takeover, found   it existed before it was described
 {!# Objects have names such as user/anna@pve. $state_dir/newest.sh is the last applied script. $planned_changes and
-    $approved_plan hold the plan being made and the plan being applied. $undoes_deletions is set if the
-    description's format lets plans remove deleted objects. $secret is the object of the "secret" command. #!}
+    $approved_plan hold the plan being made and the plan being applied. $undoes_deletions is set if the description's
+    format lets plans remove deleted objects. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_object_names={{ awk("shared/object_names") }}

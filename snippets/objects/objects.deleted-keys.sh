@@ -3,9 +3,8 @@
 #
 # $thing is the current object, and each WORD one of its described options, KEY=VALUE. A recorded option that is no
 # longer described is unset if $undoes_deletions is set (format 3), unless someone has given it another value since.
-{!# "Format 3" is the format of the description. resettable_options maps the start of an object's name to its
-    options. "read_described_lines KEYWORD" prints those lines of the record, without the keyword. value_of sets
-    $value. $makes is set if this run manages the cluster's objects. #!}
+{!# "Format 3" is the format of the description. resettable_options maps the start of an object's name to its options.
+    "read_described_lines KEYWORD" prints those lines of the record, without the keyword. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_key_checksums={{ awk("objects/key_checksums") }}

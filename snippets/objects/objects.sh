@@ -1,10 +1,8 @@
 # ---------------------------------------------------------------------------
 # Cluster objects: storages, users, options and jobs. Their options are compared by value with the files in /etc/pve.
 # CHAPTER objects {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". in_its_cluster fails if this run cannot
-    judge cluster objects, as before a join; with '' it reports nothing. thing_is compares the object with its
-    options, and "same" reports a match. change_thing lists a change in check, runs its command in apply, and fails
-    verify. report_outcome takes a test, so "true" reports success and "false" a failure. #!}
+{!# thing_is compares the object with its options, and "same" reports a match. report_outcome takes a test, so "true"
+    reports success and "false" a failure. #!}
 
 # The functions work on one object at a time:
 #   $thing           its name, such as storage/backup

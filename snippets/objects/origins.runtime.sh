@@ -2,9 +2,8 @@
 #
 # $dropped_verdicts and $firewall_origins have "takeover STEP NAME" for an existing object that is applied for the first
 # time, and "found NAME" for a deleted one that began that way. $undoes_deletions is set if plans remove such objects.
-{!# "comes_to STEP" returns whether the run includes the step, and stays_older whether a newer script remains in
-    force. In $planned_changes, a removal starts with "change STEP removal NAME". A line "except PATTERN" in
-    $described_objects leaves objects to another tool. #!}
+{!# stays_older returns whether a newer script remains in force. In $planned_changes, a removal starts with "change STEP
+    removal NAME". A line "except PATTERN" in $described_objects leaves objects to another tool. #!}
 
 # shellcheck disable=SC2016 # awk text
 awk_removal_summary={{ awk("objects/removal_summary") }}

@@ -1,8 +1,8 @@
 # --- The functions that write the temporary lists. They write only to the directory $apt_dir. It is in /dev/shm,
 # because the lists can be larger than /run
 {!# The temporary lists are APT package lists that let a run test repositories and simulate an installation without
-    touching the node's own lists. $undo names the function that runs if the script stops. $actual is shown in a
-    failure report. $medium_dir is the offline package medium of --medium. Descriptor 8 is the run's log. #!}
+    touching the node's own lists. $actual is shown in a failure report. $medium_dir is the offline package medium of
+    --medium. #!}
 
 # open_apt_lists: creates a copy of APT's configuration as it is after this run, with empty lists.
 open_apt_lists() {

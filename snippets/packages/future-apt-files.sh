@@ -2,8 +2,7 @@
 # The contents that files in /etc/apt have after this run. They are the input of APT's simulation. So unlike
 # $provided_contents, they are also known while the requirements are tested, and while apply makes changes.
 # CHAPTER future-apt-files {{ digest }}
-{!# $state_dir/first/PATH is the original of a file that we have replaced. is_ours is true unless someone has edited
-    the file since, and --overwrite sets $overwrite. comes_to returns whether --only and --from select a step. #!}
+{!# $state_dir/first/PATH is the original of a file that we have replaced. #!}
 
 # remember_apt_file PATH COMMAND...: makes APT's simulation see the command's output at PATH. $future_apt_files has
 # a line "PATH|BASE64" for each call.

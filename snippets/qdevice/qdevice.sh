@@ -2,9 +2,8 @@
 # The QDevice: an external host that adds a vote. pvecm sets it up on all nodes at once.
 # $device is its described address, and $corosync_qdevice the present one. The node $device_maker runs the setup.
 # CHAPTER qdevice {{ digest }}
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". "conditionally" only adds a change to a plan, as one that may become necessary. "point ok" reports
-    a result that is no failure. $new_membership is set if check has reported that this node will become a member. #!}
+{!# "point ok" reports a result that is no failure. $new_membership is set if check has reported that this node will
+    become a member. #!}
 
 # want_device NODE ADDRESS [--force]: ensures that the cluster uses the QDevice at this address. The script of NODE, the
 # last to join, sets it up.

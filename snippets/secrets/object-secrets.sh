@@ -2,11 +2,8 @@
 # Secrets that are an option of their object, such as the token or password of a server.
 # $secret is the object that the "secret" command names. objects/objects.sh explains the variables $thing....
 # CHAPTER object-secrets {{ digest }}
-{!# "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. $phase is "need" while the requirements are tested, and then "want". "value_of OBJECT KEY" reads
-    an option into $value; the key "type" tests whether the object exists.
-    thing_is compares the object, and make_thing runs its command through the function $thing_by. With $thing_always
-    set to "all", the command gets every described option, and $thing_more has further arguments. #!}
+{!# thing_is compares the object, and make_thing runs its command through the function $thing_by. With $thing_always set
+    to "all", the command gets every described option, and $thing_more has further arguments. #!}
 
 # want_secret_thing OPTION[?] OBJECT CREATE CHANGE WORD...: ensures that an object exists whose OPTION is a secret.
 # Without "?" the secret is required, and the object is created or changed only once it has one. See want_thing.

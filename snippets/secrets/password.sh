@@ -1,7 +1,7 @@
 # ---------------------------------------------------------------------------
 # Passwords are requested once. They stay in this shell's memory and in pipes, never in a command line or a file.
 # CHAPTER password {{ digest }}
-{!# $undo names the function that runs if the script is interrupted. Here it turns the echo on again. #!}
+{!# Here, $undo turns the echo on again. #!}
 
 # with_password COMMAND...: runs the command with the password on its standard input.
 with_password() {

@@ -1,7 +1,6 @@
 # --- State-changing functions of the "secret" command. $secret is its object, such as token/anna@pve!ci, $password the
 # value that was entered, and $token_file the value of --token-file.
-{!# "run NAME COMMAND..." logs and runs a command, and sets $run_status. with_password pipes $password into a
-    command, and in_utf8 runs a program in a UTF-8 locale. #!}
+{!# with_password pipes $password into a command, and in_utf8 runs a program in a UTF-8 locale. #!}
 
 # give_secret COMMAND...: runs the command with $password as its input. Fails unless Proxmox VE then has a secret for
 # $secret.

@@ -3,13 +3,8 @@
 # VE on standard input, because all users of a node can read command lines.
 # $secret is that object, such as user/anna@pve. It is empty in all other runs, which only report missing secrets.
 # CHAPTER secrets {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". in_its_cluster fails if this run cannot judge cluster objects, as before a join. "value_of OBJECT
-    KEY" reads an option into $value; the key "type" tests whether the object exists. "want_thing OBJECT CREATE
-    CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its options differ.
-    is_made_here returns whether this node handles the object $thing. request_secret reports a manual task; its last
-    argument is a test, so "false" always reports. $described_objects and $last_objects list the objects of this
-    script and of the last applied one. #!}
+{!# request_secret reports a manual task; its last argument is a test, so "false" always reports. $described_objects and
+    $last_objects list the objects of this script and of the last applied one. #!}
 
 # wait_for_secret OBJECT [ADVICE]: reports a missing secret, and the command that sets it.
 wait_for_secret() {

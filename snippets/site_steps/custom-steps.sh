@@ -1,9 +1,8 @@
 # ---------------------------------------------------------------------------
 # Functions that only custom steps call. pvegen's own steps use the general functions behind them.
 # CHAPTER custom-steps {{ digest }}
-{!# "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. FIXED options cannot change later, and $other_do is the advice if one differs. "provide
-    site-change" lets the requirements of later steps assume that the object may exist by then. #!}
+{!# FIXED options cannot change later, and $other_do is the advice if one differs. "provide site-change" lets the
+    requirements of later steps assume that the object may exist by then. #!}
 
 # want_realm TYPE NAME FIXED... -- KEY=VALUE...: ensures that the authentication realm exists with these options. See
 # want_thing.

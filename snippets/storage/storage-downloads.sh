@@ -2,12 +2,8 @@
 # ISO images, container templates and disk images on a storage. Only apply reads such a file. It records the checksum
 # with the file's stamp, which is its size and modification time, as a line "VOLUME STAMP SHA-256".
 # CHAPTER storage-downloads {{ digest }}
-{!# $call is the command: check, apply or verify. In each, $phase is "need" while the requirements are tested, and
-    then "want". $makes is set if this run manages the cluster's objects. is_made_here reports the volume $thing as
-    skipped if another node handles it. "differs" lists a change in check, and calls complete_download in apply.
-    "conditionally" only adds a possible change to a plan. leave_to_people with the test "false" always reports a
-    manual task, with the finding $actual. locate_storage prints "DIRECTORY MOUNT-POINT CONTENT-DIRS".
-    $silent_storages have timed out, and are not asked again. #!}
+{!# locate_storage prints "DIRECTORY MOUNT-POINT CONTENT-DIRS". $silent_storages have timed out, and are not asked
+    again. #!}
 
 # want_download STORAGE CONTENT NAME URL SHA-256: ensures that the storage has this file. It never replaces one.
 want_download() {

@@ -3,9 +3,8 @@
 # $storages_now has the output of "pvesm status". Old versions print 1 and 0 for active and inactive. read_storages
 # prints "ID TYPE SHARED ENABLED NODES". $checked_storages have already been reported as active or inactive.
 # CHAPTER storage-health {{ digest }}
-{!# A line of that output starts like "local dir active". leave_to_people reports a manual task with the finding
-    $actual, unless the test at its end succeeds. $described lists the step's objects, as storage/ID. $awk_sections
-    sets SectionId, Key and Value for each option of storage.cfg. #!}
+{!# A line of that output starts like "local dir active". $described lists the step's objects, as storage/ID.
+    $awk_sections sets SectionId, Key and Value for each option of storage.cfg. #!}
 
 # expect_usable_storage ID [is-written]: reports the storage if it is inactive here, or if it is read-only although it
 # is meant to be written to. Call storages_are_active first.

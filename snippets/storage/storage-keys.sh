@@ -2,10 +2,8 @@
 # The encryption keys of Proxmox Backup Server storages. A key is never replaced, because older backups need it.
 # In the command "secret", $secret is the name that it was given.
 # CHAPTER storage-keys {{ digest }}
-{!# $phase is "need" while the requirements are tested, and then "want". $makes is set if this run manages the
-    cluster's objects. is_made_here reports $thing as skipped if another node handles it. request_secret with the
-    test "false" always reports a manual task. If read_secret_file fails, $wrong has the reason and $wrong_do the
-    advice. value_of reads an option into $value. #!}
+{!# request_secret with the test "false" always reports a manual task. If read_secret_file fails, $wrong has the reason
+    and $wrong_do the advice. #!}
 
 # want_storage_key ID: ensures that the storage has an encryption key. Only "secret storage-key/ID" sets one. The key of
 # a storage that does not exist yet waits in a file, so that the storage never exists without it.

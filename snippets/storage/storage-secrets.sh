@@ -3,10 +3,8 @@
 # $secret is "storage/ID" in the command "secret". ask_secret reads $password, and hand_over passes it to a command. The
 # command that creates a storage gets the further options $thing_more, and runs through the function $thing_by.
 # CHAPTER storage-secrets {{ digest }}
-{!# FIXED and WORD are options, KEY=VALUE; the FIXED ones cannot change later. $phase is "need" while the
-    requirements are tested, and then "want". "value_of OBJECT KEY" reads an option into $value; the key "type"
-    tests whether the object exists. wait_for_secret reports a manual task, and plan_after_secret adds to a plan the
-    changes that will follow it. #!}
+{!# FIXED and WORD are options, KEY=VALUE; the FIXED ones cannot change later. wait_for_secret reports a manual task,
+    and plan_after_secret adds to a plan the changes that will follow it. #!}
 
 # want_secret_storage TYPE ID FIXED... -- WORD...: like want_storage, for a storage that needs a password or key. The
 # "secret" command creates it.

@@ -1,11 +1,8 @@
 # ---------------------------------------------------------------------------
 # Storages. They are defined once for the cluster, and each node activates them itself.
 # CHAPTER storages {{ digest }}
-{!# "want_thing OBJECT CREATE CHANGE OPTION..." runs the command CREATE if the object is missing, and CHANGE if its
-    options differ. FIXED options cannot change later. "value_of OBJECT KEY" reads an option into $value; the key
-    "type" tests whether the object exists. $call is the command: check, apply or verify. In each, $phase is "need"
-    while the requirements are tested, and then "want". $maker is the node that creates the storages; another node
-    sees them only after its join. #!}
+{!# FIXED options cannot change later. $maker is the node that creates the storages; another node sees them only after
+    its join. #!}
 
 # want_storage TYPE ID FIXED... -- KEY=VALUE...: ensures that the storage exists with these options. See want_thing.
 want_storage() {

@@ -4,7 +4,7 @@
 # ActiveState and UnitFileState. Verbs are systemctl commands, such as "enable start".
 # CHAPTER units {{ digest }}
 {!# $unit_state is "busy" while systemd starts or stops the unit. A unit's entry is its undo record, with the state
-    before our first change, such as "enabled active". "conditionally" only lists a change in the plan as possible. #!}
+    before our first change, such as "enabled active". #!}
 
 # want_service UNIT running|stopped|masked [FILE]: ensures that the unit has this state. FILE is its unit file, if the
 # step "files" writes it.

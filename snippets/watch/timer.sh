@@ -2,9 +2,8 @@
 # The systemd timer of a step. It runs a command of the last applied script, and removes itself if that script no longer
 # has the step. The step, its chapter, its units pvegen-NAME.* and its folder in the store have the same NAME.
 # CHAPTER timer {{ digest }}
-{!# The store is $state_dir. In it, NAME/look is the script that the timer runs, NAME/end removes the timer, and
-    newest.sh is the last applied script. $call is the command, such as check, apply or verify. $phase is "need"
-    while the requirements are tested, and then "want". #!}
+{!# In the store, NAME/look is the script that the timer runs, NAME/end removes the timer, and newest.sh is the last
+    applied script. #!}
 
 # need_script_file NAME: requires that the first apply can copy this script for the timer. need_newest tests later ones.
 need_script_file() {

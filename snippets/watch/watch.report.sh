@@ -2,8 +2,7 @@
 # $watch_found has the findings of this check, and $watch_had those of the last. A finding's STATE is new, told
 # (reported), left (to another node) or accepted. "gone" marks a resolved one in a report.
 {!# A finding is a failure of verify, with the tab-separated fields SINCE STATE STEP TEXT DIFF FOUND HELP KIND ID.
-    $awk_finding_fields defines these column names. $again is the script's name in advice. Descriptor 7 holds the
-    lock of the checks. #!}
+    $awk_finding_fields defines these column names. Descriptor 7 holds the lock of the checks. #!}
 
 # report_findings LAST-CHECK-TIME: prints the findings. Root gets one mail about new ones, and one when all are gone.
 report_findings() {

@@ -4,8 +4,6 @@
 # $watching is set in that run of verify.
 # CHAPTER watch {{ digest }}
 
-{!# $phase is "need" while only the requirements are tested. After that, "same" reports a match, and "differs" a
-    difference, which apply corrects with begin_watch. #!}
 # want_watch SCHEDULE: ensures that a systemd timer runs verify from the last applied script.
 want_watch() {
     if [ "$phase" = need ]; then

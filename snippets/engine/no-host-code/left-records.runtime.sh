@@ -2,9 +2,8 @@
 #
 # The lists in $state_dir: "paths" has lines "STEP SERVICE SHA-256 PATH", "entries" has "STEP KEY DATA", and "units" has
 # "UNIT ENABLED ACTIVE STEP VERB". $record_owners lists the steps that have paths, entries or pending reloads.
-{!# A host table configures the node itself, such as its files or accounts. The guard tests that such a step has
-    broken nothing, and keeps journal/ while the step runs. $phase is "want" once the requirements are tested. $only
-    is the value of --only, and $bad counts the failures. note_access marks the next result as access that remains. #!}
+{!# A host table configures the node itself, such as its files or accounts. The guard tests that such a step has broken
+    nothing, and keeps journal/ while the step runs. note_access marks the next result as access that remains. #!}
 
 # report_left_records: reports what the current step has recorded. Packages stay installed in any case.
 report_left_records() {

@@ -35,8 +35,8 @@ short_digest() {
 }
 
 {!# $awk_tap sets TapKind for each line of the output: "note" for a comment, "point" for a result, "summary" for a
-    step's last line, and "bail" for an early end. TapId is the ID of a failure, "KEY|VALUES". The receipt gets
-    lines such as "point ok - /etc/hosts" and "step names ok". $other_nodes has words NAME=ADDRESS. #!}
+    step's last line, and "bail" for an early end. TapId is the ID of a failure, "KEY|VALUES". The receipt gets lines
+    such as "point ok - /etc/hosts" and "step names ok". #!}
 # receipt_lines STATUS: prints the receipt without its final digest line.
 receipt_lines() {
     printf '%s\n' 'pvegen-receipt 1' "cluster $cluster" "node $node" "call $call" \

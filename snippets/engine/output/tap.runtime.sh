@@ -8,9 +8,8 @@
           not ok 1 - /etc/hosts # TODO change
           1..1
       not ok 2 - names: TITLE # TODO ...
-    $call is the command. $changes counts the changes, and $changes_left the manual tasks. $stage is set while the
-    files of a network change are collected. PVEGEN_RUN is set if the workstation runs the script and reads this
-    output. #!}
+    $stage is set while the files of a network change are collected. PVEGEN_RUN is set if the workstation runs the
+    script and reads this output. #!}
 
 # out TEXT [lines]: outputs TEXT as one line, or with its line breaks. The terminal, the log and the receipt get nothing
 # but this output, so secrets are hidden here. A closed standard output is not an error.

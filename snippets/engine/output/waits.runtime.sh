@@ -1,7 +1,6 @@
 # --- Waiting. A wait of more than two seconds is announced
-{!# $call is the command, and $phase is "want" once the requirements are tested. read_fault sets $fault_id and
-    $fault_text from the optional --fault arguments. forget_answers drops cached state, so that a retry reads it
-    again. Descriptor 9 holds the run's lock, which a background job must not keep. #!}
+{!# read_fault sets $fault_id and $fault_text from the optional --fault arguments. forget_answers drops cached state, so
+    that a retry reads it again. Descriptor 9 holds the run's lock, which a background job must not keep. #!}
 
 # expect [--fault ID TEXT] CONDITION SECONDS ADVICE COMMAND...: tests the running system with the command. apply retries
 # it for that many seconds. The command may set $actual to what it found.

@@ -1,8 +1,8 @@
 # --- Salted checksums bind a plan to what it must not show: the machine's identity and hidden values
 #
 # A change is a line "change STEP KIND OBJECT" with its details. In awk's input, a line "pending" separates two texts.
-{!# For example, a plan shows "-password=(hidden)" and adds "before value CHECKSUM", so that apply notices if the
-    hidden value has changed. remember_answer marks a cached value as current, and has_answer tests that mark. #!}
+{!# For example, a plan shows "-password=(hidden)" and adds "before value CHECKSUM", so that apply notices if the hidden
+    value has changed. #!}
 
 # has_machine_id: returns whether the machine has an ID (machine-id(5)), without which a checksum would have no salt.
 has_machine_id() {

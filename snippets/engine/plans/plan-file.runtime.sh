@@ -13,9 +13,8 @@
       -comment=Old
       +comment=New
       code CHECKSUM
-    $digest identifies this script, and $again is its path as advice shows it. $planned_changes has the changes that
-    the check has recorded, and $bad counts the failures so far. $repeated_options are the command-line options that
-    a later apply must repeat. $overwrite, $take_back and $new_cluster are set by the options of those names. #!}
+    $planned_changes has the changes that the check has recorded. $repeated_options are the command-line options that a
+    later apply must repeat. $new_cluster is set by --new-cluster. #!}
 
 {!# The warnings, notes and manual tasks of the heading come from $tap, the check's output so far. $awk_tap parses
     each line: TapKind is "note" for a comment and "summary" for a step's last line, and TapStep is the step. A

@@ -2,9 +2,8 @@
 # $network_interfaces are the described interfaces, and $network_lacks the "ip" commands that the running network lacks.
 # $files_text is the result of the merge: "NAME/FILE:TEXT" for each line of the new files, "NAME/FILE unchanged" after
 # a file that stays, and "complete" at the end. A NIC's "heir" is the interface that takes over its addresses.
-{!# $phase is "need" while the requirements are tested, and then "want". path_differs reports or makes a change to a
-    path. on_change names the service that the following files belong to; '' means none. want_content takes a text
-    with a final "x", which protects trailing newlines and shows that the text is complete. #!}
+{!# on_change names the service that the following files belong to; '' means none. want_content takes a text with a
+    final "x", which protects trailing newlines and shows that the text is complete. #!}
 
 # The files of an interface that the script edits. "options" is written last: without it, etcnet skips the interface.
 etcnet_files='brctl iplink ipneigh sysctl.conf ipv4address ipv6address ipv4rule ipv6rule ipv4route ipv6route'

@@ -2,8 +2,7 @@
 # "new_network whole" prints the file with the description merged in, or "unclear: LINE" for each line that it cannot
 # edit safely. A STATE is a list of "ip" commands; $network_lacks has the described ones that are not in effect.
 # $switch/old and $switch/new hold the files before and after a change. $is_classic is set without ifupdown2.
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". $network_bridges lists the described bridges. #!}
+{!# $network_bridges lists the described bridges. #!}
 
 # need_no_pending_interfaces: requires that the web interface has no pending network changes.
 need_no_pending_interfaces() {

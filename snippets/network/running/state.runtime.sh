@@ -95,8 +95,6 @@ print_shadowed_routes() {
         }'
 }
 
-{!# $call is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and
-    then "want". #!}
 # expect_gateway ADDRESS [INTERFACE]: tests that the gateway responds. If the node already uses it and it is silent
 # before any change, it is added to $silent_gateways, and only verify fails. It may be a guest that needs this network.
 expect_gateway() {

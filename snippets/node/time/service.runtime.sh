@@ -5,7 +5,7 @@ need_time_zone() {
 
 {!# look_at_unit sets $unit_load, $unit_active and $unit_file to systemd's LoadState, ActiveState and UnitFileState.
     on_change names the unit that reads the following files, and "settle" runs its command if one of them has
-    changed. $phase is "need" while only the requirements are tested. #!}
+    changed. #!}
 # want_time_service MASKED UNIT... <<END: ensures that exactly one of these time services runs. All others are stopped,
 # and those in MASKED are also masked, because an old pve-cluster would start them again. Each input line "UNIT FILE
 # TEXT" is a line for that unit's configuration.

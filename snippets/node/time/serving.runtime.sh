@@ -1,8 +1,7 @@
-{!# The chrony directives with which a node serves the time to the other nodes. An input line looks like "serve
-    allow 10.0.0.2". A "site's" directive is one that the administrator has written outside our marked blocks. $call
-    is the command, such as check, apply or verify. $phase is "need" while the requirements are tested, and then
-    "want". want_content takes a text with a final "x", which protects trailing newlines and shows that the text is
-    complete. Its arguments '' and "edited" give no mode, and mark a file that also has lines of others. #!}
+{!# The chrony directives with which a node serves the time to the other nodes. An input line looks like "serve allow
+    10.0.0.2". A "site's" directive is one that the administrator has written outside our marked blocks. want_content
+    takes a text with a final "x", which protects trailing newlines and shows that the text is complete. Its arguments
+    '' and "edited" give no mode, and mark a file that also has lines of others. #!}
 # want_time_serving UNIT FILE LINES: ensures that chrony has exactly the directives of the lines "serve DIRECTIVE".
 want_time_serving() {
     serving_unit=$1 serving_file=$2 serving_lines=$(printf '%s\n' "$3" | sed -n 's/^serve //p')
