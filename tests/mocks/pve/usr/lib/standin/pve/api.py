@@ -13,6 +13,7 @@ import http.server
 import json
 import secrets
 import signal
+import socket
 import ssl
 import sys
 import threading
@@ -187,6 +188,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
             raise HttpError(500, str(failure).strip()) from failure
 
 
+class _Server(http.server.ThreadingHTTPServer):
+    """Without an address, it listens on IPv4 and IPv6 (PVE/Daemon.pm: create_reusable_socket)."""
+
+    def __init__(self, address: str, handler: type[http.server.BaseHTTPRequestHandler]) -> None:
+        if ":" in address or (not address and socket.has_dualstack_ipv6()):
+            self.address_family = socket.AF_INET6
+        super().__init__((address, PORT), handler)
+
+
 def start() -> int:
     """Starts pveproxy in the background. Since 6.0-8 its ExecStartPre is `pvecm updatecerts --silent`.
 
@@ -226,12 +236,13 @@ def start() -> int:
                 ready = None
             time.sleep(0.2)
         config = proxyconfig.read()
-        server = http.server.ThreadingHTTPServer((config.get("LISTEN_IP", ""), PORT), Handler)
+        server = _Server(config.get("LISTEN_IP", ""), Handler)
 
         def accept() -> tuple[ssl.SSLSocket, Any]:
             """Leaves the handshake to the connection's thread, so that a silent client blocks no other."""
             connection, peer = server.socket.accept()
-            if not proxyconfig.is_admitted(config, peer[0]):  # PVE/APIServer/AnyEvent.pm: accept_connections
+            client = peer[0].removeprefix("::ffff:")
+            if not proxyconfig.is_admitted(config, client):  # PVE/APIServer/AnyEvent.pm: accept_connections
                 connection.close()
                 raise ConnectionAbortedError
             return context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False), peer

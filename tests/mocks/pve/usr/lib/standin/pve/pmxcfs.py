@@ -95,12 +95,16 @@ class Pmxcfs:
 
     # The cluster ------------------------------------------------------------------------------------------------
 
-    def _conf(self) -> Conf | None:
+    def _read_conf(self) -> bytes | None:
         item = self.database.items.get("corosync.conf")
-        return parse((item.data or b"").decode()) if item else None
+        return (item.data or b"") if item else None
+
+    def _conf(self) -> Conf | None:
+        data = self._read_conf()
+        return None if data is None else parse(data.decode())
 
     def _copy_conf(self, *, wake: bool) -> None:
-        """Copies corosync.conf to the host if it is newer.
+        """Copies corosync.conf to the host if it differs and is not older (dcdb.c: dcdb_sync_corosync_conf).
 
         Corosync is notified only if an old local file existed (facts: "calls corosync-cfgtool -R ONLY IF an old local
         file existed (`notify_corosync && old_version`)").
@@ -109,13 +113,15 @@ class Pmxcfs:
         if conf is None:
             return
         old = parse(HOST_CONF.read_text()).version if HOST_CONF.exists() else 0
-        if old >= conf.version and HOST_CONF.exists():
-            if old > conf.version:
-                complain("local corosync.conf is newer")
+        data = self._read_conf() or b""
+        if HOST_CONF.exists() and HOST_CONF.read_bytes() == data:
+            return
+        if old > conf.version:
+            complain("local corosync.conf is newer")
             return
         HOST_CONF.parent.mkdir(exist_ok=True)
         new = HOST_CONF.with_suffix(".conf.new")
-        new.write_bytes(self.database.items["corosync.conf"].data or b"")
+        new.write_bytes(data)
         new.rename(HOST_CONF)
         if wake and old:
             corosyncd.reload()
@@ -265,12 +271,15 @@ class Pmxcfs:
     def _adopt_newer_files(self, message: dict[str, Any]) -> None:
         if message["version"] <= self.database.version:
             return
+        old_conf = self._read_conf()
         self.database.version = message["version"]
         self.database.items.clear()
         for path, (data, mtime) in message["items"].items():
             self.database.items[path] = Item(None if data is None else base64.b64decode(data), mtime)
         self.database.save()
-        self._copy_conf(wake=True)
+        # Every change arrives as a full copy here. The real one copies after a synchronization or a write to that file.
+        if not self.synced or self._read_conf() != old_conf:
+            self._copy_conf(wake=True)
 
     # Main loop --------------------------------------------------------------------------------------------------
 
@@ -322,6 +331,13 @@ def _read_all(wire: socket.socket) -> bytes:
     return data
 
 
+def _listen() -> socket.socket:
+    """Listens on IPv4 and IPv6, because corosync links and the nodes' names can have either."""
+    if socket.has_dualstack_ipv6():
+        return socket.create_server(("", PORT), family=socket.AF_INET6, dualstack_ipv6=True)
+    return socket.create_server(("", PORT))
+
+
 def start(*, local: bool) -> int:
     """Mounts /etc/pve and serves it in the background. Returns the exit status."""
     if alive("pmxcfs"):
@@ -336,7 +352,7 @@ def start(*, local: bool) -> int:
     HUNG.unlink(missing_ok=True)
     Path(MOUNTPOINT).mkdir(exist_ok=True)
     filesystem = Pmxcfs(local=local)
-    listener = socket.create_server(("", PORT), reuse_port=False)
+    listener = _listen()
 
     def stop() -> None:
         fuse.unmount(MOUNTPOINT)
