@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='7f6e3624e4987aa9bd265b369f41b76c1b14e286ba59c98bd13fdfa37687b99b'
+digest='9222797adb344e556ac034d07488d50ac427d9dea23fc0b6cdbdeb6b867013a5'
 # Sets up node pve1 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node creates the cluster: apply its script before all others.
@@ -3656,7 +3656,7 @@ is_shared_by_api() {
 # all scripts that one pvegen version builds for the same network manager, without the undo and guard code of
 # host tables. To verify the SHA-256 in the RUNTIME line:
 #   sed '1,/^# RUNTIME /d' SCRIPT | sha256sum
-# RUNTIME 0.14.0 etcnet c9feecc22349f23716510e0ebeac80d41a116598da272692f3a9aa756de3ea85
+# RUNTIME 0.14.0 etcnet 8b35385d524e3da94d8b9626439372df4a4f1b12453a0c487a0fff9be97cad67
 # Default timeouts, in seconds. The node's own part may override them.
 : "${limit_unit:=60}" "${limit_network:=60}" "${limit_quorum:=120}" "${limit_join:=600}"
 : "${limit_api:=90}" "${limit_ssh:=10}" "${limit_clock:=30}" "${limit_password:=300}"
@@ -9226,8 +9226,8 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
-# address must match.
+# need_own_cluster [ADDRESS [IPV6-ADDRESS...]]: requires that this node is in no other cluster. In the described one, it
+# must have its name, and one of these addresses.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -9240,7 +9240,9 @@ need_own_cluster() {
         # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need_member_address "$known_as" "${1:-$known_as}"
+        described_as=${1:-$known_as}
+        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        need_member_address "$known_as" "$described_as"
     fi
 }
 
@@ -9262,7 +9264,7 @@ refuse_other_members() {
 # need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
 need_member_address() {
     need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
-        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address, or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
+        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address (IPv4: in address or hosts_address; IPv6: in address6 or addresses), or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
         test "$1" = "$2"
 }
 
@@ -11292,6 +11294,10 @@ need_unused_address() {
 
     # The cluster relies on the member's address, unless change.sh has prepared it and set PVEGEN_NEW_ADDRESS.
     announced_address=$(get_member_address "$node")
+    # A member that is known by an IPv6 address can still have its first corosync link on the described one.
+    case $announced_address in
+        *:*) if is_member && is_first_link_address "$old_ip"; then announced_address=$old_ip; fi ;;
+    esac
     if [ "$old_ip" = "${announced_address:-$own_now}" ] && [ "$new_ip" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
         if [ "$old_ip" != "$new_ip" ] && [ -n "$other_nodes" ]; then
             need_member_address "$old_ip" "$new_ip"
@@ -11311,6 +11317,11 @@ need_unused_address() {
     if [ -z "$broken" ]; then note_possible_users "$old_ip" "$new_ip"; fi
     keeper=$(ip -o address show to "$old_ip" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
     if [ -n "$keeper" ]; then note "also: ""$old_ip stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+}
+
+# is_first_link_address ADDRESS: returns whether corosync.conf has this address for link 0 of this node.
+is_first_link_address() {
+    printf '%s' "$corosync_links" | grep -q -x -F -e "$node 0 $1"
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text
@@ -13461,6 +13472,7 @@ want_hosts() {
 need_hosts_file() {
     merge_host_lines
     need_hosts_kept
+    need_ipv6_name_kept
     note_removed_ipv6_entries
     want_content /etc/hosts "$hosts_text" '' edited
 }
@@ -13479,6 +13491,23 @@ END
 merge_host_lines() {
     foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
     hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+}
+
+# need_ipv6_name_kept: requires that a member with an IPv6 address in the cluster keeps it. The first IPv4 entry for its
+# name would hide the answer of DNS, or could be preferred, and pmxcfs would take it at its next start.
+need_ipv6_name_kept() {
+    ipv6_member_address=$(get_member_address "$node")
+    case $ipv6_member_address in
+        *:*) is_word "$node=$ipv6_member_address" "${further_addresses:-}" || return 0 ;;
+        *) return 0 ;;
+    esac
+    if is_in_hosts; then return 0; fi
+    need_failed --fault "names.ipv6_member|name=$node|address=$ipv6_member_address" "$node has the address $ipv6_member_address in the cluster, and an IPv4 entry in /etc/hosts could change that at the next start of pve-cluster" 'Set names = "dns" in [cluster]. The scripts then add no nodes to /etc/hosts.'
+}
+
+# is_in_hosts: returns whether /etc/hosts has an IPv4 entry for this node.
+is_in_hosts() {
+    grep -q -s -i -E -e "^[0-9.]+[[:blank:]]([^#]*[[:blank:]])?$node([[:space:]]|\$)" /etc/hosts
 }
 
 # note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
@@ -13664,16 +13693,26 @@ expect_names() {
 # described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" 2>/dev/null | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+    if name_match=$(select_described_address "$1" "$2" "$actual") && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done
-        actual=$2
+        actual=$name_match
+    elif [ "$actual" != "${2:-$actual}" ]; then
+        return 1
     fi
-    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The entry for the address may start with a former name of the node.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
     [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
+}
+
+# select_described_address NAME ADDRESS ANSWERS: prints ADDRESS if it is among the resolver's answers. If none is
+# an IPv4 address, the first one counts instead, provided that it is described. Otherwise, it fails.
+select_described_address() {
+    if printf '%s\n' "$3" 2>/dev/null | grep -x -F -e "${2:--}"; then return 0; fi
+    case $3 in *.*) return 1 ;; esac
+    first_answer=${3%%"$line_break"*}
+    is_word "$1=$first_answer" "${further_addresses:-}" && printf '%s\n' "$first_answer"
 }
 
 # is_name_of_node FOUND NAME FQDN: returns whether FOUND is the name or starts with the FQDN. Like the resolver, it

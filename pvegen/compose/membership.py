@@ -124,6 +124,7 @@ def _plan_common_membership_values(view: View, target: Target, node: NodeView) -
         "boot": target.services["boot"],
         "corosync": target.pve["corosync"],
         "own_address": node.host_address,
+        "ipv6_addresses": node.ipv6_addresses,
         "links": " ".join(f"{link.number}={link.address}" for link in node.links),
         "many_links_from": _get_min_version_for_links(target, node),
     }

@@ -126,7 +126,9 @@ def plan_host_names(view: View, target: Target, node: NodeView) -> Step:
         # By the tab, the shell function new_hosts and `pvegen import` distinguish these lines from those of nodes.
         "extra": "".join(line.replace(" ", "\t", 1) + "\n" for line in view.description.network.extra_hosts),
         "further": " ".join(
-            f"{member.name}={address}" for member in with_address for address in member.sibling_addresses
+            f"{member.name}={address}"
+            for member in with_address
+            for address in (*member.sibling_addresses, *member.ipv6_addresses)
         ),
         "own_line": lines.get(node.name, ""),
         "other_lines": "".join(line for name, line in lines.items() if name != node.name),

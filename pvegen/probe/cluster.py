@@ -21,11 +21,13 @@ from typing import Any
 
 from pvegen.messages.errors import UserError
 from pvegen.probe import corosync, import_message
-from pvegen.probe.corosync import CorosyncConfig, Member
+from pvegen.probe.corosync import CorosyncConfig
+from pvegen.probe.corosync_links import import_corosync_links
 from pvegen.probe.existing_network import add_cluster_addresses, import_node_without_network
 from pvegen.probe.facts import Facts, Notes
 from pvegen.probe.invalid_settings import drop_invalid_settings
-from pvegen.probe.node import ImportedNode, get_host_address, import_node
+from pvegen.probe.members import get_ipv6_member_address
+from pvegen.probe.node import ImportedNode, get_host_address, import_node, list_imported_addresses
 from pvegen.probe.persistence import filter_persistent_network_state
 from pvegen.probe.records import import_recorded_tables
 from pvegen.probe.tables import import_tables, make_import_context
@@ -50,9 +52,9 @@ def import_cluster(
     """Build a description from the data collected on a running cluster. Return its TOML data and its comments.
 
     `all_facts` must cover every node of exactly one cluster; otherwise UserError is raised. A node gets no `nic`
-    setting if `with_network` is false, if its main interface cannot be described, or if the cluster uses an address on
-    its loopback interface. `with_all_users` also describes the users of unsynced LDAP and Active Directory realms that
-    nothing refers to.
+    setting if `with_network` is false, if its main interface cannot be described, or if the cluster uses an address
+    that scripts could not configure. `with_all_users` also describes the users of unsynced LDAP and Active Directory
+    realms that nothing refers to.
     """
     describe = partial(_import_cluster, all_facts, targets, with_all_users=with_all_users)
     if not with_network:
@@ -67,6 +69,7 @@ def import_cluster(
             describe, data, notes = describe_routed, routed_data, routed_notes
 
     without_nic = {table["name"] for table in data["node"] if not _has_nic(table, data)}
+    without_nic |= _find_nodes_without_member_address(all_facts, data)
     on_loopback = {facts.node: set(facts.list_loopback_addresses()) for facts in all_facts}
     if any(on_loopback.values()):
         # Without `nic`, `addresses` has exactly those that the cluster uses. With it, they would move to the bridge.
@@ -78,6 +81,17 @@ def import_cluster(
     if without_nic:
         return describe(without_nic, is_fallback=True)
     return data, notes
+
+
+def _find_nodes_without_member_address(all_facts: Sequence[Facts], data: dict[str, Any]) -> set[str]:
+    """Return the nodes whose IPv6 address in the cluster is missing from their table, such as a SLAAC address."""
+    described = {table["name"]: list_imported_addresses(table) for table in data["node"]}
+    lacking = set()
+    for facts in all_facts:
+        address = get_ipv6_member_address(facts)
+        if address and str(address.value) not in described[facts.node]:
+            lacking.add(facts.node)
+    return lacking
 
 
 def _has_all_gateways(data: dict[str, Any]) -> bool:
@@ -134,7 +148,7 @@ def _import_cluster(
         data["network"]["extra_hosts"] = extra_hosts
     if all(facts.one.get("trust") == "keys" for facts in ordered):
         data["ssh"] = {"trust": "keys"}
-    links, notes[("link",)] = _import_corosync_links(ordered, configuration, hosts)
+    links, notes[("link",)] = import_corosync_links(ordered, configuration, hosts)
     if links:
         data["link"] = links
     if configuration.device:
@@ -319,52 +333,6 @@ def _detect_os_and_pve_version(facts: Facts, targets: Targets) -> str:
             return name
     release = ", ".join(facts.release.values())
     raise UserError(import_message("no_target", node=facts.node, release=release, pve=facts.one["pve"]))
-
-
-def _import_corosync_links(
-    ordered: Sequence[Facts], configuration: CorosyncConfig, hosts: dict[str, str]
-) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return a [[link]] table for each corosync link that needs one, and comments on links that cannot be described."""
-    tables, notes = [], []
-    default_number = 1  # the number of a [[link]] without `number`
-    for number in sorted({number for member in configuration.members for number in member.links}):
-        addresses = {
-            facts.node: _get_link_address(facts, _get_corosync_member(configuration, facts.node), number, hosts)
-            for facts in ordered
-        }
-        priority = configuration.priorities.get(number)
-        if number == 0 and addresses == hosts and priority is None:
-            continue
-        networks = {_find_network_of_address(facts, addresses[facts.node]) for facts in ordered}
-        if len(networks) > 1 or "" in networks:
-            notes.append(import_message("link_left", number=number, addresses=", ".join(addresses.values())))
-            continue
-
-        table: dict[str, Any] = {"network": networks.pop()}
-        if number != default_number:
-            table["number"] = number
-        default_number = max(default_number, number + 1)
-        if priority is not None:
-            table["priority"] = priority
-        tables.append(table)
-    return tables, notes
-
-
-def _get_corosync_member(configuration: CorosyncConfig, name: str) -> Member:
-    return next(member for member in configuration.members if member.name == name)
-
-
-def _get_link_address(facts: Facts, member: Member, number: int, hosts: dict[str, str]) -> str:
-    """Return a node's address on a corosync link. A host name in corosync.conf is looked up in /etc/hosts."""
-    ring_address = member.links.get(number, "")
-    if number == 0 and ring_address in ("", member.name):
-        return hosts[member.name]
-    return hosts.get(ring_address) or next(iter(facts.look_up_host(ring_address)), ring_address)
-
-
-def _find_network_of_address(facts: Facts, address: str) -> str:
-    """Return the network of one of the node's addresses, or "" if no interface has that address."""
-    return next((str(item.value.network) for item in facts.addresses if str(item.value.ip) == address), "")
 
 
 def _drop_runtime_only_network_state(facts: Facts, address: str, targets: Targets) -> tuple[Facts, list[str]]:

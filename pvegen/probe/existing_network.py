@@ -10,7 +10,9 @@ import ipaddress
 from contextlib import suppress
 from typing import Any
 
+from pvegen.probe.address_location import find_main_address_interface
 from pvegen.probe.facts import Facts
+from pvegen.probe.members import get_ipv6_member_address
 from pvegen.probe.node import ImportedNode, import_resolv_conf
 
 
@@ -28,12 +30,16 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
     node.table["address"] = str(main.value)
 
     on_loopback = facts.list_loopback_addresses()
+    member_address = get_ipv6_member_address(facts)
+    other_options = facts.configured.get(main.link, {}).get("further", "").split()
     if is_fallback and on_loopback:
         node.add_note("kept", link="lo", address=on_loopback[0])
+    elif is_fallback and "ovs_type" in other_options:
+        node.add_note("open_vswitch", link=main.link, address=address)
+    elif is_fallback and member_address and find_main_address_interface(facts, address):
+        node.add_note("member_address_kept", link=member_address.link, address=member_address.value.ip)
     elif is_fallback:
-        other_options = facts.configured.get(main.link, {}).get("further", "").split()
-        is_open_vswitch = "ovs_type" in other_options
-        node.add_note("open_vswitch" if is_open_vswitch else "kept", link=main.link, address=address)
+        node.add_note("kept", link=main.link, address=address)
     if main.dynamic:
         node.add_note("leased", address=address)
     if is_fallback:
@@ -42,7 +48,7 @@ def import_node_without_network(facts: Facts, address: str, *, is_fallback: bool
 
 
 def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, Any]) -> None:
-    """Add a node's IP addresses in the corosync, migration, replication and Ceph networks to its [[node]] table."""
+    """Add a node's addresses in the cluster, and in its link, transfer and Ceph networks, to its [[node]] table."""
     texts = [link["network"] for link in data.get("link", ())]
     texts += [data.get("datacenter", {}).get(key) for key in ("migration_network", "replication_network")]
     texts += [data.get("ceph", {}).get(key) for key in ("network", "cluster_network")]
@@ -59,5 +65,8 @@ def add_cluster_addresses(facts: Facts, table: dict[str, Any], data: dict[str, A
         first = next((address for address in candidates if address.ip in network), None)
         if first and first not in main and first not in chosen:
             chosen.append(first)
+    member_address = get_ipv6_member_address(facts)
+    if member_address and member_address.value not in (*main, *chosen):
+        chosen.append(member_address.value)
     if chosen:
         table["addresses"] = [str(address) for address in chosen]

@@ -1,11 +1,11 @@
-"""Finds the other members of a cluster in the facts of some of its nodes."""
+"""Finds the members of a cluster and their addresses in the facts of some of its nodes."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
 from pvegen.probe.corosync import Member, parse_corosync_conf
-from pvegen.probe.facts import Facts
+from pvegen.probe.facts import Address, Facts
 
 
 def find_other_members(known: Sequence[Facts]) -> dict[str, str]:
@@ -16,6 +16,14 @@ def find_other_members(known: Sequence[Facts]) -> dict[str, str]:
     names = {facts.node for facts in known}
     missing = [member for member in configurations[0].members if member.name not in names]
     return {member.name: _find_address(member, known) for member in missing}
+
+
+def get_ipv6_member_address(facts: Facts) -> Address | None:
+    """Return the node's own IPv6 address under which Proxmox VE knows it, or None if it uses another."""
+    announced = dict(line.partition(" ")[::2] for line in facts.lines["member"])
+    known_as = announced.get(facts.node) or facts.one.get("known-as")
+    ipv6_addresses = [address for address in facts.addresses if address.value.version == 6]
+    return next((address for address in ipv6_addresses if str(address.value.ip) == known_as), None)
 
 
 def _find_address(member: Member, known: Sequence[Facts]) -> str:

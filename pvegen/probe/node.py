@@ -72,6 +72,15 @@ def get_host_address(table: dict[str, Any]) -> str:
     return str(table.get("hosts_address") or table.get("address", "")).partition("/")[0]
 
 
+def list_imported_addresses(table: dict[str, Any]) -> list[str]:
+    """Return the addresses of all interfaces in an imported [[node]] table, with their prefix lengths."""
+    addresses = []
+    for interface in (table, *table.get("interface", ()), *table.get("bridge", ()), *table.get("vlan", ())):
+        addresses += [interface[key] for key in ("address", "address6") if key in interface]
+        addresses += interface.get("addresses", ())
+    return addresses
+
+
 def _import_main_interface(facts: Facts, node: ImportedNode, location: AddressLocation, address: str) -> None:
     """Add the node's main addresses, gateways and DNS servers, and the interface that has them."""
     table, configured = node.table, facts.configured.get(location.carrier, {})

@@ -159,8 +159,10 @@ def list_node_networks(view: View) -> list[Network]:
     """Return the networks in which the nodes have addresses, in order of first appearance."""
     networks: dict[Any, Network] = {}
     for node in view.nodes:
+        link_ips = {link.address for link in node.links}
         for interface in sorted(node.interfaces, key=lambda interface: not interface.main):
-            for address in interface.first_addresses:
+            on_links = [address for address in interface.addresses if address.ip in link_ips]
+            for address in dict.fromkeys([*interface.first_addresses, *on_links]):
                 network = networks.setdefault(address.network, Network(address.network, links=[], endpoints=[]))
                 network.endpoints.append((node.name, interface.name, str(address.ip)))
 

@@ -1,5 +1,5 @@
 step_create() {
-    need_own_cluster{% if own_address %} {{ own_address }}{% endif %}
+    need_own_cluster{% if own_address %} {{ own_address }}{{ ' ' | sh if ipv6_addresses }}{{ ipv6_addresses }}{% endif %}
 
     need_earlier_steps{% if own_address %} {{ own_address }}{% endif %}
 

@@ -5,6 +5,7 @@
       trust            "keys" if the description has the nodes' SSH keys, or else "password"
       options          the options of "pvecm add"
       own_address      this node's described address, if it has one
+      ipv6_addresses   its described IPv6 addresses
       links            its corosync links, as NUMBER=ADDRESS; link_numbers has only the numbers
       storages         the described storages that the installer creates too, such as local-lvm
       many_links_from  the first pve-cluster version that supports this many links; empty if all do
@@ -12,7 +13,7 @@
       boot             the systemd units that a member must enable and start
       corosync         the major version of corosync #!}
 step_join() {
-    need_own_cluster{% if own_address %} {{ own_address }}{% endif %}
+    need_own_cluster{% if own_address %} {{ own_address }}{{ ' ' | sh if ipv6_addresses }}{{ ipv6_addresses }}{% endif %}
 
     need_earlier_steps{% if own_address %} {{ own_address }}{% endif %}
 

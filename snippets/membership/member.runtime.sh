@@ -61,8 +61,8 @@ is_member() {
 }
 
 {!# This test belongs to the requirements. They are over when $phase is "want". #!}
-# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
-# address must match.
+# need_own_cluster [ADDRESS [IPV6-ADDRESS...]]: requires that this node is in no other cluster. In the described one, it
+# must have its name, and one of these addresses.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -75,7 +75,9 @@ need_own_cluster() {
         # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need_member_address "$known_as" "${1:-$known_as}"
+        described_as=${1:-$known_as}
+        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        need_member_address "$known_as" "$described_as"
     fi
 }
 

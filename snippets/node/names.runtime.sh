@@ -18,6 +18,7 @@ want_hosts() {
 need_hosts_file() {
     merge_host_lines
     need_hosts_kept
+    need_ipv6_name_kept
     note_removed_ipv6_entries
     want_content /etc/hosts "$hosts_text" '' edited
 }
@@ -36,6 +37,23 @@ END
 merge_host_lines() {
     foreign_hosts=$(printf '%s\n' "$host_lines" | list_foreign_hosts)
     hosts_text=$(printf '%s\n' "$host_lines" | new_hosts && printf x) || hosts_text=''
+}
+
+# need_ipv6_name_kept: requires that a member with an IPv6 address in the cluster keeps it. The first IPv4 entry for its
+# name would hide the answer of DNS, or could be preferred, and pmxcfs would take it at its next start.
+need_ipv6_name_kept() {
+    ipv6_member_address=$(get_member_address "$node")
+    case $ipv6_member_address in
+        *:*) is_word "$node=$ipv6_member_address" "${further_addresses:-}" || return 0 ;;
+        *) return 0 ;;
+    esac
+    if is_in_hosts; then return 0; fi
+    need_failed {{ fault("names.ipv6_member", name=v("$node"), address=v("$ipv6_member_address")) }} {{ m("names.ipv6_member_do") }}
+}
+
+# is_in_hosts: returns whether /etc/hosts has an IPv4 entry for this node.
+is_in_hosts() {
+    grep -q -s -i -E -e "^[0-9.]+[[:blank:]]([^#]*[[:blank:]])?$node([[:space:]]|\$)" /etc/hosts
 }
 
 # note_removed_ipv6_entries: explains why $hosts_text no longer maps this node's name to an IPv6 address.
@@ -219,16 +237,26 @@ expect_names() {
 # described.
 resolves() {
     actual=$(getent ahosts "$1" | awk '!seen[$1]++ { print $1 }')
-    if printf '%s\n' "$actual" 2>/dev/null | grep -q -x -F -e "${2:--}" && allows_more_addresses "$1"; then
+    if name_match=$(select_described_address "$1" "$2" "$actual") && allows_more_addresses "$1"; then
         for resolved in $actual; do
             if is_foreign_address "$1" "$2" "$resolved"; then return 1; fi
         done
-        actual=$2
+        actual=$name_match
+    elif [ "$actual" != "${2:-$actual}" ]; then
+        return 1
     fi
-    if [ "$actual" != "${2:-$actual}" ]; then return 1; fi
     # The entry for the address may start with a former name of the node.
     actual=$(getent hosts "$actual" | awk -v name="$1" '{ print tolower($3) == tolower(name) ? name : $2 }')
     [ "$actual" = "$1" ] || is_name_of_node "$actual" "$1" "${3:-}"
+}
+
+# select_described_address NAME ADDRESS ANSWERS: prints ADDRESS if it is among the resolver's answers. If none is
+# an IPv4 address, the first one counts instead, provided that it is described. Otherwise, it fails.
+select_described_address() {
+    if printf '%s\n' "$3" 2>/dev/null | grep -x -F -e "${2:--}"; then return 0; fi
+    case $3 in *.*) return 1 ;; esac
+    first_answer=${3%%"$line_break"*}
+    is_word "$1=$first_answer" "${further_addresses:-}" && printf '%s\n' "$first_answer"
 }
 
 # is_name_of_node FOUND NAME FQDN: returns whether FOUND is the name or starts with the FQDN. Like the resolver, it

@@ -19,11 +19,6 @@ need_own_hosts_entry() {
         {{ m("names.own_entry_do", entry=v("$1 $2 $node")) }} resolves "$node" "$1" "$2"
 }
 
-# is_in_hosts: returns whether /etc/hosts has an IPv4 entry for this node.
-is_in_hosts() {
-    grep -q -s -i -E -e "^[0-9.]+[^#]*[[:blank:]]$node([[:space:]]|\$)" /etc/hosts
-}
-
 # hosts_agree ADDRESS: returns whether the node's name resolves to this address, or is not in /etc/hosts. DNS may be set
 # up later.
 hosts_agree() {

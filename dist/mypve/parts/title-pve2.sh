@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='1160b7e32b2c918dabb1a915e469371c64d7063cd7ef707c8892b6e739a34d6b'
+digest='d3409952b6fbdc1793ed661ac3069d70a231440f5d78d25f64b536544c0804ff'
 # Sets up node pve2 of the Proxmox VE cluster mypve: ALT p8, Proxmox VE 4.4,
 # corosync 2, etcnet.
 # This node joins through pve1: apply its script after that of pve1, one node

@@ -64,8 +64,8 @@ is_member() {
     [ -n "$member_cluster" ]
 }
 
-# need_own_cluster [ADDRESS]: requires that this node is in no other cluster. In the described one, its name and
-# address must match.
+# need_own_cluster [ADDRESS [IPV6-ADDRESS...]]: requires that this node is in no other cluster. In the described one, it
+# must have its name, and one of these addresses.
 need_own_cluster() {
     look_member
     if [ "$phase" = want ] || [ ! -e "$member_file" ]; then
@@ -78,7 +78,9 @@ need_own_cluster() {
         # If either address is not known, it is taken to equal the other.
         known_as=$(get_member_address "$node")
         known_as=${known_as:-${1:-}}
-        need_member_address "$known_as" "${1:-$known_as}"
+        described_as=${1:-$known_as}
+        if is_word "$known_as" "$*"; then described_as=$known_as; fi
+        need_member_address "$known_as" "$described_as"
     fi
 }
 
@@ -100,7 +102,7 @@ refuse_other_members() {
 # need_member_address PRESENT DESCRIBED: requires that this member keeps its address.
 need_member_address() {
     need --fault "cluster.address|cluster=$cluster|address=$1" "this node has the address $1 in cluster $cluster, which differs from the description" \
-        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address, or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
+        "this node has the address $1 in cluster $cluster" "The description says $2. Describe the current address (IPv4: in address or hosts_address; IPv6: in address6 or addresses), or change it with the steps of change.sh. pvegen apply prints them; without SSH, run on your workstation: pvegen diff --runbook change" \
         test "$1" = "$2"
 }
 

@@ -64,6 +64,10 @@ need_unused_address() {
 
     # The cluster relies on the member's address, unless change.sh has prepared it and set PVEGEN_NEW_ADDRESS.
     announced_address=$(get_member_address "$node")
+    # A member that is known by an IPv6 address can still have its first corosync link on the described one.
+    case $announced_address in
+        *:*) if is_member && is_first_link_address "$old_ip"; then announced_address=$old_ip; fi ;;
+    esac
     if [ "$old_ip" = "${announced_address:-$own_now}" ] && [ "$new_ip" != "${PVEGEN_NEW_ADDRESS:-}" ] && is_member; then
         if [ "$old_ip" != "$new_ip" ] && [ -n "$other_nodes" ]; then
             need_member_address "$old_ip" "$new_ip"
@@ -83,6 +87,11 @@ need_unused_address() {
     if [ -z "$broken" ]; then note_possible_users "$old_ip" "$new_ip"; fi
     keeper=$(ip -o address show to "$old_ip" | awk '{ print $2 }' | grep -v -x -E -e "$our_names")
     if [ -n "$keeper" ]; then note "also: ""$old_ip stays on $keeper, where guests may use it as their gateway, so do not assign it to another machine yet"; fi
+}
+
+# is_first_link_address ADDRESS: returns whether corosync.conf has this address for link 0 of this node.
+is_first_link_address() {
+    printf '%s' "$corosync_links" | grep -q -x -F -e "$node 0 $1"
 }
 
 # shellcheck disable=SC1003,SC1004,SC2016 # awk text

@@ -1,5 +1,5 @@
 #!/bin/sh
-digest='b87e834d5e052654d5c91878da7a16bbfa898eddb17a71b517687c1046b46a75'
+digest='ef972eaf3c3dff93b177bdfab90f7d2eb9424d8dec1e4aee0b3d2cc7e555d640'
 # Sets up node pve2 of the Proxmox VE cluster office: Proxmox VE 9 on Debian
 # 13 trixie, corosync 3, ifupdown2.
 # This node joins through pve1: apply its script after that of pve1, one node

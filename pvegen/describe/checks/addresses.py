@@ -47,7 +47,7 @@ def check_addresses(context: CheckContext) -> None:
 
 
 def iter_primary_addresses(context: CheckContext, node: NodeView) -> Iterator[tuple[Path, IPInterface]]:
-    """Yield each IP address of a node that can carry cluster traffic, with its key path in the description.
+    """Yield each primary IP address of a node, with its key path in the description.
 
     The addresses of the main interface come first.
     """

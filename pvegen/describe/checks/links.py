@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pvegen.describe.checks.addresses import iter_primary_addresses
+from pvegen.describe.checks.addresses import iter_all_addresses
 from pvegen.describe.checks.context import CheckContext
 from pvegen.describe.derivation.views import MOST_LINKS, assign_link_numbers, find_addresses_in_network
 from pvegen.document.source import Path
@@ -73,8 +73,9 @@ def _check_link_addresses(context: CheckContext, path: Path, index: int) -> None
     nodes_without_address = []
     ends: list[_LinkEnd] = []
     for node in context.view.nodes:
-        addresses = iter_primary_addresses(context, node)
-        node_ends = [_LinkEnd(place, address) for place, address in addresses if address.ip in network]
+        usable = find_addresses_in_network(node, network)
+        addresses = iter_all_addresses(context, node)
+        node_ends = [_LinkEnd(place, address) for _, place, address in addresses if address.ip in usable]
         if len(node_ends) > 1:
             first, second = node_ends[:2]
             context.report(
@@ -123,9 +124,8 @@ def _check_link_prefix_length(context: CheckContext, path: Path, network: IPNetw
 def _has_invalid_address(context: CheckContext, index: int) -> bool:
     """Return whether a node has an invalid IP address, which could explain a missing corosync link address."""
     node = context.view.nodes[index]
-    paths = [context.locate_interface_key(node, i, key) for i in node.interfaces for key in ("address", "address6")]
-    if not node.manages_main_bridge:
-        paths.append((*node.path, "addresses"))
+    keys = ("address", "address6", "addresses")
+    paths = [context.locate_interface_key(node, interface, key) for interface in node.interfaces for key in keys]
     tables: list[Path] = [(*node.path, table) for table in ("interface", "bridge", "vlan")]
     return not context.is_valid(*paths, *tables)
 

@@ -85,7 +85,7 @@ class Interface:
 
     @property
     def first_addresses(self) -> list[IPInterface]:
-        """The addresses that can carry cluster traffic: the primary IPv4 and IPv6 ones, or all existing ones."""
+        """The preferred addresses for cluster traffic: the primary IPv4 and IPv6 ones, or all existing ones."""
         primary: list[IPInterface] = [address for address in (self.address, self.address6) if address is not None]
         return [*primary, *self.addresses] if self.kind == EXISTING else primary
 

@@ -98,6 +98,16 @@ class NodeView:
         others = [address.ip for address in addresses if address.ip != self.host_address]
         return [str(other) for other in others if any(other in network for network in host_networks)]
 
+    @cached_property
+    def ipv6_addresses(self) -> list[IPAddress]:
+        """The node's described IPv6 addresses.
+
+        If its name resolves to one of them first, Proxmox VE uses that instead of `host_address` (lookup_node_ip in
+        pmxcfs.c).
+        """
+        addresses = [address.ip for interface in self.interfaces for address in interface.all_addresses]
+        return [address for address in addresses if address.version == 6]
+
     def interface(self, name: str) -> Interface | None:
         """Return the interface with this name, or None."""
         return self._by_name.get(name)
@@ -141,6 +151,13 @@ class View:
         With the line `format = 3`, the next confirmed plan removes a deleted [[user]], for example.
         """
         return self.description.format >= 3
+
+    def list_member_addresses(self) -> list[IPAddress]:
+        """Return the addresses under which Proxmox VE can know the nodes, and connects to them."""
+        addresses: list[IPAddress] = [node.host_address for node in self.nodes if node.host_address is not None]
+        if self.is_cluster:
+            addresses += [address for node in self.nodes for address in node.ipv6_addresses]
+        return addresses
 
     def node(self, name: str) -> NodeView | None:
         """Return the node with this name, or None."""
@@ -203,9 +220,10 @@ def assign_link_numbers(description: Description) -> list[int]:
 
 
 def find_addresses_in_network(view: NodeView, network: IPNetwork) -> list[IPAddress]:
-    """Return the node's primary interface addresses that are in a network, without prefix lengths."""
-    addresses = (address for interface in view.interfaces for address in interface.first_addresses)
-    return [address.ip for address in addresses if address.version == network.version and address.ip in network]
+    """Return the node's primary addresses in a network, or else its additional ones, without prefix lengths."""
+    primary = [address.ip for interface in view.interfaces for address in interface.first_addresses]
+    additional = [address.ip for interface in view.interfaces for address in interface.addresses]
+    return [ip for ip in primary if ip in network] or [ip for ip in additional if ip in network]
 
 
 def _derive_node_corosync_links(description: Description, numbers: list[int], view: NodeView) -> list[Link]:

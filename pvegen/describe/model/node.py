@@ -100,9 +100,9 @@ class Node(Table):
     )
     addresses: tuple[IPInterface, ...] = declare_toml_key(
         ListOf(kinds.CIDR),
-        "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and corosync links "
-        "do not use them. Without `nic`, the node must already have them on any interface, "
-        "and corosync links can use them.",
+        "Additional IPv4 or IPv6 addresses. With `nic`, they are added to the main interface, and a corosync link "
+        "uses one only if the node has no `address` or `address6` in the link's network. "
+        "Without `nic`, the node must already have them on any interface, and corosync links can use them.",
         applied_to=ETCNET_MORE,
         example='["10.0.0.9/24", "fd00::9/64"]',
         default=(),

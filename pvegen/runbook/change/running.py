@@ -10,7 +10,7 @@ import json
 import re
 from collections.abc import Collection, Mapping
 
-from pvegen.describe.derivation.views import View
+from pvegen.describe.derivation.views import NodeView, View
 from pvegen.probe.corosync import Member, parse_corosync_conf
 from pvegen.runbook.change.addresses import plan_address_changes
 from pvegen.runbook.change.parts import (
@@ -104,6 +104,17 @@ def _list_readdressed_members(
     readdressed = []
     for node in new.nodes:
         present = addresses.get(node.name)
-        if present and node.host_address and str(node.host_address) not in (present, *links[node.name].values()):
+        if not present or not node.host_address or _keeps_ipv6_address(node, present, links[node.name]):
+            continue
+        if node.host not in (present, *links[node.name].values()):
             readdressed.append(node.name)
     return readdressed
+
+
+def _keeps_ipv6_address(node: NodeView, present: str, links: Mapping[int, str]) -> bool:
+    """Return whether a member is known by a described IPv6 address, and its IPv4 address does not replace link 0."""
+    if present not in map(str, node.ipv6_addresses):
+        return False
+    is_link0_on_ipv4 = re.fullmatch(r"[0-9.]+", links.get(0, "")) is not None
+    has_own_link0 = any(link.number == 0 and link.address != node.host_address for link in node.links)
+    return has_own_link0 or not is_link0_on_ipv4

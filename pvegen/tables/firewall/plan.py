@@ -249,9 +249,7 @@ def _make_rule(*, source: Any, protocol: str, ports: str) -> _PortRule:
 
 def _list_node_addresses(view: View) -> Iterator[Any]:
     """Yield the source addresses of traffic between nodes: those of the hosts, migration and replication."""
-    for node in view.nodes:
-        if node.host_address is not None:
-            yield node.host_address
+    yield from view.list_member_addresses()
     for network in view.description.datacenter.list_transfer_networks():
         for node in view.nodes:
             yield from find_addresses_in_network(node, network)

@@ -27,7 +27,7 @@ def plan_web_access(view: View, _: Target, node: NodeView) -> list[Step]:
     if not web.is_restricted:
         return []
 
-    nodes = [ipaddress.ip_network(member.host_address) for member in view.nodes if member.host_address is not None]
+    nodes = [ipaddress.ip_network(address) for address in view.list_member_addresses()]
     allow = [*_LOOPBACK, *_normalize_pveproxy_networks([*web.allow, *nodes])]
     policy, deny = web.effective_policy, _normalize_pveproxy_networks(web.deny)
 

@@ -8,6 +8,7 @@ import pytest
 from helpers import workstation
 
 from pvegen import targets
+from pvegen.tables.firewall.plan import list_cluster_traffic_lines, list_management_networks
 from pvegen.tables.web.plan import plan_web_access
 
 
@@ -34,3 +35,13 @@ def test_networks_are_written_in_a_form_that_pveproxy_accepts(
         f'POLICY="{policy}"',
     )
     assert (made["allow"], made["deny"]) == (first.split('"')[1].replace(",", " "), deny.replace(",", " "))
+
+
+def test_the_ipv6_addresses_of_members_are_admitted(tmp_path: Path) -> None:
+    text = workstation.describe_small_cluster().replace('name = "pve2"', 'name = "pve2"\naddress6 = "fd00:7::2/64"')
+    tables = '[web]\nallow = ["192.0.2.0/24"]\n[firewall]\nmanagement = ["192.0.2.0/24"]\n'
+    view = workstation.load_view_from_text(f"{text}\n{tables}", tmp_path)
+    [step] = plan_web_access(view, targets.load_builtin_target(view.description.cluster.target), view.nodes[0])
+    assert "fd00:7::2/128" in step.values["allow"].split()
+    assert "fd00:7::2" in list_management_networks(view)
+    assert "fd00:7::2" in list_cluster_traffic_lines(view)

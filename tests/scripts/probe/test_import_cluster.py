@@ -60,6 +60,24 @@ def test_importing_a_cluster_formed_by_scripts_leaves_nothing_to_do() -> None:
             assert "# Nothing to do" in nodes.call(name, "check").expect(0).stdout, found
 
 
+def test_a_cluster_with_ipv6_names_and_links_is_imported_and_keeps_its_names() -> None:
+    own = [f'address6 = "fd00:7::{number}/64"' for number in (1, 2)]
+    with Nodes(describe_nodes("pve-9", own, tables='[[link]]\nnetwork = "fd00:7::/64"\nnumber = 0')) as nodes:
+        nodes.form()
+        hosts = "127.0.0.1 localhost\nfd00:7::1 pve1.example.org pve1\nfd00:7::2 pve2.example.org pve2\n"
+        for box in nodes.node.values():
+            box.put("/etc/hosts", hosts)
+            box.run("systemctl restart pve-cluster").check()
+        nodes.agree()
+        assert "# id: names.ipv6_member" in nodes.call("pve1", "check").expect(78).stdout
+
+        nodes.rebuild(probe_and_import(nodes) + '[web]\nallow = ["10.0.0.1/32"]\n')
+        for name, box in nodes.node.items():
+            nodes.apply(name).expect(0)
+            assert box.read("/etc/hosts") == hosts
+        nodes.call("pve1", "verify").expect(0)
+
+
 @pytest.mark.parametrize("target", ["pve-9", "alt-p10"])
 @pytest.mark.parametrize("way", ["routed", "masquerade"])
 def test_importing_a_routed_or_masquerading_node_leaves_nothing_to_do(target: str, way: str) -> None:

@@ -147,6 +147,17 @@ def test_a_member_of_another_cluster_or_with_another_address_is_refused(shell: S
     assert_node_outcomes(shell, 'need_own_cluster "$own_address"', table, setup="phase=need")
 
 
+def test_a_member_may_be_known_by_any_described_ipv6_address(shell: ShellRunner) -> None:
+    write_member_files(shell)
+    table = {
+        printing("get_member_address", "10.0.0.1"): Outcome(),
+        printing("get_member_address", "fd00::1"): Outcome(),
+        printing("get_member_address", "fd00:7::1"): Outcome(),
+        printing("get_member_address", "fd00::11"): Outcome(78, "", "cluster.address_failed"),
+    }
+    assert_node_outcomes(shell, "need_own_cluster 10.0.0.1 fd00::1 fd00:7::1", table, setup="phase=need")
+
+
 def test_pmxcfs_needs_an_empty_mount_point_and_its_log(shell: ShellRunner) -> None:
     running = "echo 1 >/run/pve-cluster.pid\n"
     table = {

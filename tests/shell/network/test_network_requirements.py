@@ -94,6 +94,8 @@ REQUIREMENTS = {
         (f"{MEMBER}; PVEGEN_NEW_ADDRESS=10.0.0.1", ""),
         (f"{MEMBER}; other_nodes=''", ""),
         (f"{MEMBER}; prints get_member_address 10.9.0.1", ""),
+        (f"{MEMBER}; prints get_member_address fd00::1; corosync_links='pve1 0 10.0.0.7'", "cluster.address"),
+        (f"{MEMBER}; prints get_member_address fd00::1; corosync_links='pve1 0 fd00::1'", ""),
         (f"{MEMBER}; prints new_network 10.0.0.7=10.0.0.7", ""),
     ],
     f"""put {NET}/eth1/carrier 1; prints ip 'default dev eth1'; network_lacks='eth0 master vmbr0'

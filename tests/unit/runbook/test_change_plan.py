@@ -233,6 +233,16 @@ def test_what_the_running_cluster_does_not_show_is_no_change() -> None:
     assert compare_running(THREE, RUNNING | {4: "10.0.0.4"})[0].facts["address"] == ""
 
 
+@pytest.mark.parametrize(
+    ("link", "moves"), [("10.0.0.3", False), ("fd00::3", False), ("pve3", False), ("10.0.0.33", True)]
+)
+def test_a_member_known_by_a_described_ipv6_address_moves_only_with_its_link(link: str, moves: bool) -> None:
+    view = make_view(THREE.replace('"10.0.0.3/24"', '"10.0.0.3/24"\naddress6 = "fd00::3/64"'))
+    members = json.dumps({"nodelist": {"pve3": {"ip": "fd00::3"}}})
+    parts = compare_with_running_cluster(format_corosync_conf(RUNNING | {3: link}), members, view, (), {})
+    assert bool(parts) == moves
+
+
 def test_a_running_qdevice_is_removed_for_a_join_and_replaced_only_by_a_described_one() -> None:
     parts = compare_running(describe_cluster(1, 2, 3, 4, 5), RUNNING, "pve5", "pve4", qdevice="10.0.0.9")
     assert list_steps(parts) == [("1 0 pve1 device ", result("admits", nodes="pve4, pve5"))]

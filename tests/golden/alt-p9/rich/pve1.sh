@@ -408,7 +408,7 @@ ip address add 10.10.10.1/24 dev vmbr10'
 # pmxcfs does not start if the node's name resolves to a loopback address, so such entries are corrected.
 step_names() {
     # /etc/hosts may also give the nodes these described addresses.
-    further_addresses='pve1=10.20.0.111'
+    further_addresses='pve1=10.20.0.111 pve1=2001:db8:20::11 pve1=2001:db8:21::11 pve2=2001:db8:20::12 pve2=2001:db8:21::12 pve3=2001:db8:20::13 pve3=2001:db8:21::13'
     want_hosts <<'END' # ensures that /etc/hosts maps these names to these addresses
 10.20.0.11 pve1.example.org pve1
 10.20.0.12 pve2.example.org pve2
@@ -508,7 +508,7 @@ step_trust() {
 
 # pvecm reports success too early, and exits with 0 even if it fails, so the result is read from pmxcfs.
 step_create() {
-    need_own_cluster 10.20.0.11 # requires that this node is in no other cluster
+    need_own_cluster 10.20.0.11 2001:db8:20::11 2001:db8:21::11 # requires that this node is in no other cluster
     need_earlier_steps 10.20.0.11 # requires that the steps which pvecm depends on are done
     # need_cluster_ssh_port [ADDRESS]: requires that sshd listens where the other nodes will log in to this new member
     need_cluster_ssh_port 10.20.0.11
@@ -616,10 +616,10 @@ END
 # forward requests to each other.
 step_web() {
     # Requires that your SSH client's address keeps its access, with this policy and these allowed and denied networks.
-    need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32' ''
+    need_let_in deny '127.0.0.0/8 ::1/128 10.20.0.0/24 2001:db8:20::/64 10.20.0.11/32 10.20.0.12/32 10.20.0.13/32 2001:db8:20::11/128 2001:db8:21::11/128 2001:db8:20::12/128 2001:db8:21::12/128 2001:db8:20::13/128 2001:db8:21::13/128' ''
     on_change pveproxy
     want_block /etc/default/pveproxy web end <<'END'
-ALLOW_FROM="127.0.0.0/8,::1/128,10.20.0.0/24,2001:db8:20::/64,10.20.0.11/32,10.20.0.12/32,10.20.0.13/32"
+ALLOW_FROM="127.0.0.0/8,::1/128,10.20.0.0/24,2001:db8:20::/64,10.20.0.11/32,10.20.0.12/32,10.20.0.13/32,2001:db8:20::11/128,2001:db8:21::11/128,2001:db8:20::12/128,2001:db8:21::12/128,2001:db8:20::13/128,2001:db8:21::13/128"
 DENY_FROM=""
 POLICY="deny"
 END
